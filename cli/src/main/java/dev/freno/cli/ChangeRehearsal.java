@@ -56,21 +56,21 @@ final class ChangeRehearsal {
         try (EmbeddedNode node =
                 EmbeddedNode.start(ConfigLoader.parseStores(STORES, Map.of(), Features.PLUGINS), event -> {})) {
             for (String store : List.of("mysql/train", "postgresql/train")) {
-                var _ = dev.freno.client.Freno.in(target -> node.localChecks()
+                var _ = dev.freno.client.Freno.in(target -> node.inProcessCheckApi()
                                 .answerCheck(target)
                                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())))
                         .check("train", store);
             }
         }
         for (String member : JARS) {
-            preloadJarContaining(member);
+            preloadClassesFromJar(member);
         }
         LogLevels.flushAndStop();
         System.exit(0);
     }
 
     /** Loads the classes that a job needs from the jar that contains {@code member}, without initializing them. */
-    private static void preloadJarContaining(String member) throws IOException {
+    private static void preloadClassesFromJar(String member) throws IOException {
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         URL location = Objects.requireNonNull(loader.getResource(member), member);
         if (!(location.openConnection() instanceof JarURLConnection jar)) {

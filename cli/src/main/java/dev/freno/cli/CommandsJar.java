@@ -46,8 +46,9 @@ final class CommandsJar {
                 JarOutputStream out = new JarOutputStream(Files.newOutputStream(directory.resolve("commands.jar")))) {
             out.putNextEntry(newEntry(JarFile.MANIFEST_NAME));
             buildManifest().write(out);
-            for (Path jar :
-                    files.filter(CommandsJar::isNeededByCommands).sorted().toList()) {
+            for (Path jar : files.filter(CommandsJar::isClientCommandDependency)
+                    .sorted()
+                    .toList()) {
                 copyEntries(jar, written, out);
             }
         }
@@ -67,7 +68,7 @@ final class CommandsJar {
         return manifest;
     }
 
-    private static boolean isNeededByCommands(Path jar) {
+    private static boolean isClientCommandDependency(Path jar) {
         return NEEDED.stream().anyMatch(jar.getFileName().toString()::startsWith);
     }
 

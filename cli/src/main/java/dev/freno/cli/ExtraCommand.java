@@ -25,12 +25,12 @@ public interface ExtraCommand extends Callable<Integer> {
                         found.type().getAnnotation(Command.class).name().equals(name))
                 .findFirst()
                 .map(ServiceLoader.Provider::get)
-                .orElseGet(NotInstalledCommand::new);
+                .orElseGet(MissingCommandPlaceholder::new);
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
     @Command(description = "Not installed; run it to see how to add it.")
-    final class NotInstalledCommand implements ExtraCommand {
+    final class MissingCommandPlaceholder implements ExtraCommand {
         @Spec
         private CommandSpec spec;
 

@@ -129,8 +129,8 @@ public final class Freno extends FrenoCommand {
         commands.put("version", () -> new LocalCommands.VersionCommand());
         commands.put("completion", () -> new LocalCommands.ShellCompletionCommand());
         commands.put("man", () -> new LocalCommands.ManPageCommand());
-        commands.put("train", () -> new TrainCommand());
-        commands.put("rehearse", () -> new TrainCommand.ClientTrainingCommand());
+        commands.put("train", () -> new JvmWarmupCommand());
+        commands.put("rehearse", () -> new JvmWarmupCommand.ClientWarmupCommand());
         commands.put(STORES, () -> new QueryCommands.StatusCommand());
         commands.put(HELP, () -> new CommandLine.HelpCommand());
         return commands;
@@ -161,7 +161,7 @@ public final class Freno extends FrenoCommand {
         line.setPosixClusteredShortOptionsAllowed(false);
         line.setUsageHelpAutoWidth(true);
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        line.setHelpFactory(PlainHelp::new);
+        line.setHelpFactory(HelpWithoutBooleanValues::new);
         line.setParameterExceptionHandler(Freno::printUsageError);
         // Use a custom execution strategy. With the default one, picocli redirects its errors to System.err whenever
         // that stream is replaced, which Vert.x does briefly.
@@ -280,8 +280,8 @@ public final class Freno extends FrenoCommand {
     /**
      * Renders boolean flags in the help as {@code --quiet}, without a value, although {@code --quiet=false} also works.
      */
-    private static final class PlainHelp extends Help {
-        PlainHelp(CommandSpec command, ColorScheme colours) {
+    private static final class HelpWithoutBooleanValues extends Help {
+        HelpWithoutBooleanValues(CommandSpec command, ColorScheme colours) {
             super(command, colours);
         }
 

@@ -58,7 +58,7 @@ final class LocalCommands {
                 writeManPages(Freno.commandLine());
                 return EXIT_OK;
             } catch (IOException e) {
-                return failWith(EXIT_FAILED, "cannot write to " + directory + ": " + e);
+                return failWithExitCode(EXIT_FAILED, "cannot write to " + directory + ": " + e);
             }
         }
 
@@ -79,12 +79,12 @@ final class LocalCommands {
             String name = command.qualifiedName("-");
             String[] description = command.usageMessage().description();
             StringBuilder page = new StringBuilder(".TH " + escapeRoff(name.toUpperCase(Locale.ROOT)) + " 1\n");
-            appendSection(page, "NAME", escapeRoff(name) + " \\- " + escapeRoff(description[0]));
-            appendSection(
+            appendManPageSection(page, "NAME", escapeRoff(name) + " \\- " + escapeRoff(description[0]));
+            appendManPageSection(
                     page,
                     "SYNOPSIS",
                     ".nf\n" + escapeRoff(help.synopsis(0).strip().replaceAll("(?m)^ +", "")) + "\n.fi");
-            appendSection(
+            appendManPageSection(
                     page,
                     "DESCRIPTION",
                     escapeRoff(String.join("\n\n", description)).replace("\n\n", "\n.PP\n"));
@@ -94,46 +94,48 @@ final class LocalCommands {
                             command.positionalParameters().stream(),
                             command.options().stream().sorted(AS_IN_THE_HELP))
                     .filter(argument -> !argument.hidden())
-                    .forEach(argument -> items.add(renderArgument(argument, help)));
-            appendSection(page, "OPTIONS", String.join("\n", items));
+                    .forEach(argument -> items.add(renderManPageArgument(argument, help)));
+            appendManPageSection(page, "OPTIONS", String.join("\n", items));
 
             items.clear();
             for (CommandLine part : command.subcommands().values()) {
                 CommandSpec spec = part.getCommandSpec();
                 if (!spec.usageMessage().hidden()) {
                     String title = ".BR " + spec.qualifiedName("-") + " (1)";
-                    items.add(renderItem(title, spec.usageMessage().description()));
+                    items.add(renderManPageItem(title, spec.usageMessage().description()));
                 }
             }
-            appendSection(page, "COMMANDS", String.join("\n", items));
+            appendManPageSection(page, "COMMANDS", String.join("\n", items));
 
             items.clear();
             command.usageMessage()
                     .exitCodeList()
-                    .forEach((code, meaning) -> items.add(renderItem(".B " + code, meaning)));
-            appendSection(page, "EXIT STATUS", String.join("\n", items));
+                    .forEach((code, meaning) -> items.add(renderManPageItem(".B " + code, meaning)));
+            appendManPageSection(page, "EXIT STATUS", String.join("\n", items));
             return page.toString();
         }
 
-        private static void appendSection(StringBuilder page, String title, String text) {
+        private static void appendManPageSection(StringBuilder page, String title, String text) {
             if (!text.isEmpty()) {
                 page.append(".SH ").append(title).append('\n').append(text).append('\n');
             }
         }
 
-        private static String renderArgument(ArgSpec argument, Help help) {
+        private static String renderManPageArgument(ArgSpec argument, Help help) {
             String label = help.parameterLabelRenderer()
                     .renderParameterLabel(argument, Help.Ansi.OFF, List.of())
                     .toString();
             return switch (argument) {
                 case OptionSpec option ->
-                    renderItem(".B " + escapeRoff(String.join(", ", option.names()) + label), option.description());
-                case PositionalParamSpec parameter -> renderItem(".I " + escapeRoff(label), parameter.description());
+                    renderManPageItem(
+                            ".B " + escapeRoff(String.join(", ", option.names()) + label), option.description());
+                case PositionalParamSpec parameter ->
+                    renderManPageItem(".I " + escapeRoff(label), parameter.description());
                 default -> "";
             };
         }
 
-        private static String renderItem(String title, String... description) {
+        private static String renderManPageItem(String title, String... description) {
             return ".TP\n" + title + "\n" + escapeRoff(String.join(" ", description));
         }
 

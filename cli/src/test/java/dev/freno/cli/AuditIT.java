@@ -19,8 +19,8 @@ class AuditIT {
         Path file = directory.resolve("audit.jsonl");
         String keys = "\"Audit\": {\"File\": \"%s\", \"Required\": true},".formatted(file);
         try (LocalNode node = LocalNode.start(NodeFixture.config(directory, 0, keys, NodeFixture.NO_STORES))) {
-            node.awaitLeading();
-            assertThat(node.status("/throttle-app/archiver?reason=late")).isEqualTo(200);
+            node.awaitLeadership();
+            assertThat(node.fetchStatus("/throttle-app/archiver?reason=late")).isEqualTo(200);
             Eventually.eventually("two lines", () -> Files.readAllLines(file).size() == 2);
             assertThat(Files.readAllLines(file))
                     .allSatisfy(line -> assertThat(line)
@@ -33,14 +33,14 @@ class AuditIT {
 
             Files.delete(file);
             Files.createDirectory(file);
-            assertThat(node.status("/unthrottle-app/archiver")).isEqualTo(503);
-            assertThat(node.text("/throttled-apps")).contains("archiver");
-            assertThat(node.status("/lb-check")).isEqualTo(200);
-            assertThat(node.text("/metrics")).containsPattern("freno_audit_missing_lines_total [12]");
+            assertThat(node.fetchStatus("/unthrottle-app/archiver")).isEqualTo(503);
+            assertThat(node.fetchOkBody("/throttled-apps")).contains("archiver");
+            assertThat(node.fetchStatus("/lb-check")).isEqualTo(200);
+            assertThat(node.fetchOkBody("/metrics")).containsPattern("freno_audit_missing_lines_total [12]");
 
             Files.delete(file);
-            assertThat(node.status("/unthrottle-app/archiver")).isEqualTo(200);
-            assertThat(node.text("/throttled-apps")).isEqualTo("{}\n");
+            assertThat(node.fetchStatus("/unthrottle-app/archiver")).isEqualTo(200);
+            assertThat(node.fetchOkBody("/throttled-apps")).isEqualTo("{}\n");
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
@@ -42,7 +42,7 @@ final class BackendTakeoverIT {
     void createTables() {
         backend.execute("drop database if exists " + schema);
         backend.execute("create database " + schema);
-        Outcome printed = CommandNode.runWithoutServer("schema");
+        ExitCodeAndOutput printed = CommandNode.runWithoutServer("schema");
         assertThat(printed.exitCode()).isZero();
         String tables = printed.out().replaceAll("(?m)^\\s*--.*$", "").replace("EXISTS ", "EXISTS " + schema + ".");
         for (String statement : tables.split(";", -1)) {
@@ -76,17 +76,20 @@ final class BackendTakeoverIT {
     }
 
     /** Its name in the group. */
-    private static String name(AskedNode node) {
+    private static String name(NodeUnderTest node) {
         return "127.0.0.1:" + node.port();
     }
 
-    private static void awaitLeading(AskedNode node, String after) {
-        eventually("it leads after " + after, AskedNode.SOON, node::leads);
+    private static void awaitLeading(NodeUnderTest node, String after) {
+        eventually("it leads after " + after, NodeUnderTest.SOON, node::isLeader);
     }
 
     /** On a busy machine the backend may take too long for a command. */
-    private static void throttle(AskedNode node, String app) {
-        eventually("a rule for " + app, AskedNode.SOON, () -> node.status("/throttle-app/" + app + "/ttl/0") == 200);
+    private static void throttle(NodeUnderTest node, String app) {
+        eventually(
+                "a rule for " + app,
+                NodeUnderTest.SOON,
+                () -> node.fetchStatus("/throttle-app/" + app + "/ttl/0") == 200);
     }
 
     @Test
@@ -95,27 +98,27 @@ final class BackendTakeoverIT {
         try (NodeFixture process = NodeFixture.start(List.of(), port, config(port))) {
             awaitLeading(process, "the start");
             try (LocalNode second = local()) {
-                second.await("/consensus/state", "Healthy");
+                second.awaitBodyContaining("/consensus/state", "Healthy");
                 throttle(process, "a");
 
-                process.process().signal("STOP");
+                process.process().sendSignal("STOP");
                 awaitLeading(second, "SIGSTOP of the leader");
-                assertThat(second.text("/throttled-apps")).contains("\"a\"");
-                process.process().signal("CONT");
-                eventually("it follows, and does not lead for a moment", AskedNode.SOON, () -> {
-                    ledAgain |= process.leads();
-                    return process.body("/consensus/status").contains(name(second));
+                assertThat(second.fetchOkBody("/throttled-apps")).contains("\"a\"");
+                process.process().sendSignal("CONT");
+                eventually("it follows, and does not lead for a moment", NodeUnderTest.SOON, () -> {
+                    ledAgain |= process.isLeader();
+                    return process.fetchBody("/consensus/status").contains(name(second));
                 });
                 assertThat(ledAgain).isFalse();
-                assertThat(second.leads()).isTrue();
+                assertThat(second.isLeader()).isTrue();
             }
             awaitLeading(process, "a stop in order");
             try (LocalNode third = local()) {
-                third.await("/consensus/state", "Healthy");
+                third.awaitBodyContaining("/consensus/state", "Healthy");
                 throttle(process, "b");
                 process.process().kill();
                 awaitLeading(third, "SIGKILL of the leader");
-                assertThat(third.text("/throttled-apps")).contains("\"a\"", "\"b\"");
+                assertThat(third.fetchOkBody("/throttled-apps")).contains("\"a\"", "\"b\"");
             }
         }
     }
@@ -133,7 +136,7 @@ final class BackendTakeoverIT {
                 NodeFixture node = NodeFixture.start(byHosts, port, config(port, "backend.test", backendPort))) {
             awaitLeading(node, "the start");
             before.close();
-            eventually("it gives up", AskedNode.SOON, () -> !node.leads());
+            eventually("it gives up", NodeUnderTest.SOON, () -> !node.isLeader());
             Files.writeString(hosts, "127.0.0.3 backend.test\n");
             try (FaultProxy _ = FaultProxy.start(new InetSocketAddress("127.0.0.3", backendPort), server)) {
                 awaitLeading(node, "a new address");
@@ -146,11 +149,11 @@ final class BackendTakeoverIT {
         try (LocalNode one = local()) {
             awaitLeading(one, "the start");
             try (LocalNode two = local()) {
-                two.await("/consensus/state", "Healthy");
-                two.await("/consensus/status", name(one));
+                two.awaitBodyContaining("/consensus/state", "Healthy");
+                two.awaitBodyContaining("/consensus/status", name(one));
                 throttle(one, "a");
-                eventually(AskedNode.SOON, () -> {
-                    Outcome fine = status(0);
+                eventually(NodeUnderTest.SOON, () -> {
+                    ExitCodeAndOutput fine = status(0);
                     assertThat(fine.out())
                             .containsPattern("takeover +" + name(one) + " +leader +[0-5] s ago")
                             .containsPattern("takeover +" + name(two) + " +healthy ")
@@ -160,8 +163,8 @@ final class BackendTakeoverIT {
             }
         }
         // On a busy machine a node may end before it has released its lease, which then runs out.
-        eventually(AskedNode.SOON, () -> {
-            Outcome nobody = status(1);
+        eventually(NodeUnderTest.SOON, () -> {
+            ExitCodeAndOutput nobody = status(1);
             assertThat(nobody.err()).contains("error: domain 'takeover' has no leader with a live lease");
             assertThat(nobody.out()).containsPattern("takeover +- +no leader");
         });
@@ -174,8 +177,8 @@ final class BackendTakeoverIT {
                 .contains("warning: service_health: ", "error: throttled_apps: ", "skipped_hosts is MyISAM");
     }
 
-    private Outcome status(int exitCode) throws IOException {
-        Outcome status = CommandNode.runWithoutServer(
+    private ExitCodeAndOutput status(int exitCode) throws IOException {
+        ExitCodeAndOutput status = CommandNode.runWithoutServer(
                 "group", "status", "--config", config(FreePorts.allocate()).toString());
         assertThat(status.exitCode()).as(status.toString()).isEqualTo(exitCode);
         return status;
@@ -183,7 +186,7 @@ final class BackendTakeoverIT {
 
     @Test
     void schema_ofAnUnknownCollation_isRefused() {
-        Outcome refused = CommandNode.runWithoutServer("schema", "--collation", "x; drop");
+        ExitCodeAndOutput refused = CommandNode.runWithoutServer("schema", "--collation", "x; drop");
         assertThat(refused.exitCode()).isEqualTo(2);
         assertThat(refused.err()).contains("'x; drop' is not the name of a collation");
     }

@@ -25,7 +25,7 @@ class ChangeFaultsIT {
 
     @ParameterizedTest
     @EnumSource(names = "MYSQL", mode = EnumSource.Mode.EXCLUDE)
-    void change_thatIsDisturbed_changesEachRowOnce(TwinDatabases.Kind kind) throws Exception {
+    void change_thatIsDisturbed_changesEachRowOnce(TwinDatabases.ServerProduct kind) throws Exception {
         disturb(kind, directory);
     }
 
@@ -34,16 +34,16 @@ class ChangeFaultsIT {
         boolean happens() throws SQLException;
     }
 
-    static void disturb(TwinDatabases.Kind kind, Path directory) throws SQLException {
+    static void disturb(TwinDatabases.ServerProduct kind, Path directory) throws SQLException {
         List<String> failures = new ArrayList<>();
         try (TwinDatabases databases = TwinDatabases.start(kind);
-                ChangeFaults faults = new ChangeFaults(databases, directory, SEED)) {
-            for (ChangeFaults.Work work : ChangeFaults.Work.values()) {
+                ChangeFaultInjector faults = new ChangeFaultInjector(databases, directory, SEED)) {
+            for (ChangeFaultInjector.TestJob work : ChangeFaultInjector.TestJob.values()) {
                 long[] usual = {0};
-                attempt(failures, () -> (usual[0] = faults.undisturbed(work)) > 0);
+                attempt(failures, () -> (usual[0] = faults.timeUndisturbedRun(work)) > 0);
                 for (int moment = 0; moment < MOMENTS && usual[0] > 0; moment++) {
-                    attempt(failures, () -> faults.kill(work, usual[0]));
-                    attempt(failures, () -> faults.second(work, usual[0]));
+                    attempt(failures, () -> faults.killAndResume(work, usual[0]));
+                    attempt(failures, () -> faults.startConcurrentRun(work, usual[0]));
                 }
             }
         }

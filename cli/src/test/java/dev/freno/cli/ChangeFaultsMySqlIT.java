@@ -10,6 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeFaultsMySqlIT {
     @Test
     void change_thatIsDisturbed_changesEachRowOnce(@TempDir Path directory) throws Exception {
-        ChangeFaultsIT.disturb(TwinDatabases.Kind.MYSQL, directory);
+        ChangeFaultsIT.disturb(TwinDatabases.ServerProduct.MYSQL, directory);
     }
 }

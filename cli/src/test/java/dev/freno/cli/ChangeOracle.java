@@ -53,24 +53,24 @@ final class ChangeOracle {
         this.databases = databases;
     }
 
-    Result judge(long seed) throws SQLException {
-        return judge("seed " + seed, ChangeCase.of(databases.kind(), seed));
+    Result compareWithPlainSql(long seed) throws SQLException {
+        return compareWithPlainSql("seed " + seed, RandomChangeCase.of(databases.kind(), seed));
     }
 
     /** @param name the name of the case in the report */
-    Result judge(String name, ChangeCase change) throws SQLException {
-        databases.fill(change.tables());
-        Map<String, List<String>> before = databases.rows(databases.plain());
-        String refusal = runPlainly(change.plain());
+    Result compareWithPlainSql(String name, RandomChangeCase change) throws SQLException {
+        databases.resetBothDatabases(change.tables());
+        Map<String, List<String>> before = databases.readAllTables(databases.plainSqlConnection());
+        String refusal = runPlainSql(change.plain());
         if (!refusal.isEmpty() && !refusal.startsWith(CONSTRAINT)) {
-            return result(change, Verdict.NOT_POSSIBLE, refusal);
+            return recordResult(change, Verdict.NOT_POSSIBLE, refusal);
         }
         List<String> command = Stream.of(List.of("change", "--database", databases.url()), PACE, change.arguments())
                 .flatMap(List::stream)
                 .toList();
-        CommandNode.Outcome outcome = run(command);
-        Map<String, List<String>> expected = databases.rows(databases.plain());
-        Map<String, List<String>> found = databases.rows(databases.job());
+        CommandNode.ExitCodeAndOutput outcome = runCapturingOutput(command);
+        Map<String, List<String>> expected = databases.readAllTables(databases.plainSqlConnection());
+        Map<String, List<String>> found = databases.readAllTables(databases.jobConnection());
         Verdict verdict = outcome.exitCode() == 0
                 ? refusal.isEmpty() && found.equals(expected) ? Verdict.SAME : Verdict.WRONG
                 : !refusal.isEmpty()
@@ -79,7 +79,7 @@ final class ChangeOracle {
         if (verdict == Verdict.REFUSED) {
             refusals.merge(outcome.err().lines().findFirst().orElse("").replaceAll("\\d+", "…"), 1, Integer::sum);
         }
-        return result(change, verdict, """
+        return recordResult(change, verdict, """
                 %s, %s: %s, exit status %d
                   plain: %s %s
                   freno %s
@@ -93,18 +93,18 @@ final class ChangeOracle {
                         String.join("; ", change.plain()),
                         refusal,
                         String.join(" ", change.arguments()),
-                        change.specialities(),
+                        change.describeSchemaVariant(),
                         (outcome.out() + outcome.err()).strip().replace("\n", "\n  "),
-                        differences(expected, found)));
+                        describeDifferences(expected, found)));
     }
 
-    private Result result(ChangeCase change, Verdict verdict, String report) {
+    private Result recordResult(RandomChangeCase change, Verdict verdict, String report) {
         summary.computeIfAbsent(change.about(), _ -> new TreeMap<>()).merge(verdict, 1, Integer::sum);
         return new Result(verdict, report);
     }
 
     /** How many cases have had this verdict so far. */
-    int count(Verdict verdict) {
+    int countCasesWithVerdict(Verdict verdict) {
         return summary.values().stream()
                 .mapToInt(verdicts -> verdicts.getOrDefault(verdict, 0))
                 .sum();
@@ -119,8 +119,8 @@ final class ChangeOracle {
     }
 
     /** Runs the statements in one transaction. Returns the SQLSTATE and message of an error; empty on success. */
-    private String runPlainly(List<String> statements) throws SQLException {
-        Connection plain = databases.plain();
+    private String runPlainSql(List<String> statements) throws SQLException {
+        Connection plain = databases.plainSqlConnection();
         plain.setAutoCommit(false);
         try {
             TwinDatabases.execute(plain, statements);
@@ -135,13 +135,13 @@ final class ChangeOracle {
     }
 
     /** Runs a freno command in this JVM, and captures {@code System.out}, to which {@code freno change} prints. */
-    static CommandNode.Outcome run(List<String> command) {
+    static CommandNode.ExitCodeAndOutput runCapturingOutput(List<String> command) {
         PrintStream standard = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
-            CommandNode.Outcome outcome = CommandNode.runWithoutServer(command.toArray(String[]::new));
-            return new CommandNode.Outcome(
+            CommandNode.ExitCodeAndOutput outcome = CommandNode.runWithoutServer(command.toArray(String[]::new));
+            return new CommandNode.ExitCodeAndOutput(
                     outcome.exitCode(), printed.toString(StandardCharsets.UTF_8) + outcome.out(), outcome.err());
         } finally {
             System.setOut(standard);
@@ -149,12 +149,12 @@ final class ChangeOracle {
     }
 
     /** Describes the missing and unexpected rows of each table, with examples; empty if the tables are equal. */
-    static String differences(Map<String, List<String>> expected, Map<String, List<String>> found) {
+    static String describeDifferences(Map<String, List<String>> expected, Map<String, List<String>> found) {
         StringBuilder lines = new StringBuilder();
         expected.forEach((table, rows) -> {
             List<String> others = found.getOrDefault(table, List.of());
-            lines.append(differences(table + ": missing", without(rows, others)));
-            lines.append(differences(table + ": should not be there", without(others, rows)));
+            lines.append(describeDifferences(table + ": missing", subtractRows(rows, others)));
+            lines.append(describeDifferences(table + ": should not be there", subtractRows(others, rows)));
         });
         found.keySet().stream()
                 .filter(table -> !expected.containsKey(table))
@@ -162,14 +162,14 @@ final class ChangeOracle {
         return lines.toString();
     }
 
-    private static String differences(String what, List<String> rows) {
+    private static String describeDifferences(String what, List<String> rows) {
         return rows.isEmpty()
                 ? ""
                 : "  " + what + ", " + rows.size() + " rows: "
                         + String.join("; ", rows.subList(0, Math.min(rows.size(), DIFFERENCES))) + "\n";
     }
 
-    private static List<String> without(List<String> rows, List<String> others) {
+    private static List<String> subtractRows(List<String> rows, List<String> others) {
         Map<String, Integer> left = new HashMap<>();
         others.forEach(row -> left.merge(row, 1, Integer::sum));
         List<String> more = new ArrayList<>();
@@ -186,11 +186,11 @@ final class ChangeOracle {
      * {@code MYSQL} or {@code POSTGRESQL}, the first seed, and the number of cases.
      */
     public static void main(String[] arguments) throws Exception {
-        try (TwinDatabases databases = TwinDatabases.start(TwinDatabases.Kind.valueOf(arguments[0]))) {
+        try (TwinDatabases databases = TwinDatabases.start(TwinDatabases.ServerProduct.valueOf(arguments[0]))) {
             ChangeOracle oracle = new ChangeOracle(databases);
             long first = Long.parseLong(arguments[1]);
             for (long seed = first; seed < first + Long.parseLong(arguments[2]); seed++) {
-                Result result = oracle.judge(seed);
+                Result result = oracle.compareWithPlainSql(seed);
                 System.out.println("seed " + seed + ": " + result.verdict());
                 if (result.isFailure() || result.verdict() == Verdict.REFUSED) {
                     System.out.println(result.report());

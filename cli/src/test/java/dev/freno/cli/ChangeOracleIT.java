@@ -22,16 +22,16 @@ class ChangeOracleIT {
 
     @ParameterizedTest
     @EnumSource(names = "MYSQL", mode = EnumSource.Mode.EXCLUDE)
-    void change_ofAnyKind_leavesWhatThePlainStatementLeaves(TwinDatabases.Kind kind) throws Exception {
+    void change_ofAnyKind_leavesWhatThePlainStatementLeaves(TwinDatabases.ServerProduct kind) throws Exception {
         compare(kind);
     }
 
-    static void compare(TwinDatabases.Kind kind) throws Exception {
+    static void compare(TwinDatabases.ServerProduct kind) throws Exception {
         List<String> failures = new ArrayList<>();
         try (TwinDatabases databases = TwinDatabases.start(kind)) {
             ChangeOracle oracle = new ChangeOracle(databases);
             for (long seed = SEED; seed < SEED + CASES; seed++) {
-                ChangeOracle.Result result = oracle.judge(seed);
+                ChangeOracle.Result result = oracle.compareWithPlainSql(seed);
                 if (result.isFailure()) {
                     failures.add(result.report());
                 }
@@ -39,8 +39,9 @@ class ChangeOracleIT {
             System.out.println(oracle.summary());
             assertThat(failures).isEmpty();
             // freno cannot accept a case whose plain statement the server refuses, which is common on MySQL.
-            long possible = oracle.count(ChangeOracle.Verdict.SAME) + oracle.count(ChangeOracle.Verdict.REFUSED);
-            assertThat(oracle.count(ChangeOracle.Verdict.SAME))
+            long possible = oracle.countCasesWithVerdict(ChangeOracle.Verdict.SAME)
+                    + oracle.countCasesWithVerdict(ChangeOracle.Verdict.REFUSED);
+            assertThat(oracle.countCasesWithVerdict(ChangeOracle.Verdict.SAME))
                     .as("accepted cases of %d:%n%s", CASES, oracle.summary())
                     .isGreaterThanOrEqualTo((int) Math.max(CASES / 2, LEAST_ACCEPTED_SHARE * possible));
         }

@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Test;
 class ChangeOracleMySqlIT {
     @Test
     void change_ofAnyKind_leavesWhatThePlainStatementLeaves() throws Exception {
-        ChangeOracleIT.compare(TwinDatabases.Kind.MYSQL);
+        ChangeOracleIT.compare(TwinDatabases.ServerProduct.MYSQL);
     }
 }

@@ -186,7 +186,8 @@ class ChangePostgresIT {
     /** The address was printed as it was given, with the password. */
     @Test
     void change_thatAsksAService_doesNotShowItsPassword(@TempDir Path directory) {
-        try (FakeFreno freno = FakeFreno.ours().checks("change", "postgresql/main1", 200, 0.1, 1, "");
+        try (FakeFreno freno =
+                        FakeFreno.ofThisImplementation().respondToCheck("change", "postgresql/main1", 200, 0.1, 1, "");
                 FrenoProcess job = change(
                         directory,
                         "--freno",

@@ -23,18 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(LogsOnFailure.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ChangeRunContract {
-    private final TwinDatabases.Kind kind;
+    private final TwinDatabases.ServerProduct kind;
     private TwinDatabases databases;
     private FakeFreno service;
 
-    ChangeRunContract(TwinDatabases.Kind kind) {
+    ChangeRunContract(TwinDatabases.ServerProduct kind) {
         this.kind = kind;
     }
 
     @BeforeAll
     void startServer() throws SQLException {
         databases = TwinDatabases.start(kind);
-        service = FakeFreno.ours().checks("change", databases.storeType() + "/main1", 200, 0, 1, "");
+        service = FakeFreno.ofThisImplementation()
+                .respondToCheck("change", databases.storeType() + "/main1", 200, 0, 1, "");
     }
 
     @AfterAll
@@ -44,16 +45,16 @@ abstract class ChangeRunContract {
     }
 
     @BeforeEach
-    void fill() throws SQLException {
+    void fillTables() throws SQLException {
         execute("rollback"); // A failed test may have left a transaction open.
-        databases.fill(List.of(
+        databases.resetBothDatabases(List.of(
                 "create table orders (id int primary key, total int)",
                 "create table items (id int primary key, order_id int)",
                 "insert into orders values (1, 10), (2, 20), (3, 30), (4, 40)",
                 "insert into items values (1, 1), (2, 4)"));
     }
 
-    final FrenoProcess change(Path directory, String... work) {
+    final FrenoProcess startChangeCommand(Path directory, String... work) {
         return FrenoProcess.start(
                 directory,
                 Stream.concat(
@@ -63,11 +64,11 @@ abstract class ChangeRunContract {
     }
 
     final void execute(String sql) throws SQLException {
-        TwinDatabases.execute(databases.job(), List.of(sql));
+        TwinDatabases.execute(databases.jobConnection(), List.of(sql));
     }
 
     final long queryLong(String sql) {
-        try (Statement statement = databases.job().createStatement();
+        try (Statement statement = databases.jobConnection().createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             row.next();
             return row.getLong(1);
@@ -77,17 +78,17 @@ abstract class ChangeRunContract {
     }
 
     /** A condition that takes ten minutes for each row. */
-    final String slow() {
-        return kind == TwinDatabases.Kind.POSTGRESQL ? "pg_sleep(600) is not null" : "sleep(600) = 0";
+    final String slowCondition() {
+        return kind == TwinDatabases.ServerProduct.POSTGRESQL ? "pg_sleep(600) is not null" : "sleep(600) = 0";
     }
 
     /** Returns a slow condition that reads the job's own table, so that the job first collects the matching keys. */
-    final String slowSearch() {
-        return "total < (select * from (select avg(total) from orders) mean) and " + slow();
+    final String slowKeySearchCondition() {
+        return "total < (select * from (select avg(total) from orders) mean) and " + slowCondition();
     }
 
-    final void awaitSleeping(boolean isExpected) {
-        String sleeping = kind == TwinDatabases.Kind.POSTGRESQL
+    final void awaitSleepingStatement(boolean isExpected) {
+        String sleeping = kind == TwinDatabases.ServerProduct.POSTGRESQL
                 ? "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
                 : "select count(*) from information_schema.processlist where state = 'User sleep'";
         Eventually.eventually(
@@ -99,33 +100,40 @@ abstract class ChangeRunContract {
     /** Regression: the job ignored SIGTERM while it collected keys, and that query ran on for up to an hour. */
     @Test
     void sigterm_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
-        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slowSearch())) {
-            awaitSleeping(true);
+        try (FrenoProcess job =
+                startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
+            awaitSleepingStatement(true);
             job.terminate();
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
             assertThat(job.out())
                     .contains("Stopped at 0 %: 0 rows deleted. The same command continues from here.")
                     .doesNotContain("retrying", "could not cancel");
         }
-        awaitSleeping(false);
+        awaitSleepingStatement(false);
         assertThat(queryLong("select count(*) from orders")).isEqualTo(4);
     }
 
     @Test
     void sigterm_duringASlowCount_endsItOnTheServer(@TempDir Path directory) {
-        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slow())) {
-            awaitSleeping(true);
+        try (FrenoProcess job = startChangeCommand(directory, "--delete-from", "orders", "--where", slowCondition())) {
+            awaitSleepingStatement(true);
             job.terminate();
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
             assertThat(job.out()).doesNotContain("match", "could not cancel");
         }
-        awaitSleeping(false);
+        awaitSleepingStatement(false);
     }
 
     @Test
     void runTime_duringASlowDryRun_endsItOnTheServer(@TempDir Path directory) {
-        try (FrenoProcess job = change(
-                directory, "--dry-run", "--json", "--run-time=1s", "--delete-from=orders", "--where", slowSearch())) {
+        try (FrenoProcess job = startChangeCommand(
+                directory,
+                "--dry-run",
+                "--json",
+                "--run-time=1s",
+                "--delete-from=orders",
+                "--where",
+                slowKeySearchCondition())) {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.err())
                     .contains("Stopped before the end of the dry run")
@@ -133,7 +141,7 @@ abstract class ChangeRunContract {
             assertThat(job.out())
                     .startsWith("{\"Finished\":false,\"StoppedBy\":\"deadline\",\"Error\":null,\"DryRun\":true,");
         }
-        awaitSleeping(false);
+        awaitSleepingStatement(false);
     }
 
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
@@ -141,11 +149,11 @@ abstract class ChangeRunContract {
     void severalStatements_areReportedForEachTable(@TempDir Path directory) {
         String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
         String orders = "DELETE FROM orders WHERE total < 35 AND {chunk}";
-        try (FrenoProcess job = change(directory, "--dry-run", items, orders)) {
+        try (FrenoProcess job = startChangeCommand(directory, "--dry-run", items, orders)) {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.out()).contains("1 row would be deleted from items and 3 rows would be deleted from orders");
         }
-        try (FrenoProcess job = change(directory, "--quiet", "--json", items, orders)) {
+        try (FrenoProcess job = startChangeCommand(directory, "--quiet", "--json", items, orders)) {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.err()).isEmpty();
             assertThat(job.out()).hasLineCount(1).startsWith("""
@@ -166,7 +174,7 @@ abstract class ChangeRunContract {
         // after the commit, and sees that they match.
         execute("begin");
         execute("update orders set total = 0 where id in (1, 299, 300)");
-        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", "total < 15")) {
+        try (FrenoProcess job = startChangeCommand(directory, "--delete-from", "orders", "--where", "total < 15")) {
             Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 1 row matches"));
             execute("commit");
             assertThat(job.awaitExit()).as(job.logs()).isZero();

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Also has the tests of output that does not depend on the kind of database. */
 class ChangeRunMariaDbIT extends ChangeRunContract {
     ChangeRunMariaDbIT() {
-        super(TwinDatabases.Kind.MARIADB);
+        super(TwinDatabases.ServerProduct.MARIADB);
     }
 
     @Test
     void quiet_whenTheJobFails_printsTheLinesThatItHeldBack(@TempDir Path directory) throws SQLException {
         execute("alter table orders add check (total < 100)");
-        try (FrenoProcess job =
-                change(directory, "--quiet", "--json", "--update=orders", "--set=total = total * 3", "--where=true")) {
+        try (FrenoProcess job = startChangeCommand(
+                directory, "--quiet", "--json", "--update=orders", "--set=total = total * 3", "--where=true")) {
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
             assertThat(job.err()).containsSubsequence("asking ", "Stopped", "0 rows updated", "error: ", "CONSTRAINT");
             assertThat(job.out()).startsWith("{\"Finished\":false,\"StoppedBy\":\"error\",\"Error\":\"127.0.0.1");
@@ -36,7 +36,7 @@ class ChangeRunMariaDbIT extends ChangeRunContract {
         execute("select * from users where id = 400 for update"); // the job waits for this lock
         String duplicate = "exists (select 1 from users older where older.mail = users.mail and older.id < users.id)";
         String advised;
-        try (FrenoProcess job = change(directory, "--json", "--delete-from=users", "--where", duplicate)) {
+        try (FrenoProcess job = startChangeCommand(directory, "--json", "--delete-from=users", "--where", duplicate)) {
             Eventually.eventually(
                     "the key list", NodeFixture.SOON, () -> job.err().contains("200 rows match"));
             execute("commit");

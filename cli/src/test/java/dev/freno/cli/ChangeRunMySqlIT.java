@@ -5,6 +5,6 @@ import org.junit.jupiter.api.Tag;
 @Tag("mysql")
 class ChangeRunMySqlIT extends ChangeRunContract {
     ChangeRunMySqlIT() {
-        super(TwinDatabases.Kind.MYSQL);
+        super(TwinDatabases.ServerProduct.MYSQL);
     }
 }

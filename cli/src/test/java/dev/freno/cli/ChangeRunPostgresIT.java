@@ -10,16 +10,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ChangeRunPostgresIT extends ChangeRunContract {
     ChangeRunPostgresIT() {
-        super(TwinDatabases.Kind.POSTGRESQL);
+        super(TwinDatabases.ServerProduct.POSTGRESQL);
     }
 
     @Test
     void kill_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
-        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slowSearch())) {
-            awaitSleeping(true);
+        try (FrenoProcess job =
+                startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
+            awaitSleepingStatement(true);
             job.kill();
         }
-        awaitSleeping(false);
+        awaitSleepingStatement(false);
     }
 
     /** It ended with status 1, and a retry changed all rows a second time. */
@@ -27,7 +28,8 @@ class ChangeRunPostgresIT extends ChangeRunContract {
     void backfill_ofATableThatGetsInserts_succeeds_andMentionsTheSpace(@TempDir Path directory) throws SQLException {
         execute("begin");
         execute("select * from orders for update"); // the job waits for these locks
-        try (FrenoProcess job = change(directory, "--update=orders", "--set=total = total * 100", "--where=true")) {
+        try (FrenoProcess job =
+                startChangeCommand(directory, "--update=orders", "--set=total = total * 100", "--where=true")) {
             Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 4 rows match"));
             execute("insert into orders values (5, 0)");
             execute("commit");

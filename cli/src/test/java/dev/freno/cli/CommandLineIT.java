@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import java.io.IOException;
@@ -48,8 +48,8 @@ class CommandLineIT {
     }
 
     /** Most of the command can be seen without a process. */
-    private static Outcome outcome(int exitCode, String... arguments) {
-        Outcome outcome = CommandNode.runWithoutServer(arguments);
+    private static ExitCodeAndOutput outcome(int exitCode, String... arguments) {
+        ExitCodeAndOutput outcome = CommandNode.runWithoutServer(arguments);
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(exitCode);
         return outcome;
     }
@@ -123,9 +123,9 @@ class CommandLineIT {
     }
 
     private static void awaitLeading(FrenoProcess process, int port) {
-        Eventually.eventually(AskedNode.SOON, () -> {
+        Eventually.eventually(NodeUnderTest.SOON, () -> {
             assertThat(process.isAlive()).as(process.logs()).isTrue();
-            try (KeptConnection connection = new KeptConnection(port)) {
+            try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
                 assertThat(connection.get("/leader-check")).isEqualTo(200);
             }
         });
@@ -157,7 +157,7 @@ class CommandLineIT {
     void serve_whenDataOrPortAreTaken_failsAtOnceAndDisturbsNobody() throws IOException {
         Path config = NodeFixture.config(directory, FreePorts.allocate(), "", NodeFixture.NO_STORES);
         try (LocalNode node = LocalNode.start(config)) {
-            node.awaitLeading();
+            node.awaitLeadership();
             FrenoProcess sameData = ended(
                     1, "--http", "--config", config.toString(), "--http-port", Integer.toString(FreePorts.allocate()));
             assertThat(sameData.err())
@@ -176,7 +176,7 @@ class CommandLineIT {
             assertThat(samePort.err())
                     .contains("cannot listen on port " + node.port())
                     .doesNotContain("\tat ");
-            assertThat(node.status("/throttle-app/undisturbed")).isEqualTo(200);
+            assertThat(node.fetchStatus("/throttle-app/undisturbed")).isEqualTo(200);
         }
     }
 
@@ -209,7 +209,7 @@ class CommandLineIT {
     @Test
     void train_withTheCommandsJar_archivesTheClassesOfBoth() throws IOException {
         assumeThat(System.getProperty("freno.jar")).as("only a build has jars").isNotNull();
-        Path program = InstalledProgram.home();
+        Path program = InstalledProgram.installDirectory();
         assertThat(program.resolve("lib/freno.jsa")).isNotEmptyFile();
         assertThat(program.resolve("lib/commands.aot")).isNotEmptyFile();
         assertThat(program.resolve("lib/change.aot")).isNotEmptyFile();

@@ -27,19 +27,19 @@ public final class CommandNode {
     private final LocalNode server;
 
     /** The exit code, standard output and standard error of a command. */
-    public record Outcome(int exitCode, String out, String err) {}
+    public record ExitCodeAndOutput(int exitCode, String out, String err) {}
 
     private CommandNode(String anonymous) throws IOException {
         directory = Files.createTempDirectory(SharedTestCluster.cluster().directory(), "commands-");
         String token = Credentials.newToken(new SecureRandom());
         tokenFile = Files.writeString(directory.resolve("token"), token + "\n");
         Path config = Files.writeString(
-                directory.resolve("freno.conf.json"), configuration(SharedTestCluster.cluster(), anonymous, token));
+                directory.resolve("freno.conf.json"), configurationJson(SharedTestCluster.cluster(), anonymous, token));
         server = LocalNode.start(config);
         Runtime.getRuntime().addShutdownHook(new Thread(server::close));
     }
 
-    private String configuration(MariaDbCluster lab, String anonymous, String token) {
+    private String configurationJson(MariaDbCluster lab, String anonymous, String token) {
         return """
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "Anonymous": "%s",
              "tokens": {"ops": {"sha256": "%s", "level": "operate"}},
@@ -77,7 +77,9 @@ public final class CommandNode {
             Eventually.eventually(
                     "main1 takes writes",
                     NodeFixture.SOON,
-                    () -> started.operate("check", "-a", "test", "-s", "main1").exitCode() == 0);
+                    () -> started.runAsOperator("check", "-a", "test", "-s", "main1")
+                                    .exitCode()
+                            == 0);
             return started;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -97,17 +99,17 @@ public final class CommandNode {
     }
 
     /** Runs a command in this JVM against this node, with a token of the access level {@code operate}. */
-    Outcome operate(String... arguments) {
-        return run(with(arguments, "--token-file", tokenFile.toString()));
+    ExitCodeAndOutput runAsOperator(String... arguments) {
+        return runAnonymously(insertOptions(arguments, "--token-file", tokenFile.toString()));
     }
 
     /** Runs a command in this JVM against this node, without a login. */
-    Outcome run(String... arguments) {
-        return runWithoutServer(with(arguments, "--server", url()));
+    ExitCodeAndOutput runAnonymously(String... arguments) {
+        return runWithoutServer(insertOptions(arguments, "--server", url()));
     }
 
     /** Inserts options after the command's name, because the last arguments may belong to a child command. */
-    private static String[] with(String[] arguments, String... options) {
+    private static String[] insertOptions(String[] arguments, String... options) {
         return Stream.of(
                         Stream.of(arguments).limit(1),
                         Stream.of(options),
@@ -116,13 +118,13 @@ public final class CommandNode {
                 .toArray(String[]::new);
     }
 
-    public static Outcome runWithoutServer(String... arguments) {
+    public static ExitCodeAndOutput runWithoutServer(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Freno.commandLine(arguments)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);
-        return new Outcome(exitCode, out.toString(), err.toString());
+        return new ExitCodeAndOutput(exitCode, out.toString(), err.toString());
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.access.AccessFile;
@@ -28,11 +28,11 @@ class ConfigReloadIT {
         Files.writeString(node.config(), Files.readString(node.config()).replace(from, to));
     }
 
-    private static Outcome reload(int exitCode, NodeFixture node, String... more) {
+    private static ExitCodeAndOutput reload(int exitCode, NodeFixture node, String... more) {
         List<String> line = new ArrayList<>(
                 List.of("config", "reload", "--config", node.config().toString()));
         line.addAll(List.of(more));
-        Outcome outcome = CommandNode.runWithoutServer(line.toArray(String[]::new));
+        ExitCodeAndOutput outcome = CommandNode.runWithoutServer(line.toArray(String[]::new));
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(exitCode);
         return outcome;
     }
@@ -42,7 +42,7 @@ class ConfigReloadIT {
         try (NodeFixture node = NodeFixture.start(directory, """
             {"ThrottleThreshold": 1, "Clusters": {"one": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}
             """)) {
-            node.awaitLeading();
+            node.awaitLeadership();
             replace(node, "\"one\"", "\"two\"");
             String pid = Long.toString(node.process().pid());
             assertThat(new ProcessBuilder("kill", "-HUP", pid).start().waitFor())
@@ -65,15 +65,15 @@ class ConfigReloadIT {
     @Test
     void reload_ofAFileThatTheNodeDoesNotHave_isAnError() throws IOException {
         try (NodeFixture node = NodeFixture.start(directory, "{\"Clusters\": {}}")) {
-            node.awaitLeading();
+            node.awaitLeadership();
             Path other = directory.resolve("other.json");
             Files.copy(node.config(), other);
-            Outcome ofOther = CommandNode.runWithoutServer("config", "reload", "--config", other.toString());
+            ExitCodeAndOutput ofOther = CommandNode.runWithoutServer("config", "reload", "--config", other.toString());
             assertThat(ofOther.exitCode()).isEqualTo(1);
             assertThat(ofOther.err()).contains("another configuration, " + node.config());
 
             Files.writeString(other, "{,");
-            Files.createSymbolicLink(directory.resolve("freno"), node.data());
+            Files.createSymbolicLink(directory.resolve("freno"), node.dataDirectory());
             FrenoProcess ofBroken = FrenoProcess.start(
                     List.of("env", "XDG_STATE_HOME=" + directory),
                     directory,
@@ -103,7 +103,7 @@ class ConfigReloadIT {
                     "it serves", NodeFixture.SOON, () -> node.process().logs().contains("serving 0 stores"));
             reload(0, node);
 
-            Files.delete(node.data().resolve("local-access"));
+            Files.delete(node.dataDirectory().resolve("local-access"));
             assertThat(reload(1, node).err()).contains("set $FRENO_TOKEN");
 
             List<String> byToken = List.of("env", "FRENO_TOKEN=" + token);

@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.freno.cli.CountingFreno.Question;
+import dev.freno.cli.ConnectionCountingFreno.ReceivedCheck;
 import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,19 +91,19 @@ class CostOfAskingIT {
     private Path directory;
 
     /** Runs a job to its end, which says nothing meanwhile, and returns what it printed. */
-    private List<String> run(String language, String job, CountingFreno freno) throws IOException {
-        assumeTrue(JobDirectory.canRun(language));
-        JobDirectory jobs = new JobDirectory(directory);
+    private List<String> run(String language, String job, ConnectionCountingFreno freno) throws IOException {
+        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ClientScriptRunner jobs = new ClientScriptRunner(directory);
         try (ChildProcess program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
-            assertThat(program.awaitSuccessfulExit(AskedNode.SOON))
+            assertThat(program.awaitSuccessfulExit(NodeUnderTest.SOON))
                     .as(program::logTail)
                     .isTrue();
             assertThat(program.logTail()).isEmpty();
-            return jobs.printed("job");
+            return jobs.readOutputLines("job");
         }
     }
 
-    private void askOften(String language, String store, CountingFreno freno) throws IOException {
+    private void askOften(String language, String store, ConnectionCountingFreno freno) throws IOException {
         assertThat(run(language, JOBS.get(language).replace("STORE", store), freno))
                 .isEqualTo(Collections.nCopies(CALLS / 2, NOTHING.get(language)));
     }
@@ -112,44 +112,44 @@ class CostOfAskingIT {
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void job_whenTheStoreIsFine_asksSeldom(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.keepingConnections()) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "fine", freno);
 
-            assertThat(freno.questions()).hasSizeLessThan(FEW);
+            assertThat(freno.receivedChecks()).hasSizeLessThan(FEW);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void job_whenTheStoreIsNearItsThreshold_asksEachTimeOverTheSameConnection(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.keepingConnections()) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "near", freno);
 
-            assertThat(freno.questions()).hasSize(CALLS);
-            assertThat(freno.connections()).isLessThan(FEW);
+            assertThat(freno.receivedChecks()).hasSize(CALLS);
+            assertThat(freno.connectionCount()).isLessThan(FEW);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void job_whenARequiredStoreIsNearItsThreshold_asksEachTime(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.keepingConnections()) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "requires", freno);
 
-            assertThat(freno.questions()).hasSize(CALLS);
+            assertThat(freno.receivedChecks()).hasSize(CALLS);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void job_whenItsConnectionIsClosed_asksOnceMoreOverANewOne(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.closingAfter(10)) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.closingAfterResponses(10)) {
             askOften(language, "near", freno);
 
-            assertThat(freno.questions())
+            assertThat(freno.receivedChecks())
                     .hasSize(CALLS)
                     .noneMatch(question -> question.path().contains("wait"));
-            assertThat(freno.connections()).isLessThan(FEW);
+            assertThat(freno.connectionCount()).isLessThan(FEW);
         }
     }
 
@@ -157,22 +157,24 @@ class CostOfAskingIT {
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void job_whenTheNodeBehindItsConnectionHasNoLeader_findsAnother(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.withLostNode()) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.withLeaderlessFirstNode()) {
             askOften(language, "fine", freno);
 
-            assertThat(freno.questions().stream().map(Question::connection)).containsOnlyOnce(1);
+            assertThat(freno.receivedChecks().stream().map(ReceivedCheck::connection))
+                    .containsOnlyOnce(1);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby"})
     void job_thatForks_sharesNoConnectionWithItsChild(String language) throws IOException {
-        try (CountingFreno freno = CountingFreno.keepingConnections()) {
+        try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             run(language, FORKS.get(language), freno);
 
-            List<Question> kinds = freno.questions().stream().distinct().toList();
-            assertThat(kinds).extracting(Question::connection).doesNotHaveDuplicates();
-            assertThat(kinds).extracting(Question::store).contains("near", "requires");
+            List<ReceivedCheck> kinds =
+                    freno.receivedChecks().stream().distinct().toList();
+            assertThat(kinds).extracting(ReceivedCheck::connection).doesNotHaveDuplicates();
+            assertThat(kinds).extracting(ReceivedCheck::store).contains("near", "requires");
             assertThat(kinds).hasSizeLessThan(FEW);
         }
     }

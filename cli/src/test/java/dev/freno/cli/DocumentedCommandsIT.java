@@ -115,12 +115,12 @@ class DocumentedCommandsIT {
 
     @AfterEach
     void forget() {
-        node.operate("unthrottle", "archiver");
+        node.runAsOperator("unthrottle", "archiver");
     }
 
     /** Wherever a page says that the node is, it is the one here. What serves is ended as soon as it does. */
     private String freno() {
-        String java = InstalledProgram.command().stream()
+        String java = InstalledProgram.commandLine().stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
         return """

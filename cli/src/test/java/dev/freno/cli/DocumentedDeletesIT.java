@@ -39,7 +39,7 @@ class DocumentedDeletesIT {
     @ValueSource(strings = {"python", "ruby", "sh"})
     void job_afterAHold_goesOnWithWhatIsThereNow(String language, @TempDir Path directory) throws IOException {
         try (ChildProcess driver = ChildProcess.start(DRIVERS.get(language), directory.resolve("driver"))) {
-            assumeTrue(driver.awaitSuccessfulExit(AskedNode.SOON)
+            assumeTrue(driver.awaitSuccessfulExit(NodeUnderTest.SOON)
                     && driver.logTail().contains("here"));
         }
         String name = "deletes_" + language;
@@ -47,10 +47,10 @@ class DocumentedDeletesIT {
         server.execute("create table " + name + ".orders (id int primary key, created date not null, key (created))");
         server.execute(
                 "insert into %1$s.orders select seq, '2020-01-01' from %1$s.seq_1_to_%2$d".formatted(name, ROWS));
-        node.operate("throttle", name);
-        try (ChildProcess job = new JobDirectory(directory)
+        node.runAsOperator("throttle", name);
+        try (ChildProcess job = new ClientScriptRunner(directory)
                 .start("job", language, job(language, name), List.of("FRENO_URL=" + node.url(), DEBIAN_PYTHON))) {
-            eventually("it waits", AskedNode.SOON, job::logTail, log -> log.contains("must wait on main1"));
+            eventually("it waits", NodeUnderTest.SOON, job::logTail, log -> log.contains("must wait on main1"));
 
             server.execute("update " + name + ".orders set created = '2030-01-01' where id <= 300");
             server.execute("alter table " + name + ".orders wait 10 comment 'changed during the wait'");
@@ -59,9 +59,11 @@ class DocumentedDeletesIT {
             if (connection > 0) {
                 server.execute("kill " + connection);
             }
-            node.operate("unthrottle", name);
+            node.runAsOperator("unthrottle", name);
 
-            assertThat(job.awaitSuccessfulExit(AskedNode.SOON)).as(job::logTail).isTrue();
+            assertThat(job.awaitSuccessfulExit(NodeUnderTest.SOON))
+                    .as(job::logTail)
+                    .isTrue();
             assertThat(server.queryLong("select count(*) from " + name + ".orders"))
                     .as(job::logTail)
                     .isEqualTo(300);

@@ -34,7 +34,7 @@ class DocumentedJobsIT {
     private static final String ARCHIVER = "pt-archiver --source";
 
     /** Some seventy programs start at once. */
-    private static final Duration SOON = AskedNode.SOON;
+    private static final Duration SOON = NodeUnderTest.SOON;
 
     /**
      * They ask for two stores when to come back, and then wait for some seconds; and what they print. In Python, a limit that the job had set with an alarm
@@ -98,9 +98,9 @@ class DocumentedJobsIT {
     @TempDir
     private static Path directory;
 
-    private static JobDirectory jobs;
+    private static ClientScriptRunner jobs;
     private static CommandNode node;
-    private static NotFreno notFreno;
+    private static MisbehavingServer notFreno;
 
     record Job(String language, String text) {
         boolean isArchiver() {
@@ -149,14 +149,14 @@ class DocumentedJobsIT {
                 // One node is gone.
                 case ALLOWED -> "http://localhost:" + FreePorts.allocate() + "," + node.url();
                 case HELD -> CommandNode.shared().url();
-                case REDIRECTED -> notFreno.proxy();
-                case ALWAYS_200 -> notFreno.friendly();
-                case HALF_AN_ANSWER -> notFreno.half();
+                case REDIRECTED -> notFreno.loginRedirectUrl();
+                case ALWAYS_200 -> notFreno.bogusOkResponseUrl();
+                case HALF_AN_ANSWER -> notFreno.truncatedResponseUrl();
                 case WRONG_PORT -> "http://localhost:" + FreePorts.allocate();
-                case WRONG_LOGIN -> notFreno.busy("" + run);
-                case SUSPENDED -> notFreno.suspending("" + run);
-                case CHANGING -> notFreno.changing("" + run);
-                case QUEUE -> notFreno.later();
+                case WRONG_LOGIN -> notFreno.overloadedThenUnauthorizedUrl("" + run);
+                case SUSPENDED -> notFreno.suspendingJobUrl("" + run);
+                case CHANGING -> notFreno.changingResponsesUrl("" + run);
+                case QUEUE -> notFreno.retryAfterUrl();
                 case BEHIND, WRONG_STORE, NO_LOGIN -> node.url();
             };
         }
@@ -190,9 +190,9 @@ class DocumentedJobsIT {
     @BeforeAll
     static void start() throws IOException {
         node = CommandNode.start("none");
-        notFreno = new NotFreno();
-        jobs = new JobDirectory(directory);
-        CommandNode.shared().operate("throttle", "archiver", "--reason", "backups are late");
+        notFreno = new MisbehavingServer();
+        jobs = new ClientScriptRunner(directory);
+        CommandNode.shared().runAsOperator("throttle", "archiver", "--reason", "backups are late");
         for (Job job : documented()) {
             for (Situation situation : Situation.values()) {
                 boolean fits =
@@ -224,7 +224,7 @@ class DocumentedJobsIT {
     private static void start(Job job, Situation situation) throws IOException {
         Run run = new Run(RUNS.size(), job, situation);
         RUNS.add(run);
-        if (JobDirectory.canRun(job.language)) {
+        if (ClientScriptRunner.canRunLanguage(job.language)) {
             String url = situation.url(run.number);
             String token = situation == Situation.NO_LOGIN || situation == Situation.HELD
                     ? ""
@@ -237,7 +237,7 @@ class DocumentedJobsIT {
                     // The token as a file from Windows has it: errors about such a header would show it.
                     List.of("FRENO_URL=" + url, "FRENO_TOKEN=" + token + "\r", "FRENO_APP=archiver"));
             STARTED.put(run, program);
-            notFreno.suspend("" + run.number, program);
+            notFreno.registerProcessToSuspend("" + run.number, program);
         }
     }
 
@@ -262,7 +262,7 @@ class DocumentedJobsIT {
         for (Run run : RUNS) {
             SharedTestCluster.cluster().primary().execute("drop database if exists " + run.name());
         }
-        CommandNode.shared().operate("unthrottle", "archiver");
+        CommandNode.shared().runAsOperator("unthrottle", "archiver");
         notFreno.close();
     }
 
@@ -289,7 +289,7 @@ class DocumentedJobsIT {
     }
 
     private static ChildProcess started(Run run) {
-        assumeTrue(JobDirectory.canRun(run.job.language));
+        assumeTrue(ClientScriptRunner.canRunLanguage(run.job.language));
         return Objects.requireNonNull(STARTED.get(run));
     }
 
@@ -299,7 +299,7 @@ class DocumentedJobsIT {
                         - SharedTestCluster.cluster()
                                 .primary()
                                 .queryLong("select count(*) from " + run.name() + ".orders")
-                : jobs.printed(run.name()).stream()
+                : jobs.readOutputLines(run.name()).stream()
                         .filter(line -> line.startsWith("delete chunk"))
                         .count();
     }
@@ -357,6 +357,6 @@ class DocumentedJobsIT {
         ChildProcess job = started(run);
         eventually("it gives up", SOON, () -> !job.isAlive());
         assertThat(job.logTail()).contains("queue must wait on behind: Threshold exceeded (r1)");
-        assertThat(jobs.printed(run.name())).isEqualTo(QUEUES.get(run.job));
+        assertThat(jobs.readOutputLines(run.name())).isEqualTo(QUEUES.get(run.job));
     }
 }

@@ -11,10 +11,10 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.RaftPeerState;
-import dev.freno.server.group.mysql.BackendReport;
-import dev.freno.server.group.mysql.BackendReport.Lease;
-import dev.freno.server.group.mysql.BackendReport.NodeHeartbeat;
-import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.group.mysql.MySqlBackendStatus;
+import dev.freno.server.group.mysql.MySqlBackendStatus.Lease;
+import dev.freno.server.group.mysql.MySqlBackendStatus.NodeHeartbeat;
+import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -173,7 +173,7 @@ class DocumentedOutputTest {
     private static String run(FakeFreno node, String command, String... arguments) {
         List<String> words = new ArrayList<>(List.of(command, "--server", node.url()));
         words.addAll(List.of(arguments));
-        CommandNode.Outcome outcome = CommandNode.runWithoutServer(words.toArray(String[]::new));
+        CommandNode.ExitCodeAndOutput outcome = CommandNode.runWithoutServer(words.toArray(String[]::new));
         assertThat(outcome.err()).isEmpty();
         return outcome.out();
     }
@@ -189,7 +189,7 @@ class DocumentedOutputTest {
     }
 
     private String statusWithHosts() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Stores": [{"Name": "mysql/shop", "Short": "shop", "Threshold": 1, "Unit": "s", "Reason": "OK",
                              "Value": 0.012, "Load": 0.012, "Waiting": [],
@@ -200,13 +200,14 @@ class DocumentedOutputTest {
     }
 
     private String status() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node =
+                FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "THRESHOLD_EXCEEDED",
                              "Message": "Threshold exceeded", "Since": 1767322865000, "Value": 2.71, "Load": 2.71,
                              "Host": "replica-2:3306", "Waiting": ["archiver", "report"]},
                             {"Name": "mysql/main2", "Short": "main2", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.2,
-                             "Load": 0.2, "Waiting": []}]}""").says("/history/apps", """
+                             "Load": 0.2, "Waiting": []}]}""").respondWith("/history/apps", """
                 {"Held": [{"App": "archiver", "Store": "mysql/main1", "HeldMillis": 2220000, "LongestMillis": 1320000,
                            "Cause": "mostly by replica-2:3306"},
                           {"App": "report", "Store": "mysql/main1", "HeldMillis": 180000, "LongestMillis": 180000,
@@ -216,7 +217,8 @@ class DocumentedOutputTest {
     }
 
     private String explain() {
-        try (FakeFreno node = FakeFreno.ours().says("/explain/archiver/mysql/main1", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/explain/archiver/mysql/main1", """
                 {"StatusCode": 429, "Reason": "THRESHOLD_EXCEEDED",
                  "Text": "archiver must wait on main1: replica-2:3306 is 2.71 s behind, the threshold is 1 s.",
                  "Advice": "%s",
@@ -227,7 +229,7 @@ class DocumentedOutputTest {
                  replica-2:3306 is 2.71 s behind, asked 12 ms ago."},
                            {"Step": "situation", "Text": "The situation is 'steady': writes go to primary:3306."},
                            {"Step": "inventory", "Text": "The hosts come from the configuration: 2, as of 2.3 s ago."}]}""".formatted(
-                        RefusalAdvice.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
+                        RefusalCauseAndRemedy.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");
         }
     }
@@ -240,14 +242,16 @@ class DocumentedOutputTest {
     }
 
     private String throttle() {
-        try (FakeFreno node = FakeFreno.ours().says("/throttle-app/archiver", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/throttle-app/archiver", """
                         {"StatusCode":200,"Message":"OK","Done":"archiver is throttled, until %s."}""".formatted(today(14, 32, 5)))) {
             return run(node, "throttle", "archiver", "--for", "30m", "--reason", "locks on orders");
         }
     }
 
     private String throttled() {
-        try (FakeFreno node = FakeFreno.ours().says("/rules", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/rules", """
                 {"Throttles": [{"App": "archiver", "Ratio": 1, "ExpireAt": "%s", "By": "alice", "Reason": "locks on orders"}],
                  "SkippedHosts": [{"Host": "replica2.example.com", "ExpireAt": "%s", "By": "bob", "Reason": "is being rebuilt"}],
                  "Exemptions": []}""".formatted(today(14, 32, 5), today(15, 0, 0)))) {
@@ -256,8 +260,8 @@ class DocumentedOutputTest {
     }
 
     private String events() {
-        try (FakeFreno node =
-                FakeFreno.ours().says("/events", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/events", """
                 {"Events": [{"At": "%s", "Text": "archiver is throttled, until %s", "By": "alice", "Reason": "locks on orders"},
                             {"At": "%s", "Text": "mysql/main1 refuses writes: replica-2:3306 is at 1.02 s, the threshold is 1 s"}]}""".formatted(today(14, 2, 5), today(14, 32, 5), today(13, 59, 11)))) {
             return run(node, "events", "--since", "2h");
@@ -265,7 +269,7 @@ class DocumentedOutputTest {
     }
 
     private String whatIf() {
-        try (FakeFreno node = FakeFreno.ours().says("/what-if/mysql/main1", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/what-if/mysql/main1", """
                 {"From": "2026-01-01T03:04:05Z", "To": "2026-01-02T03:04:05Z", "Metric": "default", "Unit": "s", "Threshold": 0.5,
                  "InForce": 1, "BoundText": "That is an upper bound: apps that are held write less, and cause less lag.",
                  "Apps": [{"App": "archiver", "Was": {"HeldMillis": 2400000},
@@ -303,18 +307,18 @@ class DocumentedOutputTest {
     }
 
     private String compare() {
-        return ComparisonSample.print(OLD);
+        return ComparisonSample.renderSampleOutput(OLD);
     }
 
     private String importRules() {
         String soon = Instant.now().plus(Duration.ofMinutes(30)).toString();
         String later = Instant.now().plus(Duration.ofMinutes(60)).toString();
-        try (FakeFreno original = FakeFreno.original();
-                FakeFreno node = FakeFreno.ours()) {
-            original.says("/throttled-apps", """
+        try (FakeFreno original = FakeFreno.ofOriginalGoFreno();
+                FakeFreno node = FakeFreno.ofThisImplementation()) {
+            original.respondWith("/throttled-apps", """
                     {"abusing-app":{"ExpireAt":"2036-12-16T21:31:19.274290178Z","Ratio":1},
                      "archiver":{"ExpireAt":"%s","Ratio":0.5},"report":{"ExpireAt":"%s","Ratio":1}}""".formatted(soon, later));
-            original.says("/skipped-hosts", "{\"db9\":\"" + later + "\"}");
+            original.respondWith("/skipped-hosts", "{\"db9\":\"" + later + "\"}");
             return run(node, "import-rules", "--from", original.url()).replace(original.url(), OLD);
         }
     }
@@ -355,7 +359,7 @@ class DocumentedOutputTest {
         String domain = "us-east-1/production";
         String first = "freno1.example.com:9777";
         StringWriter out = new StringWriter();
-        BackendReport report = new BackendReport(
+        MySqlBackendStatus report = new MySqlBackendStatus(
                 "mysql.example.com:3306",
                 domain,
                 List.of(new Lease(domain, first, 0, true)),

@@ -35,18 +35,18 @@ class DocumentedQueuesIT {
     }
 
     private List<String> printed(String language, String text, String store) throws IOException {
-        assumeTrue(JobDirectory.canRun(language));
-        JobDirectory jobs = new JobDirectory(directory);
-        try (NotFreno freno = new NotFreno();
+        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ClientScriptRunner jobs = new ClientScriptRunner(directory);
+        try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(
                         "job",
                         language,
                         text.replace("postgresql/orders", "postgresql/" + store),
-                        List.of("FRENO_URL=" + freno.later()))) {
+                        List.of("FRENO_URL=" + freno.retryAfterUrl()))) {
             assertThat(job.awaitSuccessfulExit(Eventually.DEFAULT_TIMEOUT))
                     .as(job::logTail)
                     .isTrue();
-            return jobs.printed("job");
+            return jobs.readOutputLines("job");
         }
     }
 

@@ -42,26 +42,26 @@ public final class FakeFreno implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        says("/consensus/status", """
+        respondWith("/consensus/status", """
                 {"ServiceID":"10.1.0.1:10008","Healthy":true,"IsLeader":true,"Leader":"10.1.0.1:10008","State":"Leader",\
                 "Domain":"","ShareDomain":"","ShareDomainServices":null,"ShareDomainServicesList":null,\
                 "HealthyDomainServicesList":null%s}""".formatted(moreStatus));
-        says("/throttled-apps", "{}");
-        says("/skipped-hosts", "{}");
-        says("/recent-apps/60", "{}");
-        server.createContext("/", this::answer);
+        respondWith("/throttled-apps", "{}");
+        respondWith("/skipped-hosts", "{}");
+        respondWith("/recent-apps/60", "{}");
+        server.createContext("/", this::handleRequest);
         server.start();
     }
 
     /** Starts a fake of the original Go freno, which has a built-in throttle for {@code abusing-app}. */
-    public static FakeFreno original() {
-        return new FakeFreno("").says("/throttled-apps", """
+    public static FakeFreno ofOriginalGoFreno() {
+        return new FakeFreno("").respondWith("/throttled-apps", """
                         {"abusing-app":{"ExpireAt":"2036-12-16T21:31:19.274290178Z","Ratio":1}}""");
     }
 
     /** Starts a fake of this implementation of freno, without any rules. */
-    public static FakeFreno ours() {
-        return new FakeFreno(",\"Forced\":false").says("/rules", "{\"Throttles\":[],\"SkippedHosts\":[]}");
+    public static FakeFreno ofThisImplementation() {
+        return new FakeFreno(",\"Forced\":false").respondWith("/rules", "{\"Throttles\":[],\"SkippedHosts\":[]}");
     }
 
     public String url() {
@@ -69,28 +69,28 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** Returns the method, path and query of each POST and DELETE request received. */
-    public List<String> commands() {
+    public List<String> receivedWriteRequests() {
         return commands;
     }
 
     /** Returns the path and query of each request received, other than POST and DELETE. */
-    public List<String> questions() {
+    public List<String> receivedReadRequests() {
         return questions;
     }
 
     /** Returns the distinct {@code Authorization} headers received. */
-    public Set<String> logins() {
+    public Set<String> receivedAuthorizationHeaders() {
         return logins;
     }
 
     /** Answers this path with status 200. */
-    public FakeFreno says(String path, String json) {
+    public FakeFreno respondWith(String path, String json) {
         answers.put(path, new Answer(200, JSON, json + "\n"));
         return this;
     }
 
     /** Queues responses for the next requests to a path. Each body is sent once, with its {@code StatusCode}. */
-    public FakeFreno saysFirst(String path, String... bodies) {
+    public FakeFreno queueResponses(String path, String... bodies) {
         Queue<Answer> queue = new ConcurrentLinkedQueue<>();
         for (String body : bodies) {
             queue.add(new Answer(
@@ -103,7 +103,8 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** Sets the response to checks of this app and store. */
-    public FakeFreno checks(String app, String store, int status, double value, double threshold, String message) {
+    public FakeFreno respondToCheck(
+            String app, String store, int status, double value, double threshold, String message) {
         answers.put("/check/" + app + "/" + store, new Answer(status, JSON, """
                 {"StatusCode":%d,"Value":%s,"Threshold":%s,"Message":"%s"}
                 """.formatted(
@@ -112,7 +113,7 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** Makes requests to throttle this app fail with HTTP 400. */
-    public FakeFreno refuses(String app, String message) {
+    public FakeFreno rejectThrottleRequests(String app, String message) {
         answers.put(
                 "/throttle-app/" + app,
                 new Answer(400, JSON, "{\"StatusCode\":400,\"Message\":\"" + message + "\"}\n"));
@@ -120,14 +121,14 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     /** Makes all requests to this path fail with HTTP 401. */
-    public FakeFreno wantsLogin(String path) {
+    public FakeFreno respondUnauthorized(String path) {
         answers.put(
                 path,
                 new Answer(401, JSON, "{\"StatusCode\":401,\"Message\":\"log in as somebody who may observe\"}\n"));
         return this;
     }
 
-    private void answer(HttpExchange call) throws IOException {
+    private void handleRequest(HttpExchange call) throws IOException {
         String path = call.getRequestURI().getPath();
         logins.addAll(call.getRequestHeaders().getOrDefault("Authorization", List.of()));
         boolean isCommand = List.of("POST", "DELETE").contains(call.getRequestMethod());
@@ -138,7 +139,7 @@ public final class FakeFreno implements AutoCloseable {
         }
         Answer first =
                 firstAnswers.getOrDefault(path, new ConcurrentLinkedQueue<>()).poll();
-        Answer answer = first != null ? first : answers.getOrDefault(path, otherwise(path, isCommand));
+        Answer answer = first != null ? first : answers.getOrDefault(path, defaultResponse(path, isCommand));
         byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
         try (call) {
             call.getResponseHeaders().add("Content-Type", answer.type());
@@ -150,7 +151,7 @@ public final class FakeFreno implements AutoCloseable {
         }
     }
 
-    private static Answer otherwise(String path, boolean isCommand) {
+    private static Answer defaultResponse(String path, boolean isCommand) {
         if (isCommand) {
             return new Answer(200, JSON, "{\"StatusCode\":200,\"Message\":\"OK\"}\n");
         }

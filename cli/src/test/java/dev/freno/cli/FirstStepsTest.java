@@ -47,7 +47,7 @@ class FirstStepsTest {
     @Test
     void missingCommand_saysHowToGetIt() {
         CommandLine missing =
-                new CommandLine(new ExtraCommand.NotInstalledCommand()).setErr(new PrintWriter(err, true));
+                new CommandLine(new ExtraCommand.MissingCommandPlaceholder()).setErr(new PrintWriter(err, true));
         assertThat(missing.execute("--keep", "x")).isEqualTo(1);
         assertThat(err.toString())
                 .contains(

@@ -96,7 +96,7 @@ class FlagWordsTest {
     void help_ofEachCommand_isThere() {
         Freno.commandLine().getSubcommands().forEach((name, command) -> {
             boolean isHere =
-                    !(command.getCommand() instanceof ExtraCommand.NotInstalledCommand) && !name.equals("help");
+                    !(command.getCommand() instanceof ExtraCommand.MissingCommandPlaceholder) && !name.equals("help");
             if (isHere && !command.getCommandSpec().usageMessage().hidden()) {
                 assertThat(run(name, "--help")).as(name).isZero();
             }

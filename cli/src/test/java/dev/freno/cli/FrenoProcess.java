@@ -48,7 +48,7 @@ public final class FrenoProcess implements AutoCloseable {
     /** Starts the command through a wrapper command, such as {@code env}. */
     static FrenoProcess start(List<String> by, Path directory, String... arguments) {
         List<String> line = new ArrayList<>(by);
-        line.addAll(InstalledProgram.command());
+        line.addAll(InstalledProgram.commandLine());
         line.addAll(Arrays.asList(arguments));
         try {
             Path out = Files.createTempFile(directory, "out-", ".log");
@@ -96,11 +96,11 @@ public final class FrenoProcess implements AutoCloseable {
 
     /** Sends SIGINT, as Ctrl-C does, without waiting for the process to exit. */
     void interrupt() {
-        signal("INT");
+        sendSignal("INT");
     }
 
     /** Sends a signal such as {@code STOP}, without waiting for the signal to take effect. */
-    void signal(String name) {
+    void sendSignal(String name) {
         try {
             new ProcessBuilder("/bin/sh", "-c", "kill -s \"$1\" \"$2\"", "sh", name, Long.toString(pid()))
                     .start()
@@ -120,7 +120,7 @@ public final class FrenoProcess implements AutoCloseable {
 
     /** Resident memory in MiB. */
     long residentMebibytes() {
-        return read(Path.of("/proc/" + pid() + "/status"))
+        return readFile(Path.of("/proc/" + pid() + "/status"))
                         .lines()
                         .filter(line -> line.startsWith("VmRSS:"))
                         .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
@@ -130,11 +130,11 @@ public final class FrenoProcess implements AutoCloseable {
     }
 
     String out() {
-        return read(out);
+        return readFile(out);
     }
 
     String err() {
-        return read(err);
+        return readFile(err);
     }
 
     String logs() {
@@ -142,7 +142,7 @@ public final class FrenoProcess implements AutoCloseable {
     }
 
     /** Returns the output of all processes that have run since the previous call. */
-    static String logsOfAll() {
+    static String logsOfAllProcesses() {
         StringBuilder logs = new StringBuilder();
         for (FrenoProcess process : STARTED) {
             logs.append(Files.exists(process.out) ? process.logs() : "").append('\n');
@@ -151,7 +151,7 @@ public final class FrenoProcess implements AutoCloseable {
         return logs.toString();
     }
 
-    private static String read(Path file) {
+    private static String readFile(Path file) {
         try {
             return Files.readString(file);
         } catch (IOException e) {

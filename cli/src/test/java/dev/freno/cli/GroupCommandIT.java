@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("patient")
 final class GroupCommandIT {
     private static final int MISUSED = 2;
-    private static final Duration SOON = AskedNode.SOON;
+    private static final Duration SOON = NodeUnderTest.SOON;
 
     @TempDir
     private Path directory;
@@ -48,20 +48,20 @@ final class GroupCommandIT {
                         "one leads",
                         SOON,
                         () -> members.stream()
-                                .filter(member -> member.answers("/leader-check"))
+                                .filter(member -> member.respondsOk("/leader-check"))
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
     }
 
-    private static Outcome ended(int exitCode, String... arguments) {
-        Outcome outcome = CommandNode.runWithoutServer(arguments);
+    private static ExitCodeAndOutput ended(int exitCode, String... arguments) {
+        ExitCodeAndOutput outcome = CommandNode.runWithoutServer(arguments);
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(exitCode);
         return outcome;
     }
 
     /** Asks a running group until it ends and speaks so: on a busy machine nodes do not always answer in time. */
-    private static Outcome outcome(int exitCode, String says, String... arguments) {
+    private static ExitCodeAndOutput outcome(int exitCode, String says, String... arguments) {
         return Eventually.eventually(
                 String.join(" ", arguments),
                 SOON,
@@ -80,10 +80,14 @@ final class GroupCommandIT {
     void status_whenNothingRuns_failsAndSaysWhy() throws IOException {
         List<GroupMember> group = three();
 
-        Outcome status = ended(
-                1, "group", "status", "--config", group.getFirst().config(group).toString());
+        ExitCodeAndOutput status = ended(
+                1,
+                "group",
+                "status",
+                "--config",
+                group.getFirst().writeConfig(group).toString());
 
-        assertThat(status.out()).contains(group.get(2).raft(), "unreachable");
+        assertThat(status.out()).contains(group.get(2).raftAddress(), "unreachable");
         assertThat(status.err()).contains("no node that has the group's data can be reached");
     }
 
@@ -106,9 +110,9 @@ final class GroupCommandIT {
         for (GroupMember member : group) {
             member.start(group);
         }
-        Eventually.eventually("a rule is kept", SOON, () -> leader().answers("/throttle-app/kept"));
+        Eventually.eventually("a rule is kept", SOON, () -> leader().respondsOk("/throttle-app/kept"));
         GroupMember leader = leader();
-        String config = leader.config(group).toString();
+        String config = leader.writeConfig(group).toString();
         assertThat(outcome(0, "follower", "group", "status", "--config", config).out())
                 .contains("leader", "NODE");
 
@@ -117,14 +121,14 @@ final class GroupCommandIT {
                 .findFirst()
                 .orElseThrow();
         wiped.close();
-        wiped.wipe();
+        wiped.deleteRaftData();
         wiped.start(group);
         Eventually.eventually(
                 "the wiped node is a member again",
                 SOON,
                 () -> CommandNode.runWithoutServer("group", "status", "--config", config)
                         .out(),
-                out -> out.lines().anyMatch(line -> line.matches(wiped.raft() + " +yes +(follower|leader) .*")));
+                out -> out.lines().anyMatch(line -> line.matches(wiped.raftAddress() + " +yes +(follower|leader) .*")));
 
         GroupMember fourth = member();
         List<GroupMember> four =
@@ -132,20 +136,28 @@ final class GroupCommandIT {
         fourth.start(four);
         StringBuilder said = new StringBuilder();
         Eventually.eventually("the fourth is added", SOON, () -> {
-            Outcome added = CommandNode.runWithoutServer("group", "add", fourth.raft(), "--config", config);
+            ExitCodeAndOutput added =
+                    CommandNode.runWithoutServer("group", "add", fourth.raftAddress(), "--config", config);
             said.append(added.out());
             return added.exitCode() == 0;
         });
-        assertThat(said).contains(fourth.raft() + " catches up");
-        assertThat(outcome(0, fourth.raft() + " is a member already", "group", "add", fourth.raft(), "--config", config)
+        assertThat(said).contains(fourth.raftAddress() + " catches up");
+        assertThat(outcome(
+                                0,
+                                fourth.raftAddress() + " is a member already",
+                                "group",
+                                "add",
+                                fourth.raftAddress(),
+                                "--config",
+                                config)
                         .err())
                 .isEmpty();
 
         leader.close();
-        assertThat(leader().answers("/check/kept/mysql/none")).isFalse();
-        Outcome status = outcome(0, "unreachable", "group", "status", "--config", config);
+        assertThat(leader().respondsOk("/check/kept/mysql/none")).isFalse();
+        ExitCodeAndOutput status = outcome(0, "unreachable", "group", "status", "--config", config);
         assertThat(status.out()).contains("not in this configuration");
         assertThat(status.err()).contains("warning: the group has agreed on the members");
-        leader().running().await("/throttled-apps", "kept");
+        leader().runningNode().awaitBodyContaining("/throttled-apps", "kept");
     }
 }

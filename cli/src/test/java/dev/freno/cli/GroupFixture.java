@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A raft group of three nodes, with clients that verify that no acknowledged throttle rule is lost. */
 final class GroupFixture implements AutoCloseable {
-    static final Duration SOON = AskedNode.SOON;
+    static final Duration SOON = NodeUnderTest.SOON;
 
     private static final long PAUSE_NANOS = 5_000_000;
 
@@ -58,20 +58,20 @@ final class GroupFixture implements AutoCloseable {
                         "a leader",
                         SOON,
                         () -> members.stream()
-                                .filter(member -> member.answers("/leader-check"))
+                                .filter(member -> member.respondsOk("/leader-check"))
                                 .toList(),
                         leading -> !leading.isEmpty())
                 .getFirst();
     }
 
     /** Transfers the leadership to the given node, and waits until that node is the leader. */
-    void lead(GroupMember next) {
-        String config = members.getLast().config(members).toString();
+    void transferLeadershipTo(GroupMember next) {
+        String config = members.getLast().writeConfig(members).toString();
         Eventually.eventually("it leads", SOON, () -> {
             if (!leader().equals(next)) {
-                CommandNode.runWithoutServer("group", "transfer", next.raft(), "--config", config);
+                CommandNode.runWithoutServer("group", "transfer", next.raftAddress(), "--config", config);
             }
-            return next.answers("/leader-check");
+            return next.respondsOk("/leader-check");
         });
     }
 
@@ -82,8 +82,8 @@ final class GroupFixture implements AutoCloseable {
     }
 
     /** Starts a background client that throttles one new app after another while the condition is true. */
-    CompletableFuture<Void> commandWhile(String prefix, BooleanSupplier goesOn) {
-        return run(session -> {
+    CompletableFuture<Void> throttleAppsWhile(String prefix, BooleanSupplier goesOn) {
+        return runInBackground(session -> {
             for (int n = 0; goesOn.getAsBoolean(); n++) {
                 session.throttle(prefix + n);
                 LockSupport.parkNanos(PAUSE_NANOS);
@@ -91,15 +91,15 @@ final class GroupFixture implements AutoCloseable {
         });
     }
 
-    private interface Client {
-        void with(Session session) throws IOException;
+    private interface ClientAction {
+        void runWith(RetryingClient session) throws IOException;
     }
 
-    private CompletableFuture<Void> run(Client client) {
+    private CompletableFuture<Void> runInBackground(ClientAction client) {
         return CompletableFuture.runAsync(
                 () -> {
-                    try (Session session = new Session()) {
-                        client.with(session);
+                    try (RetryingClient session = new RetryingClient()) {
+                        client.runWith(session);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -108,8 +108,8 @@ final class GroupFixture implements AutoCloseable {
     }
 
     /** A client that retries a throttle request on one node after another, until a node acknowledges it. */
-    private final class Session implements AutoCloseable {
-        private @Nullable KeptConnection connection;
+    private final class RetryingClient implements AutoCloseable {
+        private @Nullable KeepAliveConnection connection;
         private int turn;
 
         void throttle(String app) throws IOException {
@@ -126,7 +126,7 @@ final class GroupFixture implements AutoCloseable {
         private boolean isAcknowledged(String command) {
             try {
                 if (connection == null) {
-                    connection = new KeptConnection(
+                    connection = new KeepAliveConnection(
                             members.get(turn % members.size()).port());
                 }
                 return connection.get(command) == 200;
@@ -145,20 +145,20 @@ final class GroupFixture implements AutoCloseable {
     }
 
     /** Waits until every node lists exactly the throttle rules that were acknowledged. */
-    void assertAllHaveAll() {
+    void assertAllNodesHaveAllRules() {
         Eventually.eventually(SOON, () -> {
             for (GroupMember member : members) {
-                assertThat(rules(member))
+                assertThat(fetchThrottledApps(member))
                         .as("rules of the node at port " + member.port())
                         .isEqualTo(new TreeSet<>(acknowledged));
             }
         });
     }
 
-    private static Set<String> rules(GroupMember member) {
-        return new TreeSet<>(
-                Objects.requireNonNull(JsonFields.parseOrNull(member.running().text("/throttled-apps")))
-                        .keySet());
+    private static Set<String> fetchThrottledApps(GroupMember member) {
+        return new TreeSet<>(Objects.requireNonNull(
+                        JsonFields.parseOrNull(member.runningNode().fetchOkBody("/throttled-apps")))
+                .keySet());
     }
 
     @Override

@@ -38,14 +38,14 @@ class GroupLifeIT {
     void nodes_whenRestartedOneAfterTheOtherUnderClients_loseNothing() {
         group.startAll();
         AtomicBoolean goesOn = new AtomicBoolean(true);
-        CompletableFuture<Void> client = group.commandWhile("rolling-", goesOn::get);
+        CompletableFuture<Void> client = group.throttleAppsWhile("rolling-", goesOn::get);
         for (GroupMember member : group.members()) {
             member.close();
             group.startAll();
         }
         goesOn.set(false);
         client.join();
-        group.assertAllHaveAll();
+        group.assertAllNodesHaveAllRules();
     }
 
     /** A limit on the size of files stands for a disk of its own: any user can set one. */
@@ -57,16 +57,16 @@ class GroupLifeIT {
         String reason = "%E2%82%AC".repeat(RuleOrigin.MAX_REASON); // three bytes each, so that a hundred rules will do
         String last = "";
         try (NodeFixture node = NodeFixture.start(limited, port, config)) {
-            node.awaitLeading();
+            node.awaitLeadership();
             for (int i = 0; i < 10_000 && node.process().isAlive(); i++) {
-                last = node.status("/throttle-app/app" + i + "/ttl/0?reason=" + reason) == 200 ? "app" + i : last;
+                last = node.fetchStatus("/throttle-app/app" + i + "/ttl/0?reason=" + reason) == 200 ? "app" + i : last;
             }
             assertThat(node.process().awaitExit()).as(node.process().logs()).isEqualTo(1);
         }
         assertThat(last).isNotEmpty();
         try (LocalNode node = LocalNode.start(config)) {
-            node.awaitLeading();
-            assertThat(node.text("/throttled-apps")).contains('"' + last + '"');
+            node.awaitLeadership();
+            assertThat(node.fetchOkBody("/throttled-apps")).contains('"' + last + '"');
         }
     }
 }

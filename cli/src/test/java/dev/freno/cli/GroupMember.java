@@ -21,7 +21,7 @@ final class GroupMember implements AutoCloseable {
     private final int port = FreePorts.allocate();
     private final Path directory;
     private final String stores;
-    private @Nullable AskedNode running;
+    private @Nullable NodeUnderTest running;
 
     /**
      * Creates the member without starting it.
@@ -35,7 +35,7 @@ final class GroupMember implements AutoCloseable {
     }
 
     /** Returns the node's raft address, which identifies the node in the group. */
-    String raft() {
+    String raftAddress() {
         return raft;
     }
 
@@ -43,20 +43,20 @@ final class GroupMember implements AutoCloseable {
         return port;
     }
 
-    Path data() {
+    Path dataDirectory() {
         return directory.resolve("raft");
     }
 
     /** Writes the node's configuration file, with the given members as {@code RaftNodes}. */
-    Path config(List<GroupMember> group) {
+    Path writeConfig(List<GroupMember> group) {
         String names = group.stream().map(member -> '"' + member.raft + '"').collect(Collectors.joining(", "));
         try {
             Files.createDirectories(directory);
-            return Files.writeString(
-                    directory.resolve("freno.conf.json"), """
+            return Files.writeString(directory.resolve("freno.conf.json"), """
                     {"ListenPort": %d, "RaftBind": "%s", "RaftNodes": [%s], "RaftDataDir": "%s",
                      "GroupSecret": "%s", "Stores": {"MySQL": %s}}
-                    """.formatted(port, raft, names, data(), SECRET, stores));
+                    """.formatted(
+                            port, raft, names, dataDirectory(), SECRET, stores));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -64,12 +64,12 @@ final class GroupMember implements AutoCloseable {
 
     /** Starts the node in this JVM, as a member of the given group. */
     void start(List<GroupMember> group) {
-        running = LocalNode.start(config(group));
+        running = LocalNode.start(writeConfig(group));
     }
 
     /** Starts the node in a separate process, through a wrapper command such as {@code env}. */
     FrenoProcess start(List<String> by, List<GroupMember> group) {
-        NodeFixture node = NodeFixture.start(by, port, config(group));
+        NodeFixture node = NodeFixture.start(by, port, writeConfig(group));
         running = node;
         return node.process();
     }
@@ -78,17 +78,17 @@ final class GroupMember implements AutoCloseable {
         return running != null;
     }
 
-    AskedNode running() {
+    NodeUnderTest runningNode() {
         return Objects.requireNonNull(running, "it is stopped");
     }
 
-    boolean answers(String path) {
-        return running != null && running.status(path) == 200;
+    boolean respondsOk(String path) {
+        return running != null && running.fetchStatus(path) == 200;
     }
 
     /** Deletes the raft data directory of the stopped node. */
-    void wipe() throws IOException {
-        try (Stream<Path> files = Files.walk(data())) {
+    void deleteRaftData() throws IOException {
+        try (Stream<Path> files = Files.walk(dataDirectory())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -106,7 +106,7 @@ final class HaProxyFrontIT {
         logged(() -> Eventually.eventually(SOON, () -> {
             assertThat(ask(STEADY)).isEqualTo(200);
             assertThat(ask("/leader-check")).isEqualTo(200);
-            assertThat(group().members()).allMatch(member -> member.answers(ANY_LEADER));
+            assertThat(group().members()).allMatch(member -> member.respondsOk(ANY_LEADER));
         }));
     }
 
@@ -121,7 +121,7 @@ final class HaProxyFrontIT {
 
     /** The status, 0 where there is no answer. Each request comes over a connection of its own. */
     private static int ask(String path) {
-        try (KeptConnection connection = new KeptConnection(PORT)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(PORT)) {
             return connection.get(path);
         } catch (IOException e) {
             return 0;
@@ -151,9 +151,9 @@ final class HaProxyFrontIT {
         await("/throttle-app/held", 200);
         // A voter without any entry does not count once there are some: until all have one, the leader cannot be
         // spared.
-        group().members().forEach(member -> member.running().await("/throttled-apps", "held"));
+        group().members().forEach(member -> member.runningNode().awaitBodyContaining("/throttled-apps", "held"));
         GroupMember leader = group().members().get(departure == Departure.KILLED ? 0 : 1);
-        group().lead(leader);
+        group().transferLeadershipTo(leader);
 
         Set<Integer> meanwhile = ConcurrentHashMap.newKeySet();
         Set<Integer> held = ConcurrentHashMap.newKeySet();
@@ -198,13 +198,13 @@ final class HaProxyFrontIT {
     @Test
     void check_thatWaits_isAnsweredWhenItIsAllowedAndDelaysNoOther() throws IOException {
         await("/throttle-app/held", 200);
-        List<KeptConnection> clients = new ArrayList<>();
-        try (KeptConnection gone = new KeptConnection(PORT)) {
-            gone.send("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        List<KeepAliveConnection> clients = new ArrayList<>();
+        try (KeepAliveConnection gone = new KeepAliveConnection(PORT)) {
+            gone.sendRawText("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
             for (int i = 0; i < 50; i++) {
-                KeptConnection client = new KeptConnection(PORT);
+                KeepAliveConnection client = new KeepAliveConnection(PORT);
                 clients.add(client);
-                client.send("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
+                client.sendRawText("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
             }
             awaitWaiting(51);
         }
@@ -212,8 +212,8 @@ final class HaProxyFrontIT {
         await(HELD + "?wait=2s", 417);
         await(STEADY, 200);
         await("/unthrottle-app/held", 200);
-        for (KeptConnection client : clients) {
-            assertThat(client.answer()).isEqualTo(200);
+        for (KeepAliveConnection client : clients) {
+            assertThat(client.readResponse()).isEqualTo(200);
             client.close();
         }
     }
@@ -222,6 +222,9 @@ final class HaProxyFrontIT {
         logged(() -> Eventually.eventually(
                 "checks that wait at the leader",
                 SOON,
-                () -> group().leader().running().body("/metrics").contains("freno_checks_waiting " + count + ".0")));
+                () -> group().leader()
+                        .runningNode()
+                        .fetchBody("/metrics")
+                        .contains("freno_checks_waiting " + count + ".0")));
     }
 }

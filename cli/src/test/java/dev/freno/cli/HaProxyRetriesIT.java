@@ -63,7 +63,7 @@ final class HaProxyRetriesIT {
     }
 
     private int statusOf(String path) {
-        try (KeptConnection connection = new KeptConnection(port)) {
+        try (KeepAliveConnection connection = new KeepAliveConnection(port)) {
             return connection.get(path);
         } catch (IOException none) {
             return 0;

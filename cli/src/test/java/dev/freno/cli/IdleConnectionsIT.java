@@ -53,7 +53,7 @@ class IdleConnectionsIT {
                     channel.write(request.rewind());
                 }
             }
-            assertThat(node.status(CHECK)).isEqualTo(200);
+            assertThat(node.fetchStatus(CHECK)).isEqualTo(200);
             assertThat(node.process().residentMebibytes()).isLessThan(MAX_RESIDENT_MEBIBYTES);
         } finally {
             for (SocketChannel channel : idle) {

@@ -25,7 +25,7 @@ final class InstalledProgram {
     private InstalledProgram() {}
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
-    static List<String> command() {
+    static List<String> commandLine() {
         // A dozen of these processes run at once, each for seconds, so the optimizing compiler would only waste CPU.
         String options = "-XX:TieredStopAtLevel=1";
         return System.getProperty(JAR) == null
@@ -37,11 +37,11 @@ final class InstalledProgram {
                         "-cp",
                         System.getProperty("java.class.path"),
                         "dev.freno.cli.Freno")
-                : List.of("/usr/bin/env", "FRENO_JAVA_OPTS=" + options, home() + "/bin/freno");
+                : List.of("/usr/bin/env", "FRENO_JAVA_OPTS=" + options, installDirectory() + "/bin/freno");
     }
 
     /** Returns the installation directory. The first test process to call this installs freno; the others wait. */
-    static synchronized Path home() {
+    static synchronized Path installDirectory() {
         Path jar = Path.of(System.getProperty(JAR));
         Path home = jar.resolveSibling("../../installed").normalize();
         Path trained = home.resolve("lib/.trained");
@@ -67,9 +67,9 @@ final class InstalledProgram {
     }
 
     private static void install(Path jars, Path home) throws IOException {
-        copy(FrenoProcess.PROJECT.resolve("packaging/tree"), home);
+        copyDirectory(FrenoProcess.PROJECT.resolve("packaging/tree"), home);
         Path lib = home.resolve("lib");
-        copy(jars, lib);
+        copyDirectory(jars, lib);
         try {
             Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
         } catch (FileAlreadyExistsException e) {
@@ -88,7 +88,7 @@ final class InstalledProgram {
         }
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    private static void copyDirectory(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path copy = to.resolve(from.relativize(file).toString());

@@ -15,7 +15,7 @@ import java.util.Map;
  * A freno node in the test's JVM. It needs a tenth of the CPU time of a separate process, and suits all tests that do
  * not kill a node.
  */
-public final class LocalNode extends AskedNode {
+public final class LocalNode extends NodeUnderTest {
     private final FrenoServer server;
 
     private LocalNode(FrenoServer server) {
@@ -38,8 +38,8 @@ public final class LocalNode extends AskedNode {
         };
     }
 
-    void awaitLeading() {
-        Eventually.eventually("it leads", SOON, this::leads);
+    void awaitLeadership() {
+        Eventually.eventually("it leads", SOON, this::isLeader);
     }
 
     /** Shuts the node down cleanly. */

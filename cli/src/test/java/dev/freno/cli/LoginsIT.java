@@ -1,8 +1,8 @@
 package dev.freno.cli;
 
-import static dev.freno.cli.Logins.SYSTEM_USER;
-import static dev.freno.cli.Logins.nodeSession;
-import static dev.freno.cli.Logins.query;
+import static dev.freno.cli.LoginFixture.SYSTEM_USER;
+import static dev.freno.cli.LoginFixture.openProbeSession;
+import static dev.freno.cli.LoginFixture.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -50,7 +50,7 @@ class LoginsIT {
     @TempDir
     private Path home;
 
-    private Logins logins;
+    private LoginFixture logins;
 
     @BeforeAll
     static void start() throws IOException {
@@ -103,7 +103,7 @@ class LoginsIT {
 
     @BeforeEach
     void createHome() {
-        logins = new Logins(home);
+        logins = new LoginFixture(home);
         logins.environment.put("PGPORT", Integer.toString(postgres.primary().port()));
         logins.environment.put("PGUSER", "system user");
         logins.environment.put(
@@ -137,7 +137,7 @@ class LoginsIT {
     void change_byMariaDbsSocket_watchesTheReplicaWithAnotherAccount() throws IOException {
         linkMariaDbSocket(mariaDb.primary());
         mariaDb.primary().execute("insert into shop.log values (1), (2), (3)");
-        logins.writeOptions(
+        logins.writeMyCnf(
                 "socket=" + logins.mySqlSocket(),
                 "[freno-replica]",
                 "user=" + mariaDb.probeUser().name(),
@@ -151,7 +151,7 @@ class LoginsIT {
     @Test
     void change_byPostgresSocketWithPeerAuthentication_deletes() throws IOException, SQLException {
         linkPostgresSocket();
-        logins.writeOptions("socket=" + logins.mySqlSocket());
+        logins.writeMyCnf("socket=" + logins.mySqlSocket());
         Database database = logins.logIn("shop");
         try (Connection session = database.connect()) {
             Sql.execute(session, "CREATE TABLE log (id int primary key); INSERT INTO log VALUES (1), (2), (3)");
@@ -165,20 +165,20 @@ class LoginsIT {
         linkMariaDbSocket(mariaDb.primary());
         linkPostgresSocket();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> logins.find("shop"))
+                .isThrownBy(() -> logins.resolveDatabaseUrl("shop"))
                 .withMessageContaining("two servers answer")
                 .withMessageEndingWith("--database postgresql:///shop or --database mysql:///shop");
         assertThat(query(logins.logIn("postgresql:///shop"), "SELECT inet_client_addr() IS NULL"))
                 .isEqualTo("t");
         assertThat(query(logins.logIn("mysql:///shop"), "SELECT CURRENT_USER()"))
                 .isEqualTo(SYSTEM_USER + "@localhost");
-        assertThat(logins.find("only_in_mariadb").kind()).isEqualTo(DatabaseUrl.DatabaseProduct.MYSQL);
+        assertThat(logins.resolveDatabaseUrl("only_in_mariadb").kind()).isEqualTo(DatabaseUrl.DatabaseProduct.MYSQL);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> logins.find("nowhere"))
+                .isThrownBy(() -> logins.resolveDatabaseUrl("nowhere"))
                 .withMessageContaining("there is no database 'nowhere'");
-        logins.writeOptions("user=job", "password=wrong");
+        logins.writeMyCnf("user=job", "password=wrong");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> logins.find("shop"))
+                .isThrownBy(() -> logins.resolveDatabaseUrl("shop"))
                 .withMessageContaining("two servers answer");
     }
 
@@ -191,12 +191,13 @@ class LoginsIT {
                 "the replica has the account",
                 () -> other.queryLong("select count(*) from mysql.db where user = 'job'") > 0);
         String atOtherPort = "mysql://localhost:" + other.port() + "/shop";
-        assertThat(logins.errorOf(atOtherPort)).contains("Access denied"); // this account has only the socket
-        assertThat(logins.errorOf("mysql://localhost:" + mariaDb.primary().port() + "/shop"))
+        assertThat(logins.errorMessageOf(atOtherPort)).contains("Access denied"); // this account has only the socket
+        assertThat(logins.errorMessageOf(
+                        "mysql://localhost:" + mariaDb.primary().port() + "/shop"))
                 .isEmpty();
-        logins.writeOptions("user=job", "password=secret", "port=" + other.port());
+        logins.writeMyCnf("user=job", "password=secret", "port=" + other.port());
         assertThat(query(logins.logIn(atOtherPort), "SELECT @@port")).isEqualTo(Integer.toString(other.port()));
-        assertThat(logins.errorOf("mysql://localhost/shop")).contains("belong to two servers");
+        assertThat(logins.errorMessageOf("mysql://localhost/shop")).contains("belong to two servers");
     }
 
     /** Addresses without a host meant TCP in earlier releases. */
@@ -206,7 +207,7 @@ class LoginsIT {
         logins.environment.put("PGPASSWORD", "secret");
         assertThat(query(logins.logIn("postgresql://job@/shop"), "SELECT host(inet_client_addr())"))
                 .isEqualTo("127.0.0.1");
-        assertThat(logins.errorOf("user=job dbname=shop"))
+        assertThat(logins.errorMessageOf("user=job dbname=shop"))
                 .contains("Peer authentication failed", "sudo -u job")
                 .doesNotContain("The password comes from");
     }
@@ -215,7 +216,7 @@ class LoginsIT {
     @Test
     void logIn_asASystemUserWithoutARole_asksForNoPassword() throws IOException {
         linkPostgresSocket();
-        assertThat(logins.errorOf("user=missing dbname=shop"))
+        assertThat(logins.errorMessageOf("user=missing dbname=shop"))
                 .contains("role \"missing\" does not exist", "sudo -u postgres")
                 .doesNotContain("The password comes from");
     }
@@ -256,22 +257,22 @@ class LoginsIT {
     void logIn_toMariaDb_usesTlsAsMysqlDoes() throws IOException, SQLException, ServerException {
         LabCertificates certificates = mariaDb.certificates().orElseThrow();
         String address = "mysql://" + mariaDb.primary().address() + "/shop";
-        logins.writeOptions("user=job", "password=secret");
+        logins.writeMyCnf("user=job", "password=secret");
         Database preferred = logins.logIn(address);
         assertThat(query(preferred, MARIADB_CIPHER)).isNotEmpty();
         assertThat(preferred.detectTlsSettings().mode()).isEqualTo(TlsSettings.Mode.REQUIRED);
         assertThat(query(logins.logIn(address + "?ssl-mode=DISABLED"), MARIADB_CIPHER))
                 .isEmpty();
 
-        logins.writeOptions(
+        logins.writeMyCnf(
                 "user=job", "password=secret", "ssl-verify-server-cert", "ssl-ca=" + certificates.authority());
         assertThat(query(logins.logIn(address), MARIADB_CIPHER)).isNotEmpty();
-        nodeSession(logins.logIn(address)).close();
+        openProbeSession(logins.logIn(address)).close();
 
-        logins.writeOptions("user=job", "password=secret", "ssl-ca=" + certificates.unrelatedAuthority());
-        assertThat(logins.errorOf(address)).contains("certification path");
+        logins.writeMyCnf("user=job", "password=secret", "ssl-ca=" + certificates.unrelatedAuthority());
+        assertThat(logins.errorMessageOf(address)).contains("certification path");
         assertThatExceptionOfType(ServerException.class)
-                .isThrownBy(() -> nodeSession(new Database(logins.find(address))))
+                .isThrownBy(() -> openProbeSession(new Database(logins.resolveDatabaseUrl(address))))
                 .withMessageContaining("TLS failed");
     }
 
@@ -279,14 +280,14 @@ class LoginsIT {
     void logIn_toMariaDbWithoutTls_isPlainUnlessAnAuthorityIsNamed() throws IOException, SQLException, ServerException {
         MariaDbCluster plain = SharedTestCluster.reset();
         String address = "mysql://" + plain.primary().address() + "/information_schema";
-        logins.writeOptions(
+        logins.writeMyCnf(
                 "user=" + plain.rootUser().name(),
                 "password=" + plain.rootUser().password());
         Database database = logins.logIn(address);
         assertThat(query(database, MARIADB_CIPHER)).isEmpty();
         assertThat(database.detectTlsSettings()).isEqualTo(TlsSettings.DISABLED);
-        nodeSession(database).close();
-        assertThat(logins.errorOf(address + "?ssl-ca="
+        openProbeSession(database).close();
+        assertThat(logins.errorMessageOf(address + "?ssl-ca="
                         + mariaDb.certificates().orElseThrow().authority()))
                 .contains("ssl not enabled in the server");
     }
@@ -296,16 +297,16 @@ class LoginsIT {
     void logIn_toMariaDbWithAClientCertificate_worksForJobAndNode() throws IOException, SQLException, ServerException {
         LabCertificates certificates = mariaDb.certificates().orElseThrow();
         String address = "mysql://certified@" + mariaDb.primary().address() + "/shop";
-        assertThat(logins.errorOf(address)).contains("Access denied");
-        logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + certificates.serverKey());
+        assertThat(logins.errorMessageOf(address)).contains("Access denied");
+        logins.writeMyCnf("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + certificates.serverKey());
         Database database = logins.logIn(address);
-        nodeSession(database).close();
-        assertThat(database.describeUnconfigurableSettings())
+        openProbeSession(database).close();
+        assertThat(database.describeSettingsUnsupportedInConfig())
                 .singleElement()
                 .asString()
                 .contains("client certificate");
-        logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + home + "/missing.key");
-        assertThat(logins.errorOf(address)).contains("cannot read the private key " + home + "/missing.key");
+        logins.writeMyCnf("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + home + "/missing.key");
+        assertThat(logins.errorMessageOf(address)).contains("cannot read the private key " + home + "/missing.key");
     }
 
     @Test
@@ -316,15 +317,15 @@ class LoginsIT {
         Files.copy(certificates.serverCertificate(), directory.resolve("postgresql.crt"));
         Files.copy(certificates.serverKey(), directory.resolve("postgresql.key"));
         String address = "hostaddr=127.0.0.1 user=localhost dbname=shop sslmode=verify-full host=";
-        nodeSession(logins.logIn(address + "localhost")).close();
-        assertThat(logins.errorOf(address + "other.invalid")).contains("other.invalid could not be verified");
+        openProbeSession(logins.logIn(address + "localhost")).close();
+        assertThat(logins.errorMessageOf(address + "other.invalid")).contains("other.invalid could not be verified");
     }
 
     /** The account may only log in without TLS, and with the password in clear, as with LDAP. */
     @Test
     void nodeSession_onPostgres_acceptsWhatTheJobAccepted() throws SQLException, ServerException {
         logins.environment.put("PGPASSWORD", "secret");
-        try (DatabaseSession _ = nodeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
+        try (DatabaseSession _ = openProbeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
             assertThat(postgres.primary()
                             .queryText("select ssl from pg_stat_ssl join pg_stat_activity using (pid)"
                                     + " where usename = 'plain' and application_name = 'freno'"))
@@ -336,7 +337,7 @@ class LoginsIT {
     private List<String> followAdvice(Database administrator, String address, String... statements)
             throws SQLException {
         List<String> followed = new ArrayList<>();
-        for (String error; !(error = logins.errorOf(address, statements)).isEmpty(); ) {
+        for (String error; !(error = logins.errorMessageOf(address, statements)).isEmpty(); ) {
             List<String> grants = error.lines()
                     .map(String::strip)
                     .filter(line -> line.startsWith("GRANT "))
@@ -370,7 +371,7 @@ class LoginsIT {
         try (Connection session = newcomer.connect()) {
             mariaDb.primary().execute(newcomer.grantStatement(session, Privilege.LIST_REPLICAS));
         }
-        assertThat(logins.errorOf(address, "SHOW SLAVE HOSTS", "SHOW ALL SLAVES STATUS"))
+        assertThat(logins.errorMessageOf(address, "SHOW SLAVE HOSTS", "SHOW ALL SLAVES STATUS"))
                 .isEmpty();
     }
 

@@ -1,7 +1,7 @@
 package dev.freno.cli;
 
-import static dev.freno.cli.Logins.nodeSession;
-import static dev.freno.cli.Logins.query;
+import static dev.freno.cli.LoginFixture.openProbeSession;
+import static dev.freno.cli.LoginFixture.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.login.Database;
@@ -29,7 +29,7 @@ class LoginsMySqlIT {
     @TempDir
     private Path home;
 
-    private Logins logins;
+    private LoginFixture logins;
 
     @BeforeAll
     static void start() {
@@ -50,7 +50,7 @@ class LoginsMySqlIT {
 
     @BeforeEach
     void createHome() throws IOException {
-        logins = new Logins(home);
+        logins = new LoginFixture(home);
         Files.createSymbolicLink(logins.mySqlSocket(), Path.of(server.queryText("select @@socket")));
     }
 
@@ -62,12 +62,12 @@ class LoginsMySqlIT {
     @Test
     void logIn_byTheSocketWithAnUncachedPassword_worksForJobAndNode()
             throws IOException, SQLException, ServerException {
-        logins.writeOptions("user=job", "password=secret");
+        logins.writeMyCnf("user=job", "password=secret");
         server.execute("flush privileges");
         Database database = logins.logIn("shop");
         assertThat(database.url().server()).hasToString("localhost:" + server.port());
         server.execute("flush privileges");
-        nodeSession(database).close();
+        openProbeSession(database).close();
     }
 
     /** MySQL generates these files itself, with the key in PKCS #1. */
@@ -75,19 +75,19 @@ class LoginsMySqlIT {
     void logIn_withTheCertificatesThatMySqlGenerates_worksForJobAndNode()
             throws IOException, SQLException, ServerException {
         String data = server.queryText("select @@datadir");
-        logins.writeOptions(
+        logins.writeMyCnf(
                 "ssl-ca=" + data + "ca.pem",
                 "ssl-cert=" + data + "client-cert.pem",
                 "ssl-key=" + data + "client-key.pem");
         Database database = logins.logIn(byTcp("certified"));
         assertThat(query(database, "SELECT CURRENT_USER()")).isEqualTo("certified@%");
-        nodeSession(database).close();
+        openProbeSession(database).close();
     }
 
     /** The end of a job was never committed, and a list of keys ended after sql_select_limit rows. */
     @Test
     void connect_whateverTheGlobalSettings_commitsAndReadsAllRows() throws IOException, SQLException {
-        logins.writeOptions("password=secret");
+        logins.writeMyCnf("password=secret");
         try (Connection administrator = server.connect()) {
             Sql.execute(
                     administrator,
@@ -108,7 +108,7 @@ class LoginsMySqlIT {
     @Test
     void logIn_withSha256Password_isRefusedWithTheWayOut() {
         server.execute("create user old identified with sha256_password by 'secret'");
-        assertThat(logins.errorOf(byTcp("old"))).contains("Access denied", "caching_sha2_password works");
+        assertThat(logins.errorMessageOf(byTcp("old"))).contains("Access denied", "caching_sha2_password works");
     }
 
     /** The server picks one of three methods for each unknown name, so twenty names meet all of them. */
@@ -116,7 +116,8 @@ class LoginsMySqlIT {
     void logIn_withAnUnknownAccount_isAlwaysAccessDenied() {
         logins.environment.put("MYSQL_PWD", "secret");
         for (int i = 0; i < 20; i++) {
-            assertThat(logins.errorOf(byTcp("unknown" + i))).contains("Access denied for user 'unknown" + i + "'");
+            assertThat(logins.errorMessageOf(byTcp("unknown" + i)))
+                    .contains("Access denied for user 'unknown" + i + "'");
         }
     }
 
@@ -125,12 +126,12 @@ class LoginsMySqlIT {
         server.execute("create user reader", "grant select on shop.t to reader");
         String delete = "DELETE FROM t WHERE id = 0";
         String grant = "GRANT SELECT, DELETE ON `shop`.`t` TO 'reader'@'%';";
-        assertThat(logins.errorOf(byTcp("reader"), delete)).endsWith(grant);
+        assertThat(logins.errorMessageOf(byTcp("reader"), delete)).endsWith(grant);
         Database reader = logins.logIn(byTcp("reader"));
         try (Connection session = reader.connect()) {
             server.execute(grant, reader.grantStatement(session, Privilege.LIST_REPLICAS));
         }
-        assertThat(logins.errorOf(byTcp("reader"), delete, "SHOW REPLICAS", "SHOW REPLICA STATUS"))
+        assertThat(logins.errorMessageOf(byTcp("reader"), delete, "SHOW REPLICAS", "SHOW REPLICA STATUS"))
                 .isEmpty();
     }
 }

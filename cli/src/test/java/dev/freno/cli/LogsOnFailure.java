@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class LogsOnFailure implements AfterTestExecutionCallback {
     @Override
     public void afterTestExecution(ExtensionContext context) {
-        String logs = FrenoProcess.logsOfAll();
+        String logs = FrenoProcess.logsOfAllProcesses();
         if (context.getExecutionException().isPresent()) {
             System.out.println(context.getDisplayName() + " failed; " + logs);
         }

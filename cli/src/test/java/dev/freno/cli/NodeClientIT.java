@@ -27,13 +27,18 @@ class NodeClientIT {
     /** In Node.js 18, a job asked only ::1 for localhost, while freno listens on 127.0.0.1, and waited forever. */
     @Test
     void wait_whenFrenoIsAtTheSecondAddressOfItsName_findsIt(@TempDir Path directory) throws IOException {
-        assumeTrue(JobDirectory.canRun("js"));
-        JobDirectory jobs = new JobDirectory(directory);
-        try (NotFreno freno = new NotFreno();
+        assumeTrue(ClientScriptRunner.canRunLanguage("js"));
+        ClientScriptRunner jobs = new ClientScriptRunner(directory);
+        try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(
-                        "job", "js", JOB, List.of("FRENO_URL=" + freno.later().replace("127.0.0.1", "localhost")))) {
-            assertThat(job.awaitSuccessfulExit(AskedNode.SOON)).as(job::logTail).isTrue();
-            assertThat(jobs.printed("job")).as(job::logTail).containsExactly("written");
+                        "job",
+                        "js",
+                        JOB,
+                        List.of("FRENO_URL=" + freno.retryAfterUrl().replace("127.0.0.1", "localhost")))) {
+            assertThat(job.awaitSuccessfulExit(NodeUnderTest.SOON))
+                    .as(job::logTail)
+                    .isTrue();
+            assertThat(jobs.readOutputLines("job")).as(job::logTail).containsExactly("written");
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.lab.Eventually;
 import dev.freno.server.net.JsonFields;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class NodeCommandsIT {
     void command_thatAsks_tellsInWordsAndByItsExitCode(String line, int exitCode, String says) {
         // A node that has just started has read each store soon, and has a past after a second or two.
         Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
-            Outcome outcome = node.operate(words(line));
+            ExitCodeAndOutput outcome = node.runAsOperator(words(line));
             assertThat(outcome.err()).isEmpty();
             assertThat(outcome.out()).contains(says);
             assertThat(outcome.exitCode()).isEqualTo(exitCode);
@@ -51,61 +51,62 @@ class NodeCommandsIT {
 
     @Test
     void commands_thatChangeRules_sayWhatIsDoneAndShowIt() {
-        assertThat(node.operate("throttle", "batch", "--ratio", "0.5", "-s", "mysql/main1", "--reason", "a & b")
+        assertThat(node.runAsOperator("throttle", "batch", "--ratio", "0.5", "-s", "mysql/main1", "--reason", "a & b")
                         .out())
                 .startsWith("batch is throttled")
                 .contains("main1")
                 .doesNotContain("Z");
-        assertThat(node.operate("skip-host", "db9:3307", "--for", "2h").out()).startsWith("db9:3307 is skipped");
-        assertThat(node.operate("throttled").out().lines())
+        assertThat(node.runAsOperator("skip-host", "db9:3307", "--for", "2h").out())
+                .startsWith("db9:3307 is skipped");
+        assertThat(node.runAsOperator("throttled").out().lines())
                 .anyMatch(line -> line.matches("batch +main1 +50 % +[0-9: -]+ops +a & b"))
                 .anyMatch(line -> line.matches("db9:3307 +[0-9: -]+ops"));
-        assertThat(node.operate("unthrottle", "batch", "--store", "main1").out())
+        assertThat(node.runAsOperator("unthrottle", "batch", "--store", "main1").out())
                 .contains("no longer throttled");
-        assertThat(node.operate("recover-host", "db9:3307").out()).contains("no longer skipped");
-        assertThat(node.operate("throttled").out())
+        assertThat(node.runAsOperator("recover-host", "db9:3307").out()).contains("no longer skipped");
+        assertThat(node.runAsOperator("throttled").out())
                 .isEqualTo("No app is throttled.\n\nNo host is skipped.\n\nNo app is exempt.\n");
     }
 
     /** Commands said that all was done, and the name was of nothing. */
     @Test
     void commands_aboutNamesThatNothingHas_warn() {
-        Outcome throttled = node.operate("throttle", "batch2", "-s", "man1");
+        ExitCodeAndOutput throttled = node.runAsOperator("throttle", "batch2", "-s", "man1");
         assertThat(throttled.out()).startsWith("batch2 is throttled on man1");
         assertThat(throttled.err()).isEqualTo("warning: There is no store man1. Did you mean main1?\n");
         assertThat(throttled.exitCode()).isZero();
-        node.operate("unthrottle", "batch2", "-s", "man1");
-        assertThat(node.operate("unthrottle", "batch2", "-s", "man1").out())
+        node.runAsOperator("unthrottle", "batch2", "-s", "man1");
+        assertThat(node.runAsOperator("unthrottle", "batch2", "-s", "man1").out())
                 .isEqualTo("batch2 was not throttled on man1.\n");
     }
 
     @Test
     void exempt_letsAnAppWriteThatHadToWaitAndIsShownEverywhere() {
-        assertThat(node.operate("check", "-a", "urgent", "-s", "main2").exitCode())
+        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
                 .isEqualTo(1);
-        assertThat(node.operate("exempt", "urgent", "-s", "main2", "--for", "10m", "--reason", "invoices")
+        assertThat(node.runAsOperator("exempt", "urgent", "-s", "main2", "--for", "10m", "--reason", "invoices")
                         .out())
                 .startsWith("urgent is exempt on main2: it may write although the store is behind, until ");
 
-        assertThat(node.operate("check", "-a", "urgent", "-s", "main2").exitCode())
+        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
                 .isZero();
-        assertThat(node.operate("explain", "-a", "urgent", "-s", "main2").out())
+        assertThat(node.runAsOperator("explain", "-a", "urgent", "-s", "main2").out())
                 .startsWith("urgent may write to main2 although it would have to wait: ")
                 .contains("urgent is exempt on main2", ": invoices.");
         // The picture of now is made once a second.
         Eventually.eventually(
                 Eventually.DEFAULT_TIMEOUT,
-                () -> assertThat(node.operate("stores").out())
+                () -> assertThat(node.runAsOperator("stores").out())
                         .contains(
                                 "urgent is exempt on main2, it may write although the store is behind, until ",
                                 "invoices"));
-        assertThat(node.operate("throttled").out().lines())
+        assertThat(node.runAsOperator("throttled").out().lines())
                 .anyMatch(line -> line.matches("urgent +main2 +[0-9: -]+ops +invoices"));
-        assertThat(node.operate("events").out()).contains("urgent is exempt on main2");
+        assertThat(node.runAsOperator("events").out()).contains("urgent is exempt on main2");
 
-        assertThat(node.operate("unexempt", "urgent", "--store", "main2").out())
+        assertThat(node.runAsOperator("unexempt", "urgent", "--store", "main2").out())
                 .isEqualTo("urgent is no longer exempt on main2.\n");
-        assertThat(node.operate("check", "-a", "urgent", "-s", "main2").exitCode())
+        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
                 .isEqualTo(1);
     }
 
@@ -126,7 +127,7 @@ class NodeCommandsIT {
                 "recover-host json"
             })
     void command_forPrograms_printsOneLineOfJson(String line) {
-        Outcome outcome = node.operate(words(line + " --json"));
+        ExitCodeAndOutput outcome = node.runAsOperator(words(line + " --json"));
         assertThat(outcome.out().lines()).hasSize(1);
         assertThat(JsonFields.parseOrNull(outcome.out())).isNotNull();
     }
@@ -146,7 +147,8 @@ class NodeCommandsIT {
                 """)
     void command_calledWrongly_namesTheWord(String line, String says) {
         boolean isWhole = line.contains("--server") || line.contains("--token");
-        Outcome outcome = isWhole ? CommandNode.runWithoutServer(words(line)) : node.operate(words(line));
+        ExitCodeAndOutput outcome =
+                isWhole ? CommandNode.runWithoutServer(words(line)) : node.runAsOperator(words(line));
         assertThat(outcome.err()).contains(says);
         assertThat(outcome.out()).isEmpty();
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -168,20 +170,20 @@ class NodeCommandsIT {
                 skip-host 10.0.0.0/8                 | '10.0.0.0/8' is no name
                 """)
     void command_withANameThatNothingCanHave_isCalledWrongly(String line, String says) {
-        Outcome outcome = node.operate(words(line.replaceAll(" +", " ")));
+        ExitCodeAndOutput outcome = node.runAsOperator(words(line.replaceAll(" +", " ")));
         assertThat(outcome.err()).contains(says).doesNotContain("no freno node");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
     @Test
     void command_withoutTheLoginThatItNeeds_saysSo() throws IOException {
-        Outcome outcome = node.run("stores");
+        ExitCodeAndOutput outcome = node.runAnonymously("stores");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
                 .contains("log in as somebody who may observe: --user NAME", "$FRENO_TOKEN", "needs only --config FILE")
                 .hasLineCount(1);
-        assertThat(node.run("throttle", "x").err()).contains("may operate: --user NAME");
-        assertThat(node.operate("stores", "--user", "ops").exitCode()).isZero();
+        assertThat(node.runAnonymously("throttle", "x").err()).contains("may operate: --user NAME");
+        assertThat(node.runAsOperator("stores", "--user", "ops").exitCode()).isZero();
         String withLogin = node.url()
                 .replace("//", "//ops:" + Files.readString(node.tokenFile()).strip() + "@");
         assertThat(CommandNode.runWithoutServer("stores", "--server", withLogin).exitCode())
@@ -191,7 +193,7 @@ class NodeCommandsIT {
     @ParameterizedTest
     @ValueSource(strings = {"check -a job -s main1", "stores", "watch", "health", "wait -a job -s main1 --for 0"})
     void command_whereNoNodeAnswers_namesTheAddress(String line) {
-        Outcome outcome = CommandNode.runWithoutServer(words(line + " --server http://127.0.0.1:1"));
+        ExitCodeAndOutput outcome = CommandNode.runWithoutServer(words(line + " --server http://127.0.0.1:1"));
         assertThat(outcome.exitCode()).isEqualTo(3);
         assertThat(outcome.err()).contains("no freno node answers at http://127.0.0.1:1 (nothing listens there)");
         assertThat(outcome.err().lines()).hasSize(1);
@@ -207,39 +209,40 @@ class NodeCommandsIT {
 
     @Test
     void commandsThatMoveFromAnotherNode_knowThisOneForTheSame() throws IOException {
-        node.operate("throttle", "moving", "--ratio", "0.5", "--for", "2h");
+        node.runAsOperator("throttle", "moving", "--ratio", "0.5", "--for", "2h");
         String same = node.url()
                 .replace("//", "//ops:" + Files.readString(node.tokenFile()).strip() + "@");
-        Outcome compared = node.operate("compare", "--with", same, "--for", "1s");
+        ExitCodeAndOutput compared = node.runAsOperator("compare", "--with", same, "--for", "1s");
         assertThat(compared.err()).isEmpty();
         assertThat(compared.out()).contains("the same answers").doesNotContain("differ", "ops:");
         assertThat(compared.exitCode()).isZero();
-        Outcome imported = node.operate("import-rules", "--from", same);
+        ExitCodeAndOutput imported = node.runAsOperator("import-rules", "--from", same);
         assertThat(imported.out()).contains("0 rules taken over from " + node.url());
         assertThat(imported.out().lines()).anyMatch(line -> line.matches("moving .* is here already"));
-        node.operate("unthrottle", "moving");
+        node.runAsOperator("unthrottle", "moving");
     }
 
     @Test
     void run_thatCannotStart_saysWhy() {
-        Outcome none = node.run("run", "-a", "job", "-s", "main1", "no-such-command");
+        ExitCodeAndOutput none = node.runAnonymously("run", "-a", "job", "-s", "main1", "no-such-command");
         assertThat(none.exitCode()).isEqualTo(126);
         assertThat(none.err()).contains("no-such-command");
-        Outcome held = node.run("run", "-a", "job", "-s", "main2", "--for", "0", "no-such-command");
+        ExitCodeAndOutput held =
+                node.runAnonymously("run", "-a", "job", "-s", "main2", "--for", "0", "no-such-command");
         assertThat(held.exitCode()).isEqualTo(1);
         assertThat(held.err()).startsWith("job must wait on main2");
     }
 
     @Test
     void wait_ofAnAppThatIsThrottled_endsWithTheRuleOrItsTime() {
-        node.operate("throttle", "patient");
-        Outcome late = node.run("wait", "-a", "patient", "-s", "main1", "--for", "1s");
+        node.runAsOperator("throttle", "patient");
+        ExitCodeAndOutput late = node.runAnonymously("wait", "-a", "patient", "-s", "main1", "--for", "1s");
         assertThat(late.exitCode()).isEqualTo(1);
         assertThat(late.err()).isEqualTo("patient must wait on main1: a rule for patient refuses it.\n");
 
-        CompletableFuture<Outcome> waiting =
-                CompletableFuture.supplyAsync(() -> node.run("wait", "-a", "patient", "-s", "main1"));
-        node.operate("unthrottle", "patient");
+        CompletableFuture<ExitCodeAndOutput> waiting =
+                CompletableFuture.supplyAsync(() -> node.runAnonymously("wait", "-a", "patient", "-s", "main1"));
+        node.runAsOperator("unthrottle", "patient");
         assertThat(waiting.join().exitCode()).isZero();
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
  * A freno node in a separate process, which a test can kill and restart with the same port and data. Only the methods
  * for the port and for HTTP requests are thread-safe.
  */
-final class NodeFixture extends AskedNode {
+final class NodeFixture extends NodeUnderTest {
     static final String NO_STORES = "{\"Clusters\": {}}";
 
     private final List<String> by;
@@ -80,11 +80,11 @@ final class NodeFixture extends AskedNode {
     /** Starts a node without stores that receives SIGINT, even if the test JVM was started with SIGINT ignored. */
     static NodeFixture startWithDefaultSignals(Path directory) {
         List<String> reset = List.of("env", "--default-signal=INT");
-        return start(works(reset) ? reset : List.of(), directory, "", NO_STORES);
+        return start(isWrapperSupported(reset) ? reset : List.of(), directory, "", NO_STORES);
     }
 
     /** Whether a wrapper command runs successfully. Old versions of {@code env} lack {@code --default-signal}. */
-    private static boolean works(List<String> by) {
+    private static boolean isWrapperSupported(List<String> by) {
         try {
             List<String> line = new ArrayList<>(by);
             line.add("true");
@@ -103,19 +103,19 @@ final class NodeFixture extends AskedNode {
     }
 
     /** Starts a new process after the previous one has exited, and returns at once. */
-    void startAgain() {
+    void restartProcess() {
         process = launch();
     }
 
     /** Waits until the node is the leader, and returns the milliseconds since the node's start. */
-    long awaitLeading() {
+    long awaitLeadership() {
         return awaitOk("/leader-check");
     }
 
     /** Waits until a path responds with HTTP 200, and returns the milliseconds since the node's start. */
     long awaitOk(String path) {
         try {
-            Eventually.eventually(path, SOON, () -> !process.isAlive() || status(path) == 200);
+            Eventually.eventually(path, SOON, () -> !process.isAlive() || fetchStatus(path) == 200);
             assertThat(process.isAlive()).isTrue();
         } catch (AssertionError e) {
             throw new AssertionError(process.logs(), e);
@@ -131,7 +131,7 @@ final class NodeFixture extends AskedNode {
         return config;
     }
 
-    Path data() {
+    Path dataDirectory() {
         return config.resolveSibling("raft");
     }
 

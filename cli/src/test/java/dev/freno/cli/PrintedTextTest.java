@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +27,8 @@ class PrintedTextTest {
                          "Message": "HOSTILE", "Failure": "HOSTILE", "Hint": "HOSTILE", "Waiting": ["HOSTILE"],
                          "Hosts": [{"Name": "HOSTILE", "Failure": "HOSTILE", "Detail": "HOSTILE"}]}]}""".replace("HOSTILE", HOSTILE);
 
-    private static Outcome run(String path, String command) {
-        try (FakeFreno node = FakeFreno.ours().says(path, ANSWER)) {
+    private static ExitCodeAndOutput run(String path, String command) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith(path, ANSWER)) {
             return CommandNode.runWithoutServer(
                     Stream.concat(Stream.of(command.split(" ")), Stream.of("--server", node.url()))
                             .toArray(String[]::new));
@@ -47,7 +47,7 @@ class PrintedTextTest {
         "/throttle-app/b,        throttle b"
     })
     void command_thatIsToldHostileTexts_printsThemPlain(String path, String command) {
-        Outcome outcome = run(path, command);
+        ExitCodeAndOutput outcome = run(path, command);
         assertThat(outcome.out() + outcome.err())
                 .contains(PLAIN)
                 .doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\n]]")
@@ -63,7 +63,8 @@ class PrintedTextTest {
     @ParameterizedTest
     @CsvSource({"sec\u0001ret", "sec ret", "sec\u00e9ret"})
     void token_thatCannotBeOne_isRefusedWithoutShowingIt(String token) {
-        Outcome outcome = CommandNode.runWithoutServer("stores", "--server", "http://127.0.0.1:1", "--token", token);
+        ExitCodeAndOutput outcome =
+                CommandNode.runWithoutServer("stores", "--server", "http://127.0.0.1:1", "--token", token);
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("the token contains").doesNotContain("sec");
     }

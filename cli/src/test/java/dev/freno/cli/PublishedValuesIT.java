@@ -59,7 +59,7 @@ class PublishedValuesIT {
     @BeforeEach
     void publish() {
         if (!node.process().isAlive()) {
-            node.startAgain();
+            node.restartProcess();
         }
         awaitEntry();
     }
@@ -100,9 +100,9 @@ class PublishedValuesIT {
 
     @Test
     void entry_whenItsNodeIsFrozen_expiresInTimeAndDoesNotComeBackOldAfterwards() {
-        node.process().signal("STOP");
+        node.process().sendSignal("STOP");
         awaitGone();
-        node.process().signal("CONT");
+        node.process().sendSignal("CONT");
         readUntil(true);
     }
 

@@ -25,7 +25,7 @@ class RunCommandIT {
 
     @AfterEach
     void unthrottle() {
-        node.operate("unthrottle", "job");
+        node.runAsOperator("unthrottle", "job");
     }
 
     private FrenoProcess start(String... arguments) {
@@ -66,13 +66,13 @@ class RunCommandIT {
     void run_withPause_stopsAndContinuesAllThatTheCommandHasStarted() throws Exception {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {
             awaitTicks();
-            node.operate("throttle", "job");
+            node.runAsOperator("throttle", "job");
             awaitHeld();
             assertThat(run.err()).contains("job must wait on main1: a rule for job refuses it.");
-            node.operate("unthrottle", "job");
+            node.runAsOperator("unthrottle", "job");
             awaitTicks();
 
-            node.operate("throttle", "job");
+            node.runAsOperator("throttle", "job");
             awaitHeld();
             run.terminate();
             assertThat(run.awaitExit()).isEqualTo(128 + 15);
@@ -85,7 +85,7 @@ class RunCommandIT {
     void run_whenKilled_endsTheCommandThatItHolds() throws Exception {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {
             awaitTicks();
-            node.operate("throttle", "job");
+            node.runAsOperator("throttle", "job");
             awaitHeld();
             run.kill();
             assertStandsStill();
@@ -111,7 +111,7 @@ class RunCommandIT {
 
     @Test
     void wait_andWatch_endAtOnceOnASignal() {
-        node.operate("throttle", "job");
+        node.runAsOperator("throttle", "job");
         try (FrenoProcess wait = start("wait");
                 FrenoProcess watch = FrenoProcess.start(
                         directory,

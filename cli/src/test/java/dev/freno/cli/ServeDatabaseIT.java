@@ -199,7 +199,7 @@ class ServeDatabaseIT {
         var _ = eventually(
                 store + " with " + List.of(texts),
                 Eventually.DEFAULT_TIMEOUT,
-                () -> node.localChecks()
+                () -> node.inProcessCheckApi()
                         .answerCheck("/check/job/" + store)
                         .join()
                         .body(),

@@ -83,17 +83,17 @@ class SharedPermissionIT {
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void wait_whenTwoThreadsFindANodeWithoutALeader_bothAskTheNextOne(String language) throws IOException {
-        assumeTrue(JobDirectory.canRun(language));
-        JobDirectory jobs = new JobDirectory(directory);
+        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ClientScriptRunner jobs = new ClientScriptRunner(directory);
         HttpServer lost = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                NotFreno fine = new NotFreno()) {
+                MisbehavingServer fine = new MisbehavingServer()) {
             lost.setExecutor(threads);
             lost.createContext("/", this::answer);
             lost.start();
-            String nodes = "http://127.0.0.1:" + lost.getAddress().getPort() + "," + fine.later();
+            String nodes = "http://127.0.0.1:" + lost.getAddress().getPort() + "," + fine.retryAfterUrl();
             try (ChildProcess job = jobs.start("job", language, JOBS.get(language), List.of("FRENO_URL=" + nodes))) {
-                assertThat(job.awaitSuccessfulExit(AskedNode.SOON))
+                assertThat(job.awaitSuccessfulExit(NodeUnderTest.SOON))
                         .as(job::logTail)
                         .isTrue();
                 assertThat(questions).as(job::logTail).hasValue(2);

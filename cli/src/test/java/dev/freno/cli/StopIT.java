@@ -38,15 +38,15 @@ class StopIT {
     @Test
     void sigterm_whileTheNodeIsStarting_endsWithSuccess() {
         try (NodeFixture node = NodeFixture.start(directory)) {
-            Eventually.eventually("the start is under way", () -> Files.exists(node.data()));
+            Eventually.eventually("the start is under way", () -> Files.exists(node.dataDirectory()));
             node.process().terminate();
             assertThat(node.process().awaitExit()).as(node.process().logs()).isZero();
         }
     }
 
     private static void interruptUnderLoad(NodeFixture node) throws Exception {
-        node.awaitLeading();
-        List<KeptConnection> idle = idle(node);
+        node.awaitLeadership();
+        List<KeepAliveConnection> idle = idle(node);
         Queue<String> broken = new ConcurrentLinkedQueue<>();
         CountDownLatch underWay = new CountDownLatch(100);
         List<Thread> busy = new ArrayList<>();
@@ -63,18 +63,18 @@ class StopIT {
             thread.join();
         }
         assertThat(broken).isEmpty();
-        for (KeptConnection connection : idle) {
+        for (KeepAliveConnection connection : idle) {
             connection.close();
         }
     }
 
-    private static List<KeptConnection> idle(NodeFixture node) throws IOException {
-        List<KeptConnection> idle = new ArrayList<>();
+    private static List<KeepAliveConnection> idle(NodeFixture node) throws IOException {
+        List<KeepAliveConnection> idle = new ArrayList<>();
         for (int i = 0; i < IDLE + HALF; i++) {
-            KeptConnection connection = node.connect();
+            KeepAliveConnection connection = node.connect();
             assertThat(connection.get("/lb-check")).isEqualTo(200);
             if (i < HALF) {
-                connection.send("GET /check/half");
+                connection.sendRawText("GET /check/half");
             }
             idle.add(connection);
         }
@@ -83,12 +83,12 @@ class StopIT {
 
     /** Commands and reports, until the connection ends; what is answered must be whole and fine. */
     private static void ask(NodeFixture node, int client, CountDownLatch underWay, Queue<String> broken) {
-        try (KeptConnection connection = node.connect()) {
+        try (KeepAliveConnection connection = node.connect()) {
             for (int i = 0; ; i++) {
                 String path = i % 2 == 0 ? "/throttle-app/c" + client + "-" + i : "/throttled-apps";
                 int status = connection.get(path);
                 if (status != 200 && status != 503) {
-                    broken.add(path + ": " + status + " " + connection.body());
+                    broken.add(path + ": " + status + " " + connection.lastResponseBody());
                 }
                 underWay.countDown();
             }

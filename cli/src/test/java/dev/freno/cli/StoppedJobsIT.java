@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.TwinDatabases.Kind;
+import dev.freno.cli.TwinDatabases.ServerProduct;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ class StoppedJobsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void change_afterAnEarlierReleaseWasStopped_changesEachRowOnce(Kind kind) throws Exception {
+    void change_afterAnEarlierReleaseWasStopped_changesEachRowOnce(ServerProduct kind) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(kind)) {
             resume(databases, "1.1.0", List.of(STATEMENT, DELETE));
             resume(databases, "1.2.0", List.of(STATEMENT, DELETE, UPDATE, DELETE_WITH_KEY_LIST, UPDATE_WITH_KEY_LIST));
@@ -79,27 +79,29 @@ class StoppedJobsIT {
             tables.add("create table " + job.table() + " (id int primary key, a int not null, n int not null)");
             tables.add("insert into " + job.table() + " values " + rows);
         }
-        databases.fill(tables);
-        TwinDatabases.execute(databases.job(), storedStatements(release, databases.kind()));
+        databases.resetBothDatabases(tables);
+        TwinDatabases.execute(databases.jobConnection(), storedStatements(release, databases.kind()));
 
         for (Job job : jobs) {
-            TwinDatabases.execute(databases.job(), List.of(adoptTable(databases.kind(), job.table())));
-            TwinDatabases.execute(databases.plain(), List.of(job.plain()));
+            TwinDatabases.execute(databases.jobConnection(), List.of(adoptTable(databases.kind(), job.table())));
+            TwinDatabases.execute(databases.plainSqlConnection(), List.of(job.plain()));
             List<String> command = new ArrayList<>(List.of("change", "--database", databases.url()));
             command.add("--ignore-replicas");
             command.addAll(job.arguments());
-            CommandNode.Outcome outcome = ChangeOracle.run(command);
+            CommandNode.ExitCodeAndOutput outcome = ChangeOracle.runCapturingOutput(command);
 
             assertThat(outcome.exitCode())
                     .as("%s, %s: %s", release, job, outcome)
                     .isZero();
         }
-        assertThat(ChangeOracle.differences(databases.rows(databases.plain()), databases.rows(databases.job())))
+        assertThat(ChangeOracle.describeDifferences(
+                        databases.readAllTables(databases.plainSqlConnection()),
+                        databases.readAllTables(databases.jobConnection())))
                 .as(release)
                 .isEmpty();
     }
 
-    private static List<String> storedStatements(String release, Kind kind) throws IOException {
+    private static List<String> storedStatements(String release, ServerProduct kind) throws IOException {
         String name = "stopped-jobs/" + release + "-" + kind.name().toLowerCase(Locale.ROOT) + ".sql";
         try (InputStream file = Objects.requireNonNull(StoppedJobsIT.class.getResourceAsStream(name), name)) {
             return List.of(new String(file.readAllBytes(), StandardCharsets.UTF_8)
@@ -112,8 +114,8 @@ class StoppedJobsIT {
      * 1.2.0 identified the table by the third word of {@code ends_at}, which belongs to the server that the fixture was
      * made on. This statement replaces it with what 1.2.0 would have stored for the table of this test.
      */
-    private static String adoptTable(Kind kind, String table) {
-        String identity = kind == Kind.POSTGRESQL
+    private static String adoptTable(ServerProduct kind, String table) {
+        String identity = kind == ServerProduct.POSTGRESQL
                 ? "select oid || '.' || relfilenode from pg_class where oid = '%s'::regclass"
                 : "select unix_timestamp(create_time) from information_schema.tables"
                         + " where table_schema = database() and table_name = '%s'";

@@ -25,19 +25,19 @@ final class TwinDatabases implements AutoCloseable {
     /** The name prefix of the tables that freno creates for itself, such as {@code freno_jobs}. */
     private static final String OWN_TABLES = "freno_";
 
-    enum Kind {
+    enum ServerProduct {
         MARIADB,
         MYSQL,
         POSTGRESQL
     }
 
-    private final Kind kind;
+    private final ServerProduct kind;
     private final DatabaseServer server;
     private final Runnable end;
     private final Connection job;
     private final Connection plain;
 
-    private TwinDatabases(Kind kind, DatabaseServer server, Runnable end) throws SQLException {
+    private TwinDatabases(ServerProduct kind, DatabaseServer server, Runnable end) throws SQLException {
         this.kind = kind;
         this.server = server;
         this.end = end;
@@ -46,7 +46,7 @@ final class TwinDatabases implements AutoCloseable {
     }
 
     /** Starts a server without replicas, which takes some seconds. {@code -Dmysql.root} locates MySQL. */
-    static TwinDatabases start(Kind kind) throws SQLException {
+    static TwinDatabases start(ServerProduct kind) throws SQLException {
         switch (kind) {
             case POSTGRESQL -> {
                 PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
@@ -65,7 +65,7 @@ final class TwinDatabases implements AutoCloseable {
                         .withSetting("innodb-flush-method", "nosync")
                         .withSetting("innodb-doublewrite", "OFF")
                         .withSetting("innodb-file-per-table", "OFF"));
-                return of(kind, cluster.primary(), cluster::close);
+                return createMySqlDatabases(kind, cluster.primary(), cluster::close);
             }
             case MYSQL -> {
                 MySqlServer server = MySqlServer.start(
@@ -75,13 +75,14 @@ final class TwinDatabases implements AutoCloseable {
                         "--innodb-doublewrite=OFF",
                         "--innodb-file-per-table=OFF",
                         "--sync-binlog=0");
-                return of(kind, server, server::close);
+                return createMySqlDatabases(kind, server, server::close);
             }
         }
         throw new IllegalArgumentException(kind.toString());
     }
 
-    private static TwinDatabases of(Kind kind, DatabaseServer server, Runnable end) throws SQLException {
+    private static TwinDatabases createMySqlDatabases(ServerProduct kind, DatabaseServer server, Runnable end)
+            throws SQLException {
         server.execute(
                 "create user job@'%' identified by ''",
                 "grant all on *.* to job@'%'", "create database job", "create database plain");
@@ -90,13 +91,13 @@ final class TwinDatabases implements AutoCloseable {
 
     private Connection connect(String database) throws SQLException {
         return DriverManager.getConnection(
-                (kind == Kind.POSTGRESQL ? "jdbc:postgresql://" : "jdbc:mariadb://") + server.address() + "/" + database
-                        + (kind == Kind.POSTGRESQL ? "" : "?allowPublicKeyRetrieval=true"),
+                (kind == ServerProduct.POSTGRESQL ? "jdbc:postgresql://" : "jdbc:mariadb://") + server.address() + "/"
+                        + database + (kind == ServerProduct.POSTGRESQL ? "" : "?allowPublicKeyRetrieval=true"),
                 "job",
                 "");
     }
 
-    Kind kind() {
+    ServerProduct kind() {
         return kind;
     }
 
@@ -107,30 +108,30 @@ final class TwinDatabases implements AutoCloseable {
 
     /** Returns freno's store type for this server: {@code mysql} or {@code postgresql}. */
     String storeType() {
-        return kind == Kind.POSTGRESQL ? "postgresql" : "mysql";
+        return kind == ServerProduct.POSTGRESQL ? "postgresql" : "mysql";
     }
 
     /** Returns the connection to the database in which {@code freno change} runs. */
-    Connection job() {
+    Connection jobConnection() {
         return job;
     }
 
     /** Returns the connection to the database in which the plain statement runs. */
-    Connection plain() {
+    Connection plainSqlConnection() {
         return plain;
     }
 
     /** Empties both databases, and executes the same statements in both. */
-    void fill(List<String> statements) throws SQLException {
+    void resetBothDatabases(List<String> statements) throws SQLException {
         for (Connection connection : List.of(job, plain)) {
-            execute(connection, clear(connection));
+            execute(connection, resetDatabaseSql(connection));
             execute(connection, statements);
         }
     }
 
-    private List<String> clear(Connection connection) {
+    private List<String> resetDatabaseSql(Connection connection) {
         String database = connection == job ? "job" : "plain";
-        return kind == Kind.POSTGRESQL
+        return kind == ServerProduct.POSTGRESQL
                 ? List.of("drop schema public cascade", "create schema public")
                 : List.of("drop database " + database, "create database " + database, "use " + database);
     }
@@ -147,20 +148,20 @@ final class TwinDatabases implements AutoCloseable {
      * Returns the rows of all tables except freno's own, by table name. The rows are sorted, so that their physical
      * order does not affect a comparison.
      */
-    Map<String, List<String>> rows(Connection connection) throws SQLException {
+    Map<String, List<String>> readAllTables(Connection connection) throws SQLException {
         Map<String, List<String>> tables = new TreeMap<>();
-        for (String table : read(
+        for (String table : querySortedRows(
                 connection,
                 "select table_name from information_schema.tables where table_type = 'BASE TABLE' and table_schema = "
-                        + (kind == Kind.POSTGRESQL ? "current_schema()" : "database()"))) {
+                        + (kind == ServerProduct.POSTGRESQL ? "current_schema()" : "database()"))) {
             if (!table.startsWith(OWN_TABLES)) {
-                tables.put(table, read(connection, "select * from " + table));
+                tables.put(table, querySortedRows(connection, "select * from " + table));
             }
         }
         return tables;
     }
 
-    private static List<String> read(Connection connection, String query) throws SQLException {
+    private static List<String> querySortedRows(Connection connection, String query) throws SQLException {
         List<String> found = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {

@@ -52,7 +52,7 @@ public final class Answer {
     static Answer of(CheckRequest checkRequest, int status, String text) {
         try {
             Map<String, Object> body = Json.parseObject(text);
-            if (numberField(body, "StatusCode", 0) == status) {
+            if (jsonNumberField(body, "StatusCode", 0) == status) {
                 return new Answer(checkRequest, status == OK, status, body);
             }
         } catch (IllegalArgumentException notJson) {
@@ -99,22 +99,22 @@ public final class Answer {
      * status, such as {@code HTTP_429}.
      */
     public String reason() {
-        return textField("Reason", "HTTP_" + status);
+        return jsonTextField("Reason", "HTTP_" + status);
     }
 
     /** Returns the human-readable reason for a refusal or failure, or an empty string if freno allowed the write. */
     public String message() {
-        return textField("Message", "");
+        return jsonTextField("Message", "");
     }
 
     /** Returns the store's metric value, such as its replication lag in seconds, or empty if the value is unknown. */
     public OptionalDouble value() {
-        return hasValue() ? OptionalDouble.of(numberField(body, "Value", 0)) : OptionalDouble.empty();
+        return hasValue() ? OptionalDouble.of(jsonNumberField(body, "Value", 0)) : OptionalDouble.empty();
     }
 
     /** Returns the threshold that the metric value must not exceed, or 0 if the threshold is unknown. */
     public double threshold() {
-        return numberField(body, "Threshold", 0);
+        return jsonNumberField(body, "Threshold", 0);
     }
 
     /**
@@ -123,17 +123,17 @@ public final class Answer {
      */
     public double load() {
         double threshold = threshold();
-        return numberField(body, "Load", threshold > 0 ? numberField(body, "Value", 0) / threshold : 0);
+        return jsonNumberField(body, "Load", threshold > 0 ? jsonNumberField(body, "Value", 0) / threshold : 0);
     }
 
     /** Returns the database host that caused the reported value or failure, or empty if the host is unknown. */
     public Optional<String> host() {
-        return Optional.of(textField("Host", "")).filter(host -> !host.isEmpty());
+        return Optional.of(jsonTextField("Host", "")).filter(host -> !host.isEmpty());
     }
 
     /** Returns the name of the metric that the value belongs to, such as {@code lag}, or an empty string if unknown. */
     public String metric() {
-        return textField("Metric", "");
+        return jsonTextField("Metric", "");
     }
 
     /**
@@ -154,17 +154,19 @@ public final class Answer {
      * by at most one second per second, so a lag of 0.3 s stays within a threshold of 1 s for 0.7 s. The same bound is
      * applied to each store that this store depends on.
      */
-    long guaranteedValidNanos() {
-        return hasValue() ? (long) (headroomSeconds(body) * NANOS) : Long.MAX_VALUE;
+    long permissionLifetimeNanos() {
+        return hasValue() ? (long) (secondsBelowThreshold(body) * NANOS) : Long.MAX_VALUE;
     }
 
-    private static double headroomSeconds(Map<?, ?> check) {
-        double left = numberField(check, "Threshold", 0)
-                - numberField(check, "Value", 0)
-                - numberField(check, "AgeMillis", 0) / MILLIS;
+    private static double secondsBelowThreshold(Map<?, ?> check) {
+        double left = jsonNumberField(check, "Threshold", 0)
+                - jsonNumberField(check, "Value", 0)
+                - jsonNumberField(check, "AgeMillis", 0) / MILLIS;
         if (check.get("Dependencies") instanceof List<?> dependencies) {
             for (Object required : dependencies) {
-                left = required instanceof Map<?, ?> dependency ? Math.min(left, headroomSeconds(dependency)) : left;
+                left = required instanceof Map<?, ?> dependency
+                        ? Math.min(left, secondsBelowThreshold(dependency))
+                        : left;
             }
         }
         return left;
@@ -175,8 +177,8 @@ public final class Answer {
     }
 
     /** Returns whether freno allowed or refused the check; false if no node responded or the group had no leader. */
-    boolean isDecidedByServer() {
-        return status != 0 && !NO_LEADER.equals(textField("Reason", ""));
+    boolean isAllowedOrRefusedByServer() {
+        return status != 0 && !NO_LEADER.equals(jsonTextField("Reason", ""));
     }
 
     /**
@@ -184,27 +186,27 @@ public final class Answer {
      * after a plain 404, which the followers of the original freno return for every store.
      */
     boolean shouldRetryOnOtherNode() {
-        return !isDecidedByServer() || (status == NOT_FOUND && !body.containsKey("Reason"));
+        return !isAllowedOrRefusedByServer() || (status == NOT_FOUND && !body.containsKey("Reason"));
     }
 
     /**
      * Returns whether this response proves that the login, app and store of the check are valid. A refusal without a
      * reason code proves nothing, because an overloaded server may refuse before it verifies the login.
      */
-    boolean provesRequestValid() {
-        return status == OK || (isDecidedByServer() && !isPermanentRefusal() && body.containsKey("Reason"));
+    boolean confirmsValidLoginAndStore() {
+        return status == OK || (isAllowedOrRefusedByServer() && !isPermanentRefusal() && body.containsKey("Reason"));
     }
 
     /** Returns whether the request itself is invalid (a wrong login, app or store), so that waiting cannot help. */
     boolean isPermanentRefusal() {
-        return WRONG_REQUEST.contains(status) || WRONG_NAME.contains(textField("Reason", ""));
+        return WRONG_REQUEST.contains(status) || WRONG_NAME.contains(jsonTextField("Reason", ""));
     }
 
-    private String textField(String key, String otherwise) {
+    private String jsonTextField(String key, String otherwise) {
         return body.get(key) instanceof String text ? text : otherwise;
     }
 
-    private static double numberField(Map<?, ?> body, String key, double otherwise) {
+    private static double jsonNumberField(Map<?, ?> body, String key, double otherwise) {
         return body.get(key) instanceof Double number ? number : otherwise;
     }
 
@@ -219,28 +221,30 @@ public final class Answer {
     }
 
     private String describeReason() {
-        return NO_SUCH_STORE.equals(textField("Reason", "")) ? "there is no such store" : message() + describeCause();
+        return NO_SUCH_STORE.equals(jsonTextField("Reason", ""))
+                ? "there is no such store"
+                : message() + describeCause();
     }
 
     private String describeCause() {
-        String rule = textField("Rule", "");
-        String why = textField("RuleReason", "");
+        String rule = jsonTextField("Rule", "");
+        String why = jsonTextField("RuleReason", "");
         if (!rule.isEmpty()) {
             return " by the rule for " + rule + (why.isEmpty() ? "" : ", " + why);
         }
-        String host = textField("Host", "");
+        String host = jsonTextField("Host", "");
         if (host.isEmpty()) {
             return "";
         }
         return hasValue()
-                ? ", " + host + " is at " + formatNumber(numberField(body, "Value", 0)) + ", the threshold is "
+                ? ", " + host + " is at " + formatNumber(jsonNumberField(body, "Value", 0)) + ", the threshold is "
                         + formatNumber(threshold())
                 : ", " + host;
     }
 
     /** Returns the cause of a refusal for log messages: a host name, "a rule", or an empty string if unknown. */
     String refusalCause() {
-        return textField("Rule", "").isEmpty() ? textField("Host", "") : "a rule";
+        return jsonTextField("Rule", "").isEmpty() ? jsonTextField("Host", "") : "a rule";
     }
 
     /** Formats a number with at most two decimal places. */

@@ -66,10 +66,10 @@ record CheckRequest(String app, String store, String pathAndQuery) {
 
     /** Returns the URL of this check on a server, which may hold the request for up to {@code wait} (long polling). */
     URI toUri(URI server, Duration wait) {
-        return URI.create(server + target(wait));
+        return URI.create(server + pathAndQueryWithWait(wait));
     }
 
-    String target(Duration wait) {
+    String pathAndQueryWithWait(Duration wait) {
         return pathAndQuery
                 + (wait.isZero() ? "" : (pathAndQuery.indexOf('?') < 0 ? "?" : "&") + "wait=" + wait.toMillis() + "ms");
     }

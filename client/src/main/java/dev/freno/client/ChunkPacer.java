@@ -40,7 +40,7 @@ final class ChunkPacer {
 
     synchronized void recordOverload(long nowNanos) {
         if (nowNanos - busyNanos >= SAME_OVERLOAD_NANOS) {
-            speed = Math.max(MIN_SPEED, recoverySpeedAt(nowNanos) * SLOWDOWN_FACTOR);
+            speed = Math.max(MIN_SPEED, dutyCycleAfterOverload(nowNanos) * SLOWDOWN_FACTOR);
         }
         busyNanos = nowNanos;
     }
@@ -51,13 +51,13 @@ final class ChunkPacer {
     }
 
     /** Returns the fraction of time, from 0.1 to 1, that the job may work while it ramps up after an overload. */
-    synchronized double recoverySpeedAt(long nowNanos) {
+    synchronized double dutyCycleAfterOverload(long nowNanos) {
         return Math.min(1, speed * Math.pow(2, (nowNanos - busyNanos) / DOUBLING_NANOS));
     }
 
     /** Returns the pause to take after a chunk of the given duration, at the job's current speed. */
     long pauseNanos(long chunkNanos, double load) {
-        return pauseNanos(chunkNanos, load, recoverySpeedAt(System.nanoTime()));
+        return pauseNanos(chunkNanos, load, dutyCycleAfterOverload(System.nanoTime()));
     }
 
     /** Returns the fraction of time, from 0.1 to 1, that a job may work at the given store load. */

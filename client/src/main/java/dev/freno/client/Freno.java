@@ -35,9 +35,9 @@ public final class Freno {
     private static final double ANY_VALUE = 1e9;
 
     private final ClientSettings settings;
-    private final Map<CheckRequest, SharedCheck> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<CheckRequest, CoalescedCheck> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<CheckRequest, SharedCheck> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<CheckRequest, CoalescedCheck> eldest) {
             return size() > MAX_SHARED_CHECKS;
         }
     };
@@ -146,7 +146,7 @@ public final class Freno {
 
     /** Checks asynchronously whether the app may write to the store. An outage yields an answer, not an exception. */
     public CompletableFuture<Answer> checkAsync(String app, String store) {
-        return sharedCheck(CheckRequest.forWrite(app, store, false)).currentAnswer();
+        return getOrCreateSharedCheck(CheckRequest.forWrite(app, store, false)).currentAnswer();
     }
 
     /**
@@ -174,7 +174,7 @@ public final class Freno {
     }
 
     private Answer checkBlocking(CheckRequest checkRequest) {
-        CompletableFuture<Answer> answer = sharedCheck(checkRequest).currentAnswer();
+        CompletableFuture<Answer> answer = getOrCreateSharedCheck(checkRequest).currentAnswer();
         try {
             return answer.get();
         } catch (InterruptedException e) {
@@ -185,8 +185,8 @@ public final class Freno {
         }
     }
 
-    synchronized SharedCheck sharedCheck(CheckRequest checkRequest) {
-        return sharedChecks.computeIfAbsent(checkRequest, key -> new SharedCheck(key, transport()));
+    synchronized CoalescedCheck getOrCreateSharedCheck(CheckRequest checkRequest) {
+        return sharedChecks.computeIfAbsent(checkRequest, key -> new CoalescedCheck(key, transport()));
     }
 
     ThrottleListeners listeners() {
@@ -196,7 +196,7 @@ public final class Freno {
     private synchronized CheckTransport transport() {
         if (transport == null) {
             CheckService local = settings.local();
-            transport = local == null ? new HttpTransport(settings) : new LocalTransport(local, listeners());
+            transport = local == null ? new HttpTransport(settings) : new InProcessTransport(local, listeners());
         }
         return transport;
     }

@@ -35,16 +35,18 @@ final class HttpCheck extends CompletableFuture<Answer> {
         int second = (first + 1) % servers.serverCount();
         sendToServer(first, answer -> {
             if (second != first && answer.shouldRetryOnOtherNode()) {
-                sendToServer(second, other -> finish(other.shouldRetryOnOtherNode() ? answer : other, second));
+                sendToServer(
+                        second, other -> completeWithAnswer(other.shouldRetryOnOtherNode() ? answer : other, second));
             } else {
-                finish(answer, first);
+                completeWithAnswer(answer, first);
             }
         });
     }
 
-    private void finish(Answer answer, int server) {
+    private void completeWithAnswer(Answer answer, int server) {
         if (!isDone()) {
-            complete(servers.recordOutcome(answer, server, overdueSinceNanos(askedNanos, wait, System.nanoTime())));
+            complete(servers.recordCheckOutcome(
+                    answer, server, responseOverdueSinceNanos(askedNanos, wait, System.nanoTime())));
         }
     }
 
@@ -52,7 +54,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
      * Returns the time since which a response has been overdue, which marks the start of an outage. The time for which
      * the server was allowed to hold the request (long polling) does not count.
      */
-    static long overdueSinceNanos(long askedNanos, Duration wait, long now) {
+    static long responseOverdueSinceNanos(long askedNanos, Duration wait, long now) {
         return askedNanos + Math.min(now - askedNanos, wait.toNanos());
     }
 

@@ -57,12 +57,12 @@ final class HttpTransport implements CheckTransport {
     HttpTransport(ClientSettings settings) {
         this.settings = settings;
         this.listeners = new ThrottleListeners(settings.listeners());
-        this.http = newClient(settings);
+        this.http = newHttpClient(settings);
         this.failures = new AtomicIntegerArray(settings.servers().size());
         this.outage = new OutageCircuitBreaker(settings.timeout().multipliedBy(2));
     }
 
-    private static HttpClient newClient(ClientSettings settings) {
+    private static HttpClient newHttpClient(ClientSettings settings) {
         // Use HTTP/1.1, because an HTTP/2 upgrade adds headers for the server to process and saves no connections.
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -75,10 +75,10 @@ final class HttpTransport implements CheckTransport {
      * from an error in its own thread, such as an OutOfMemoryError. The intervals grow because a discarded client keeps
      * its file descriptors until the next garbage collection.
      */
-    private void replaceClientIfStuck(int missing) {
+    private void recreateStuckHttpClient(int missing) {
         if (missing >= 4 && Integer.bitCount(missing) == 1) {
             try {
-                http = newClient(settings);
+                http = newHttpClient(settings);
             } catch (UncheckedIOException | OutOfMemoryError e) {
                 LOG.log(Level.WARNING, "no new HTTP client", e);
             }
@@ -114,15 +114,15 @@ final class HttpTransport implements CheckTransport {
         long now = System.nanoTime();
         boolean isInOutage = outage.isOutageInProgress();
         if (!outage.allowsRequest(now)) {
-            return CompletableFuture.completedFuture(
-                    noResponseAnswer(checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
+            return CompletableFuture.completedFuture(answerForUnreachableServer(
+                    checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
         }
         HttpCheck check = new HttpCheck(this, checkRequest, isInOutage ? Duration.ZERO : wait);
         check.start();
         // When failing open, do not make the caller wait for the trial request that tests whether freno is back.
         return isFailingOpen(now)
-                ? CompletableFuture.completedFuture(
-                        noResponseAnswer(checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))))
+                ? CompletableFuture.completedFuture(answerForUnreachableServer(
+                        checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))))
                 : check;
     }
 
@@ -141,18 +141,18 @@ final class HttpTransport implements CheckTransport {
      * During an outage of freno, sends a check every second in the background. Without these checks, a job that works
      * for minutes between two checks could not know that freno was down all that time, and would stop failing open.
      */
-    private static void retryInBackground(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
+    private static void pollServerDuringOutage(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
             HttpTransport transport = servers.get();
             if (transport != null && transport.outage.isOutageInProgress()) {
                 var unused = transport.sendCheck(checkRequest, Duration.ZERO);
-                retryInBackground(servers, checkRequest);
+                pollServerDuringOutage(servers, checkRequest);
             }
         });
     }
 
     /** Creates the result of a check without a response, which allows writes only if the client is failing open. */
-    private Answer noResponseAnswer(CheckRequest checkRequest, String why) {
+    private Answer answerForUnreachableServer(CheckRequest checkRequest, String why) {
         return Answer.noResponse(checkRequest, why, isFailingOpen(System.nanoTime()));
     }
 
@@ -249,9 +249,9 @@ final class HttpTransport implements CheckTransport {
      *
      * @param missingNanos the time since which the response has been overdue, used if the answer has no verdict
      */
-    Answer recordOutcome(Answer answer, int server, long missingNanos) {
+    Answer recordCheckOutcome(Answer answer, int server, long missingNanos) {
         long now = System.nanoTime();
-        if (answer.isDecidedByServer()) {
+        if (answer.isAllowedOrRefusedByServer()) {
             first = server;
             unanswered.set(0);
             Duration length = outage.recordSuccess(now);
@@ -265,14 +265,14 @@ final class HttpTransport implements CheckTransport {
             return answer;
         }
         first = (server + 1) % serverCount();
-        replaceClientIfStuck(unanswered.incrementAndGet());
+        recreateStuckHttpClient(unanswered.incrementAndGet());
         if (outage.recordFailure(missingNanos, now)) {
             LOG.log(Level.WARNING, "freno gives no answer: " + answer.message());
             if (settings.failOpenAfter() != null) {
-                retryInBackground(new WeakReference<>(this), answer.checkRequest());
+                pollServerDuringOutage(new WeakReference<>(this), answer.checkRequest());
             }
         }
-        Answer missing = noResponseAnswer(answer.checkRequest(), answer.message());
+        Answer missing = answerForUnreachableServer(answer.checkRequest(), answer.message());
         listeners.failed(missing);
         return missing;
     }

@@ -29,7 +29,7 @@ public final class Throttler {
     private final String app;
     private final List<String> stores;
     private final Options options;
-    private final List<SharedCheck> sharedChecks;
+    private final List<CoalescedCheck> sharedChecks;
     private final ChunkPacer pace = new ChunkPacer();
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
@@ -56,13 +56,13 @@ public final class Throttler {
         this.stores = stores;
         this.options = options;
         this.sharedChecks = stores.stream()
-                .map(store -> freno.sharedCheck(CheckRequest.forWrite(app, store, options.lowPriority())))
+                .map(store -> freno.getOrCreateSharedCheck(CheckRequest.forWrite(app, store, options.lowPriority())))
                 .toList();
     }
 
     /** Returns a low-priority throttler, which is held back while normal-priority apps wait for the same store. */
     public Throttler withLowPriority() {
-        return with(new Options(true, options.paced(), options.longestWait()));
+        return withOptions(new Options(true, options.paced(), options.longestWait()));
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Throttler {
      * the load falls if the store is about to be throttled.
      */
     public Throttler withoutPace() {
-        return with(new Options(options.lowPriority(), false, options.longestWait()));
+        return withOptions(new Options(options.lowPriority(), false, options.longestWait()));
     }
 
     /**
@@ -82,10 +82,10 @@ public final class Throttler {
         if (longestWait.isNegative() || longestWait.compareTo(FOREVER) > 0) {
             throw new IllegalArgumentException("the longest wait is negative or too long: " + longestWait);
         }
-        return with(new Options(options.lowPriority(), options.paced(), longestWait));
+        return withOptions(new Options(options.lowPriority(), options.paced(), longestWait));
     }
 
-    private Throttler with(Options other) {
+    private Throttler withOptions(Options other) {
         return new Throttler(freno, app, stores, other);
     }
 
@@ -132,7 +132,7 @@ public final class Throttler {
      * @param lastChunk the duration of the previous chunk, or zero before the first chunk
      */
     public CompletableFuture<Void> permission(Duration lastChunk) {
-        PendingPermission permission = new PendingPermission(
+        WritePermissionFuture permission = new WritePermissionFuture(
                 sharedChecks,
                 freno.listeners(),
                 options.paced() ? pace : null,

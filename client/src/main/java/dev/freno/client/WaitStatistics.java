@@ -64,7 +64,7 @@ final class WaitStatistics {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse("");
-        long observed = observedNanos(nowNanos);
+        long observed = windowLengthNanos(nowNanos);
         String time = observed < MINUTES * MINUTE_NANOS ? Math.max(1, observed / MINUTE_NANOS) + " min" : "hour";
         return "for " + Math.round(100 * waitingFraction(nowNanos)) + " % of the last " + time
                 + (mainCause.isEmpty() ? "" : ", " + (causes.size() > 1 ? "mostly " : "") + "by " + mainCause);
@@ -85,10 +85,10 @@ final class WaitStatistics {
                 .flatMap(minute -> minute.nanosByCause.values().stream())
                 .mapToLong(Long::longValue)
                 .sum();
-        return Math.min(1, (double) held / Math.max(1, observedNanos(nowNanos)));
+        return Math.min(1, (double) held / Math.max(1, windowLengthNanos(nowNanos)));
     }
 
-    private long observedNanos(long nowNanos) {
+    private long windowLengthNanos(long nowNanos) {
         return Math.min(nowNanos - beganNanos, MINUTES * MINUTE_NANOS);
     }
 }

@@ -56,7 +56,7 @@ class AnswerTest {
         Answer answer = answer(
                 200, "{'StatusCode':200,'Value':" + value + ",'Threshold':" + threshold + ",'AgeMillis':" + age + "}");
 
-        assertThat(answer.guaranteedValidNanos())
+        assertThat(answer.permissionLifetimeNanos())
                 .isCloseTo(Duration.ofMillis(millis).toNanos(), within(1000L));
     }
 
@@ -66,7 +66,7 @@ class AnswerTest {
                 200,
                 "{'StatusCode':200,'Value':0,'Threshold':1,'Dependencies':[{'StatusCode':200,'Value':0.2,'Threshold':1,"
                         + "'Dependencies':[{'StatusCode':200,'Value':0.75,'Threshold':1}]}]}");
-        assertThat(answer.guaranteedValidNanos())
+        assertThat(answer.permissionLifetimeNanos())
                 .isCloseTo(Duration.ofMillis(250).toNanos(), within(1000L));
     }
 

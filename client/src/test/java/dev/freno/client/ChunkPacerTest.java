@@ -37,17 +37,17 @@ class ChunkPacerTest {
         ChunkPacer pace = new ChunkPacer();
         long busy = System.nanoTime() + SECOND;
         long doubled = busy + Duration.ofMillis(800).toNanos();
-        assertThat(pace.recoverySpeedAt(busy)).isEqualTo(1);
+        assertThat(pace.dutyCycleAfterOverload(busy)).isEqualTo(1);
 
         pace.recordOverload(busy - SECOND / 20);
         pace.recordOverload(busy);
 
-        assertThat(pace.recoverySpeedAt(busy)).isEqualTo(0.3);
-        assertThat(pace.recoverySpeedAt(doubled)).isEqualTo(0.6);
-        assertThat(pace.recoverySpeedAt(busy + 3 * SECOND)).isEqualTo(1);
+        assertThat(pace.dutyCycleAfterOverload(busy)).isEqualTo(0.3);
+        assertThat(pace.dutyCycleAfterOverload(doubled)).isEqualTo(0.6);
+        assertThat(pace.dutyCycleAfterOverload(busy + 3 * SECOND)).isEqualTo(1);
 
         pace.recordOverload(doubled);
-        assertThat(pace.recoverySpeedAt(doubled)).isCloseTo(0.18, within(0.001));
+        assertThat(pace.dutyCycleAfterOverload(doubled)).isCloseTo(0.18, within(0.001));
         assertThat(ChunkPacer.pauseNanos(CHUNK, 0, 0.2)).isEqualTo(4 * CHUNK);
     }
 }

@@ -20,7 +20,7 @@ record ClientCase(int line, Map<String, String> cells) {
     private static final List<String> OUTCOME = List.of("job", "asks", "host", "login", "says");
 
     /** Reads the cases from all tables of the file, except for the legends, which have a column {@code meaning}. */
-    static List<ClientCase> all() {
+    static List<ClientCase> readAllCases() {
         List<ClientCase> cases = new ArrayList<>();
         List<String> columns = List.of();
         List<String> lines = readLines();
@@ -31,7 +31,7 @@ record ClientCase(int line, Map<String, String> cells) {
             } else if (columns.isEmpty()) {
                 columns = cells(line);
             } else if (!line.startsWith("|---") && !columns.contains("meaning")) {
-                cases.add(new ClientCase(i + 1, row(columns, cells(line))));
+                cases.add(new ClientCase(i + 1, cellsByColumn(columns, cells(line))));
             }
         }
         return cases;
@@ -52,7 +52,7 @@ record ClientCase(int line, Map<String, String> cells) {
                 .toList();
     }
 
-    private static Map<String, String> row(List<String> columns, List<String> cells) {
+    private static Map<String, String> cellsByColumn(List<String> columns, List<String> cells) {
         if (columns.size() != cells.size()) {
             throw new IllegalStateException("a line of " + TABLES + " has too many or too few cells: " + cells);
         }
@@ -82,18 +82,18 @@ record ClientCase(int line, Map<String, String> cells) {
     }
 
     /** Returns the response that the mock server sends to the job's first requests. */
-    String answer() {
+    String initialResponse() {
         return cells.getOrDefault("answer", MockFreno.PERMISSION);
     }
 
     /** Lists how a job's outcome, requests and output differ from this case; empty if the job behaved as expected. */
     List<String> findDifferences(String job, MockFreno mock, String text) {
         List<String> differences = new ArrayList<>();
-        expect(differences, "job", job);
-        expect(differences, "asks", mock.requestedPaths());
-        expect(differences, "host", mock.requestedHosts());
+        compareColumn(differences, "job", job);
+        compareColumn(differences, "asks", mock.requestedPaths());
+        compareColumn(differences, "host", mock.requestedHosts());
         if (cells.containsKey("FRENO_URL") && !job.equals("ends") && !cells.containsKey("answer")) {
-            expect(differences, "login", mock.receivedLogins());
+            compareColumn(differences, "login", mock.receivedLogins());
         }
         // Each client file contains the version for its User-Agent header; packaging/set-version updates them all.
         String agent = UserAgent.TEXT.replaceFirst(" .*", "");
@@ -116,7 +116,7 @@ record ClientCase(int line, Map<String, String> cells) {
         return differences;
     }
 
-    private void expect(List<String> differences, String column, String found) {
+    private void compareColumn(List<String> differences, String column, String found) {
         String expected = cells.getOrDefault(column, column.equals("login") ? "" : found);
         if (!expected.equals(found)) {
             differences.add(column + ": '" + found + "' instead of '" + expected + "'");

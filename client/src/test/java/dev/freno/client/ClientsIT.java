@@ -105,7 +105,7 @@ class ClientsIT {
             if (isInstalled && client == Client.GO) {
                 build();
             }
-            for (ClientCase played : ClientCase.all()) {
+            for (ClientCase played : ClientCase.readAllCases()) {
                 Run run = new Run(client, played);
                 ExecutorService slots = client == Client.JAVA ? JAVA : SLOTS;
                 RUNS.put(run, isInstalled ? slots.submit(() -> play(run)) : null);
@@ -142,13 +142,13 @@ class ClientsIT {
     private static List<String> play(Run run) throws IOException, InterruptedException {
         MockFreno mock = MOCKS.take();
         try {
-            mock.beginCase(run.played.answer());
+            mock.beginCase(run.played.initialResponse());
             StringBuffer text = new StringBuffer();
             Optional<Boolean> writes = run.client == Client.JAVA
                     ? playInJava(run.played, mock.port(), text)
                     : playInProgram(run, mock.port(), text);
             int questions = mock.questions.size();
-            String job = writes.map(may -> may ? mock.hasPermitted() ? "waits" : "goes on" : "ends")
+            String job = writes.map(may -> may ? mock.hasAllowedWrite() ? "waits" : "goes on" : "ends")
                     .orElse("hangs");
             List<String> differences = run.played.findDifferences(job, mock, text.toString());
             if (!differences.isEmpty()) {

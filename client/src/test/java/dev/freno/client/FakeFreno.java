@@ -56,7 +56,7 @@ public final class FakeFreno implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.setExecutor(threads);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handleRequest);
         server.start();
     }
 
@@ -87,7 +87,7 @@ public final class FakeFreno implements AutoCloseable {
         return requests.stream().filter(Request::isLongPoll).count();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handleRequest(HttpExchange exchange) throws IOException {
         String target = exchange.getRequestURI().toString();
         requests.add(new Request(
                 target,

@@ -27,7 +27,7 @@ final class FaultyServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        start(this::accept);
+        startDaemonThread(this::acceptConnections);
     }
 
     /** Starts a server that sends the text and closes the connection. */
@@ -49,31 +49,31 @@ final class FaultyServer implements AutoCloseable {
         return "http://127.0.0.1:" + server.getLocalPort();
     }
 
-    private static void start(Runnable task) {
+    private static void startDaemonThread(Runnable task) {
         Thread thread = new Thread(task, "faulty-server");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (true) {
                 Socket client = server.accept();
-                start(() -> answer(client));
+                startDaemonThread(() -> handleConnection(client));
             }
         } catch (IOException closed) {
             // The test has closed the server socket.
         }
     }
 
-    private void answer(Socket client) {
+    private void handleConnection(Socket client) {
         try (client) {
             if (client.getInputStream().read(new byte[4096]) < 0) {
                 return;
             }
             requests.incrementAndGet();
             try {
-                send(client);
+                sendFaultyResponse(client);
             } finally {
                 ended.incrementAndGet();
             }
@@ -82,7 +82,7 @@ final class FaultyServer implements AutoCloseable {
         }
     }
 
-    private void send(Socket client) throws IOException {
+    private void sendFaultyResponse(Socket client) throws IOException {
         OutputStream out = client.getOutputStream();
         do {
             out.write(bytes);

@@ -18,7 +18,7 @@ class GateTest {
                 "{\"StatusCode\":200,\"Value\":%s,\"Threshold\":1,\"Reason\":\"OK\",\"AgeMillis\":20,\"Load\":%s}"
                         .formatted(value, load));
 
-        assertThat(Duration.ofNanos(SharedCheck.reuseWindowNanos(permission)).toMillis())
+        assertThat(Duration.ofNanos(CoalescedCheck.answerCacheNanos(permission)).toMillis())
                 .isBetween(millis - 1, millis);
     }
 }

@@ -59,7 +59,7 @@ final class MockFreno implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        start(this::accept);
+        startDaemonThread(this::acceptConnections);
     }
 
     /** Sets the response for a new case, and clears the recorded requests. The previous case must have ended. */
@@ -72,24 +72,24 @@ final class MockFreno implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    private static void start(Runnable task) {
+    private static void startDaemonThread(Runnable task) {
         Thread thread = new Thread(task, "mock-freno");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (true) {
                 Socket client = server.accept();
-                start(() -> serve(client));
+                startDaemonThread(() -> serveConnection(client));
             }
         } catch (IOException closed) {
             // The test has closed the server socket.
         }
     }
 
-    private void serve(Socket client) {
+    private void serveConnection(Socket client) {
         try (client) {
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
@@ -100,7 +100,7 @@ final class MockFreno implements AutoCloseable {
                 }
                 ReceivedRequest question = new ReceivedRequest(line.replaceFirst("^GET (.*) HTTP/1.1$", "$1"), headers);
                 questions.add(question);
-                if (!answer(question, client.getOutputStream())) {
+                if (!writeResponse(question, client.getOutputStream())) {
                     return;
                 }
             }
@@ -112,8 +112,8 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** Writes the response to a request, and returns whether the connection can stay open. */
-    private boolean answer(ReceivedRequest question, OutputStream out) throws IOException, InterruptedException {
-        String text = hasPermitted() || question.target().endsWith("/permission") ? PERMISSION : answer;
+    private boolean writeResponse(ReceivedRequest question, OutputStream out) throws IOException, InterruptedException {
+        String text = hasAllowedWrite() || question.target().endsWith("/permission") ? PERMISSION : answer;
         byte[] permission = httpResponse(PERMISSION, "");
         Matcher redirect = REDIRECT.matcher(text);
         if (redirect.matches()) {
@@ -161,24 +161,26 @@ final class MockFreno implements AutoCloseable {
     }
 
     /** Whether the server has stopped sending the case's response, and has allowed a write. */
-    boolean hasPermitted() {
+    boolean hasAllowedWrite() {
         boolean isClosed = answer.equals("nothing") || answer.equals("half a permission");
         return questions.size() > (isClosed ? CLOSED_CONNECTIONS : REFUSALS);
     }
 
     /** Returns the distinct request paths, URL-decoded as freno would decode them. */
     String requestedPaths() {
-        return describeRequests(question -> path(question.target()));
+        return describeRequests(question -> decodePath(question.target()));
     }
 
-    private static String path(String target) {
+    private static String decodePath(String target) {
         String path = target.replaceFirst("^http://[^/]*", "").replaceFirst("\\?.*", "");
         return path.matches("[!-~]*")
-                ? Arrays.stream(path.split("/", -1)).map(MockFreno::name).collect(Collectors.joining("/"))
+                ? Arrays.stream(path.split("/", -1))
+                        .map(MockFreno::decodePathSegment)
+                        .collect(Collectors.joining("/"))
                 : "no path: " + path;
     }
 
-    private static String name(String part) {
+    private static String decodePathSegment(String part) {
         try {
             String name = URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
             return name.contains("/") ? "no name: " + part : name;

@@ -48,9 +48,11 @@ class OutageCircuitBreakerTest {
     @Test
     void missingSince_ofAQuestionThatMayWait_isWhenItsAnswerWasDue() {
         Duration wait = Duration.ofSeconds(5);
-        assertThat(HttpCheck.overdueSinceNanos(START, wait, START + 7 * SECOND)).isEqualTo(START + 5 * SECOND);
-        assertThat(HttpCheck.overdueSinceNanos(START, wait, START + SECOND)).isEqualTo(START + SECOND);
-        assertThat(HttpCheck.overdueSinceNanos(START, Duration.ZERO, START + SECOND))
+        assertThat(HttpCheck.responseOverdueSinceNanos(START, wait, START + 7 * SECOND))
+                .isEqualTo(START + 5 * SECOND);
+        assertThat(HttpCheck.responseOverdueSinceNanos(START, wait, START + SECOND))
+                .isEqualTo(START + SECOND);
+        assertThat(HttpCheck.responseOverdueSinceNanos(START, Duration.ZERO, START + SECOND))
                 .isEqualTo(START);
     }
 }

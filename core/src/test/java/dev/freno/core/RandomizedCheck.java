@@ -28,7 +28,7 @@ public final class RandomizedCheck {
     }
 
     /** Returns a random element of the list, with equal probability for each. */
-    public static <T> T oneOf(List<T> values, RandomGenerator random) {
+    public static <T> T pickRandom(List<T> values, RandomGenerator random) {
         return values.get(random.nextInt(values.size()));
     }
 

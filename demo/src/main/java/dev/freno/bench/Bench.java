@@ -64,20 +64,20 @@ public abstract class Bench implements Callable<Integer> {
         }
     }
 
-    final void requireAtLeast(int least, String option, int value) {
-        requireOption(value >= least, option + " must be " + least + " or more, not " + value);
+    final void requireOptionAtLeast(int least, String option, int value) {
+        requireValidOption(value >= least, option + " must be " + least + " or more, not " + value);
     }
 
     /** Throws a usage error unless each value of {@code --server} is mariadb, postgresql or mysql. */
-    final void requireKnownServers(List<String> servers) {
+    final void validateServerOption(List<String> servers) {
         for (String server : servers) {
-            requireOption(
+            requireValidOption(
                     List.of("mariadb", "postgresql", "mysql").contains(server),
                     "--server: '" + server + "' is none of mariadb, postgresql and mysql");
         }
     }
 
-    final void requireOption(boolean condition, String message) {
+    final void requireValidOption(boolean condition, String message) {
         if (!condition) {
             throw new ParameterException(spec.commandLine(), message);
         }
@@ -123,7 +123,7 @@ public abstract class Bench implements Callable<Integer> {
 
         @Override
         void validateOptions() {
-            requireAtLeast(1, "--rounds", rounds);
+            requireOptionAtLeast(1, "--rounds", rounds);
         }
     }
 
@@ -143,7 +143,7 @@ public abstract class Bench implements Callable<Integer> {
         /**
          * The running freno nodes that a benchmark compares, keyed by the names under which their results are printed.
          */
-        record ComparedNodes(Map<String, FrenoNodeProcess> all) implements AutoCloseable {
+        record ComparedFrenoNodes(Map<String, FrenoNodeProcess> all) implements AutoCloseable {
             @Override
             public void close() {
                 all.values().forEach(FrenoNodeProcess::close);
@@ -154,14 +154,15 @@ public abstract class Bench implements Callable<Integer> {
          * Starts the freno nodes to compare, with the same stores: one node of this build and, if {@code --beside} is
          * given, one node of the freno program that the option names.
          */
-        final ComparedNodes startComparedNodes(String ownName, Path directory, String... stores) throws IOException {
+        final ComparedFrenoNodes startFrenoNodesToCompare(String ownName, Path directory, String... stores)
+                throws IOException {
             Map<String, FrenoNodeProcess> nodes = new LinkedHashMap<>();
             nodes.put(ownName, FrenoNodeProcess.startStandalone(serveCommandLine, directory.resolve(ownName), stores));
             if (beside.isPresent()) {
                 List<String> other = List.of(beside.get().strip().split("\\s+"));
                 nodes.put("beside", FrenoNodeProcess.startStandalone(other, directory.resolve("beside"), stores));
             }
-            return new ComparedNodes(nodes);
+            return new ComparedFrenoNodes(nodes);
         }
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description = "Measure nodes of its own on this machine, with real databases.",
         subcommands = {
-            ChangeBench.class,
+            PurgeToolsBench.class,
             ChangeCorrectnessBench.class,
             CheckBench.class,
             DeleteBench.class,
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
             PostgresBench.class,
             ProbeBench.class,
             ReactionTimeBench.class,
-            SimulateBench.class,
+            SimulationBench.class,
             SoakBench.class,
             StartupTimeBench.class,
             UserLatencyBench.class

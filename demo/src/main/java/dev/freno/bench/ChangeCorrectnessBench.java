@@ -1,6 +1,6 @@
 package dev.freno.bench;
 
-import dev.freno.bench.change.ChangeOracle;
+import dev.freno.bench.change.BulkJobFuzzer;
 import dev.freno.bench.change.DatabaseProduct;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs randomly generated {@code freno change} jobs on each database server while disturbing them between chunks, and
- * prints the first few jobs that violate a guarantee, for example by losing rows. See {@link ChangeOracle}.
+ * prints the first few jobs that violate a guarantee, for example by losing rows. See {@link BulkJobFuzzer}.
  */
 @Command(
         name = "change-oracle",
@@ -51,18 +51,18 @@ final class ChangeCorrectnessBench extends Bench {
 
     @Override
     void validateOptions() {
-        requireAtLeast(1, "--jobs", jobs);
-        requireKnownServers(servers);
+        requireOptionAtLeast(1, "--jobs", jobs);
+        validateServerOption(servers);
     }
 
     @Override
     void measure() throws SQLException {
         List<String> faults = new ArrayList<>();
         for (String server : servers) {
-            try (ChangeOracle oracle =
-                    new ChangeOracle(DatabaseProduct.valueOf(server.toUpperCase(Locale.ROOT)), mySql)) {
+            try (BulkJobFuzzer oracle =
+                    new BulkJobFuzzer(DatabaseProduct.valueOf(server.toUpperCase(Locale.ROOT)), mySql)) {
                 for (int job = 0; job < jobs; job++) {
-                    ChangeOracle.Result result = oracle.run(seed + job);
+                    BulkJobFuzzer.TestCaseResult result = oracle.run(seed + job);
                     if (jobs == 1 || (result.isViolation() && oracle.violationCount() <= PRINTED_VIOLATIONS)) {
                         out.println(result.caseLog());
                     }

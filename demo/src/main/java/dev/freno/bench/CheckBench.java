@@ -45,7 +45,7 @@ final class CheckBench extends Bench.ComparisonBench {
             description = "The process of that server, whose CPU time is measured with its children's.")
     private long pid;
 
-    private record MeasuredServer(String name, InetSocketAddress address, String path, long pid) {}
+    private record HttpServerUnderTest(String name, InetSocketAddress address, String path, long pid) {}
 
     private record LoadPattern(String method, int connections) {}
 
@@ -53,7 +53,7 @@ final class CheckBench extends Bench.ComparisonBench {
      * The throughput, latency and CPU time of one HTTP server in one benchmark round. Refused checks are included in
      * throughput and latency.
      */
-    private record RoundResult(
+    private record ThroughputAndLatency(
             double perSecond, double medianMicros, double p99Micros, double cpuMicros, long refused) {}
 
     CheckBench() {
@@ -63,8 +63,8 @@ final class CheckBench extends Bench.ComparisonBench {
     @Override
     void validateOptions() {
         super.validateOptions();
-        requireAtLeast(1, "--seconds", seconds);
-        against.ifPresent(url -> requireOption(
+        requireOptionAtLeast(1, "--seconds", seconds);
+        against.ifPresent(url -> requireValidOption(
                 "http".equals(url.getScheme())
                         && url.getHost() != null
                         && url.getPort() > 0
@@ -75,39 +75,39 @@ final class CheckBench extends Bench.ComparisonBench {
     @Override
     void measure() throws IOException {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
-                ComparedNodes nodes = startComparedNodes("ours", lab.directory(), storesConfig(lab))) {
-            List<MeasuredServer> servers = new ArrayList<>();
+                ComparedFrenoNodes nodes = startFrenoNodesToCompare("ours", lab.directory(), storesConfig(lab))) {
+            List<HttpServerUnderTest> servers = new ArrayList<>();
             nodes.all().forEach((name, node) -> {
                 var _ = node.awaitHttp200(StoresConfigJson.CHECK_PATH);
-                servers.add(new MeasuredServer(name, node.httpAddress(), StoresConfigJson.CHECK_PATH, node.pid()));
+                servers.add(new HttpServerUnderTest(name, node.httpAddress(), StoresConfigJson.CHECK_PATH, node.pid()));
             });
-            against.ifPresent(url -> servers.add(new MeasuredServer(
+            against.ifPresent(url -> servers.add(new HttpServerUnderTest(
                     url.toString(), new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), pid)));
-            compareServers(servers);
+            compareHttpServers(servers);
         }
     }
 
     /** Configures a store with generous limits, so that probes delayed by the benchmark's load cause no refusals. */
     private static String storesConfig(MariaDbCluster lab) {
-        return StoresConfigJson.singleStoreSection(
+        return StoresConfigJson.jsonForSingleStore(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 60, \"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000, ",
                 lab.replicas());
     }
 
-    private void compareServers(List<MeasuredServer> servers) throws IOException {
+    private void compareHttpServers(List<HttpServerUnderTest> servers) throws IOException {
         // Warm up each server, so that JIT compilation happens before the measurement.
-        for (MeasuredServer server : servers) {
+        for (HttpServerUnderTest server : servers) {
             for (String method : List.of("HEAD", "GET")) {
                 var _ = sendChecks(server, new LoadPattern(method, 64), seconds * WARM_UP);
             }
         }
-        Map<LoadPattern, Map<MeasuredServer, List<RoundResult>>> samples = new LinkedHashMap<>();
+        Map<LoadPattern, Map<HttpServerUnderTest, List<ThroughputAndLatency>>> samples = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (String method : List.of("HEAD", "GET")) {
                 for (int connections : CONNECTIONS) {
-                    for (MeasuredServer server : servers) {
+                    for (HttpServerUnderTest server : servers) {
                         LoadPattern pattern = new LoadPattern(method, connections);
                         samples.computeIfAbsent(pattern, _ -> new LinkedHashMap<>())
                                 .computeIfAbsent(server, _ -> new ArrayList<>())
@@ -127,15 +127,16 @@ final class CheckBench extends Bench.ComparisonBench {
                 pattern.method,
                 pattern.connections,
                 server.name,
-                Percentiles.of(all, RoundResult::perSecond).median(),
-                Percentiles.of(all, RoundResult::medianMicros).median(),
-                Percentiles.of(all, RoundResult::p99Micros).median(),
-                Percentiles.of(all, RoundResult::cpuMicros).median(),
-                all.stream().mapToLong(RoundResult::refused).sum())));
+                Percentiles.of(all, ThroughputAndLatency::perSecond).median(),
+                Percentiles.of(all, ThroughputAndLatency::medianMicros).median(),
+                Percentiles.of(all, ThroughputAndLatency::p99Micros).median(),
+                Percentiles.of(all, ThroughputAndLatency::cpuMicros).median(),
+                all.stream().mapToLong(ThroughputAndLatency::refused).sum())));
     }
 
     /** Sends one request on every connection, waits for all responses, and repeats that for the given seconds. */
-    private static RoundResult sendChecks(MeasuredServer server, LoadPattern pattern, int seconds) throws IOException {
+    private static ThroughputAndLatency sendChecks(HttpServerUnderTest server, LoadPattern pattern, int seconds)
+            throws IOException {
         List<SimpleHttpClient> connections = new ArrayList<>();
         Histogram latencies = new Histogram(3);
         long refused = 0;
@@ -157,7 +158,7 @@ final class CheckBench extends Bench.ComparisonBench {
                 sent = System.nanoTime();
             } while (sent < begin + seconds * 1_000_000_000L);
             double answers = latencies.getTotalCount();
-            return new RoundResult(
+            return new ThroughputAndLatency(
                     answers * 1e9 / (sent - begin),
                     latencies.getValueAtPercentile(50) / 1e3,
                     latencies.getValueAtPercentile(99) / 1e3,

@@ -84,14 +84,14 @@ final class DeleteBench extends Bench.RepeatedBench {
     @Override
     void validateOptions() {
         super.validateOptions();
-        requireAtLeast(1, "--rows", rows);
+        requireOptionAtLeast(1, "--rows", rows);
     }
 
     @Override
     void measure() throws IOException, InterruptedException {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1))) {
             List<String> hosts = StoresConfigJson.hostAddresses(lab.replicas());
-            String stores = StoresConfigJson.databaseTypeSection(
+            String stores = StoresConfigJson.jsonForDatabaseType(
                     "MySQL",
                     lab.probeUser(),
                     "\"ThrottleThreshold\": 1, ",
@@ -118,7 +118,7 @@ final class DeleteBench extends Bench.RepeatedBench {
                                 Freno.at(node.url()).throttler("client", "mysql/" + StoresConfigJson.DEFAULT_STORE))
                         .withListener(progress -> {})
                         .run("delete from " + TABLE + " where {chunk}"));
-        tools.forEach(tool -> jobs.put(programName(tool), () -> runExternalTool(lab, node, tool)));
+        tools.forEach(tool -> jobs.put(extractProgramName(tool), () -> runExternalTool(lab, node, tool)));
         Map<String, List<DeleteResult>> results = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (Map.Entry<String, DeleteJob> job : jobs.entrySet()) {
@@ -238,7 +238,7 @@ final class DeleteBench extends Bench.RepeatedBench {
     }
 
     /** Extracts the program name from a shell command: the first word that is not a variable assignment. */
-    private static String programName(String tool) {
+    private static String extractProgramName(String tool) {
         return Stream.of(tool.strip().split("\\s+"))
                 .filter(word -> !word.matches("\\w+=.*"))
                 .findFirst()
@@ -252,7 +252,7 @@ final class DeleteBench extends Bench.RepeatedBench {
                 "/usr/bin/env",
                 "FRENO_URL=" + node.url(),
                 "FRENO_STORE=" + StoresConfigJson.DEFAULT_STORE,
-                "FRENO_APP=" + programName(tool),
+                "FRENO_APP=" + extractProgramName(tool),
                 "DB_HOST=" + lab.primary().host(),
                 "DB_PORT=" + lab.primary().port(),
                 "DB_USER=" + lab.rootUser().name(),

@@ -45,7 +45,7 @@ final class FailoverBench extends Bench.RepeatedBench {
             faults.put("frozen", FrenoNodeProcess::freezeProcess);
             faults.put(
                     "cut off",
-                    leader -> group.proxyLinksOf(leader.nodeNumber())
+                    leader -> group.proxiesOfNode(leader.nodeNumber())
                             .forEach(wire -> wire.proxy().closeAndRefuseConnections()));
             faults.put("stopped in order", leader -> leader.sendShutdownSignal("TERM"));
             faults.forEach((name, fault) -> {
@@ -55,7 +55,7 @@ final class FailoverBench extends Bench.RepeatedBench {
                     long begin = System.nanoTime();
                     fault.accept(leader);
                     millis.add((awaitAllowedCheckOnOtherNode(group, leader) - begin) / 1e6);
-                    restoreNode(leader, group);
+                    repairFailedLeader(leader, group);
                 }
                 out.println("leader " + name + " to the first 200 from another node: " + new Percentiles(millis));
             });
@@ -73,7 +73,7 @@ final class FailoverBench extends Bench.RepeatedBench {
         return group.awaitLeader();
     }
 
-    private static void restoreNode(FrenoNodeProcess leader, FrenoNodeGroup group) {
+    private static void repairFailedLeader(FrenoNodeProcess leader, FrenoNodeGroup group) {
         group.clearNetworkFaults();
         leader.resumeProcess();
         if (!leader.shouldBeRunning()) {
@@ -139,7 +139,7 @@ final class FailoverBench extends Bench.RepeatedBench {
                     () -> {
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
                         leader.sendShutdownSignal("TERM");
-                        restoreNode(leader, group);
+                        repairFailedLeader(leader, group);
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
                     },
                     Thread::startVirtualThread);

@@ -37,8 +37,8 @@ final class FaultsBench extends Bench {
 
     @Override
     void validateOptions() {
-        requireAtLeast(1, "--minutes", minutes);
-        requireOption(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
+        requireOptionAtLeast(1, "--minutes", minutes);
+        requireValidOption(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
     }
 
     @Override

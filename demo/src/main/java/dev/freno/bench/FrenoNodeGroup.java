@@ -4,7 +4,7 @@ import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
-import dev.freno.lab.ProxyTrafficDirection;
+import dev.freno.lab.OneWayProxyLink;
 import dev.freno.server.config.GroupSecret;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,18 +28,18 @@ import java.util.stream.IntStream;
 public final class FrenoNodeGroup implements AutoCloseable {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(90);
 
-    private final List<ProxyLink> proxyLinks = new ArrayList<>();
+    private final List<InterNodeProxy> proxyLinks = new ArrayList<>();
     private final List<FrenoNodeProcess> nodes = new ArrayList<>();
 
     /**
      * A fault-injecting TCP proxy for the connections that one freno node ({@code from}) opens to another ({@code to}).
      */
-    public record ProxyLink(int from, int to, FaultProxy proxy) {
+    public record InterNodeProxy(int from, int to, FaultProxy proxy) {
         /**
          * Returns the direction of this proxy that carries the given node's outgoing traffic, for injecting a one-way
          * fault.
          */
-        public ProxyTrafficDirection trafficFrom(int node) {
+        public OneWayProxyLink outgoingTrafficOf(int node) {
             return from == node ? proxy.clientToServer() : proxy.serverToClient();
         }
 
@@ -47,7 +47,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
          * Returns the direction of this proxy that carries the given node's incoming traffic, for injecting a one-way
          * fault.
          */
-        public ProxyTrafficDirection trafficTo(int node) {
+        public OneWayProxyLink incomingTrafficOf(int node) {
             return from == node ? proxy.serverToClient() : proxy.clientToServer();
         }
     }
@@ -64,24 +64,24 @@ public final class FrenoNodeGroup implements AutoCloseable {
         int raft = FreePorts.allocate();
         int advertised = FreePorts.allocate();
         String secret = GroupSecret.random().reveal();
-        String members = joinEntriesOfAllNodes(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
+        String members = formatNodeList(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
         for (int number = 1; number <= size; number++) {
             int self = number;
             int http = FreePorts.allocate();
             for (int from = 1; from <= size; from++) {
                 if (from != self) {
                     InetSocketAddress served = new InetSocketAddress(InetAddress.getLoopbackAddress(), http);
-                    proxyLinks.add(new ProxyLink(
+                    proxyLinks.add(new InterNodeProxy(
                             from,
                             self,
                             FaultProxy.start(socketAddress(from, self, raft), socketAddress(self, self, raft))));
-                    proxyLinks.add(
-                            new ProxyLink(from, self, FaultProxy.start(socketAddress(from, self, advertised), served)));
+                    proxyLinks.add(new InterNodeProxy(
+                            from, self, FaultProxy.start(socketAddress(from, self, advertised), served)));
                 }
             }
             Path home = Files.createDirectories(directory.resolve("node-" + self));
             String hosts = "127.0.0.1 localhost\n"
-                    + joinEntriesOfAllNodes(size, node -> address(self, node) + " n" + node + "\n", "");
+                    + formatNodeList(size, node -> address(self, node) + " n" + node + "\n", "");
             List<String> command = ChildProcess.appendArguments(
                     List.of(
                             "/usr/bin/env",
@@ -106,7 +106,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
     }
 
     /** Builds a list for a configuration or hosts file: one entry for each freno node, joined with a separator. */
-    private static String joinEntriesOfAllNodes(int size, IntFunction<String> text, String between) {
+    private static String formatNodeList(int size, IntFunction<String> text, String between) {
         return IntStream.rangeClosed(1, size).mapToObj(text).collect(Collectors.joining(between));
     }
 
@@ -119,7 +119,7 @@ public final class FrenoNodeGroup implements AutoCloseable {
     }
 
     /** Returns the proxies between the given node and all other nodes, in both directions. */
-    public List<ProxyLink> proxyLinksOf(int node) {
+    public List<InterNodeProxy> proxiesOfNode(int node) {
         return proxyLinks.stream()
                 .filter(link -> link.from == node || link.to == node)
                 .toList();

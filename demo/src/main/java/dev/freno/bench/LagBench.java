@@ -46,7 +46,7 @@ final class LagBench extends Bench.ComparisonBench {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
                 FaultProxy link = FaultProxy.startForPort(lab.primary().port());
                 TrueLagMonitor trueLag = new TrueLagMonitor(lab, INTERVAL);
-                ComparedNodes nodes = startComparedNodes(
+                ComparedFrenoNodes nodes = startFrenoNodesToCompare(
                         "freno", lab.directory(), storesConfig(StoresConfigJson.hostAddresses(lab.servers()), lab))) {
             Map<String, SimpleHttpClient> clients = new LinkedHashMap<>();
             nodes.all()
@@ -74,7 +74,7 @@ final class LagBench extends Bench.ComparisonBench {
     }
 
     private static String storesConfig(List<String> all, MariaDbCluster lab) {
-        return StoresConfigJson.databaseTypeSection(
+        return StoresConfigJson.jsonForDatabaseType(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 1, ",
@@ -88,7 +88,7 @@ final class LagBench extends Bench.ComparisonBench {
         String channel = "change master 'old' to master_host='127.0.0.1', master_user='x', master_port=" + link.port();
         return List.of(
                 new ReplicationScenario("normal writes", "replicas", () -> {}),
-                new ReplicationScenario("nothing written", "replicas", lab.heartbeat()::pause),
+                new ReplicationScenario("nothing written", "replicas", lab.heartbeatWriter()::pause),
                 new ReplicationScenario(
                         "applier stopped",
                         "replicas",

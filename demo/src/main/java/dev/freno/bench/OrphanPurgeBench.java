@@ -53,10 +53,10 @@ final class OrphanPurgeBench extends Bench {
     @Override
     void validateOptions() {
         for (int orphans : sizes) {
-            requireAtLeast(LEAST_ORPHANS, "--rows", orphans);
-            requireOption(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
+            requireOptionAtLeast(LEAST_ORPHANS, "--rows", orphans);
+            requireValidOption(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
         }
-        requireKnownServers(servers);
+        validateServerOption(servers);
     }
 
     @Override
@@ -80,7 +80,7 @@ final class OrphanPurgeBench extends Bench {
                 "create table customers (id int primary key)",
                 "insert into customers select id - 1 from orders where id <= " + CUSTOMERS);
         long rowsBefore = server.queryLong("select count(*) from orders");
-        server.recordTransactions();
+        server.startRetainingTransactionLog();
         long beganNanos = System.nanoTime();
         long peakKibibytes = runFrenoChange(server);
         double seconds = (System.nanoTime() - beganNanos) / 1e9;

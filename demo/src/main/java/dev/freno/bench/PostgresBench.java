@@ -117,9 +117,9 @@ final class PostgresBench extends Bench.RepeatedBench {
     @Override
     void validateOptions() {
         super.validateOptions();
-        requireAtLeast(1, "--rows", rows);
-        requireAtLeast(1, "--slot-limit", slotLimit);
-        sleeps.forEach(sleep -> requireAtLeast(0, "--sleep", sleep));
+        requireOptionAtLeast(1, "--rows", rows);
+        requireOptionAtLeast(1, "--slot-limit", slotLimit);
+        sleeps.forEach(sleep -> requireOptionAtLeast(0, "--sleep", sleep));
     }
 
     @Override
@@ -136,7 +136,7 @@ final class PostgresBench extends Bench.RepeatedBench {
             List<String> stores = new ArrayList<>(List.of(StoresConfigJson.storeSection("usual", "", hosts)));
             settings.forEach(
                     keys -> stores.add(StoresConfigJson.storeSection("settings-" + stores.size(), keys + ", ", hosts)));
-            String all = StoresConfigJson.databaseTypeSection(
+            String all = StoresConfigJson.jsonForDatabaseType(
                     "PostgreSQL", lab.probeUser(), "\"Database\": \"template1\", ", stores);
             try (FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
                     serveCommandLine, lab.directory().resolve("node"), all)) {
@@ -270,11 +270,11 @@ final class PostgresBench extends Bench.RepeatedBench {
                         worker.interrupt();
                     }
                     boolean hasTroubles = !calm && !job.isDone();
-                    if (isSlow != (hasTroubles && isFaultActive(elapsed, slowFrom, SLOW_DURATION))) {
+                    if (isSlow != (hasTroubles && isPeriodicFaultActive(elapsed, slowFrom, SLOW_DURATION))) {
                         isSlow = !isSlow;
                         setStandbySlow(lab, isSlow);
                     }
-                    if (isStalled != (hasTroubles && isFaultActive(elapsed, stallFrom, STALL_DURATION))) {
+                    if (isStalled != (hasTroubles && isPeriodicFaultActive(elapsed, stallFrom, STALL_DURATION))) {
                         isStalled = !isStalled;
                         reader.limitMessageRate(isStalled ? 0 : Long.MAX_VALUE);
                     }
@@ -310,7 +310,7 @@ final class PostgresBench extends Bench.RepeatedBench {
      * Returns whether a periodically injected fault, such as a slow standby, is active at the elapsed time. The fault
      * starts at the offset {@code from} in each cycle, and may extend into the next cycle.
      */
-    private static boolean isFaultActive(long elapsed, long from, Duration length) {
+    private static boolean isPeriodicFaultActive(long elapsed, long from, Duration length) {
         return Math.floorMod(elapsed - from, CYCLE.toNanos()) < length.toNanos();
     }
 

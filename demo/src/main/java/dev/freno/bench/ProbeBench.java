@@ -62,7 +62,7 @@ final class ProbeBench extends Bench.ComparisonBench {
             description = "A store for each host, and as many stores of PostgreSQL beside them.")
     private boolean postgresql;
 
-    private record RoundResult(
+    private record ProbeRateAndResourceUsage(
             double allowedFraction, double probesPerSecond, double cores, double mebibytes, double threads) {
         @Override
         public String toString() {
@@ -85,8 +85,8 @@ final class ProbeBench extends Bench.ComparisonBench {
     @Override
     void validateOptions() {
         super.validateOptions();
-        requireAtLeast(1, "--hosts", hosts);
-        requireOption(hosts <= MAX_HOSTS, "--hosts must be " + MAX_HOSTS + " or less, not " + hosts);
+        requireOptionAtLeast(1, "--hosts", hosts);
+        requireValidOption(hosts <= MAX_HOSTS, "--hosts must be " + MAX_HOSTS + " or less, not " + hosts);
     }
 
     @Override
@@ -95,12 +95,12 @@ final class ProbeBench extends Bench.ComparisonBench {
                 .mapToObj(i -> "127.0." + (1 + i / 250) + '.' + (1 + i % 250))
                 .toList();
         TestClusterConfig config = TestClusterConfig.ofReplicas(usualMetric ? 1 : 0)
-                .withExtraAddresses(addresses)
+                .withExtraBindAddresses(addresses)
                 .withSetting("max-connections", "" + Math.max(100, CONNECTIONS_PER_HOST * hosts));
         TestClusterConfig other = TestClusterConfig.ofReplicas(0).withSetting("max_connections", "" + (100 + hosts));
         try (MariaDbCluster lab = MariaDbCluster.start(config);
                 PostgresCluster postgres = postgresql ? PostgresCluster.start(other) : null) {
-            lab.heartbeat().setInterval(HEARTBEAT);
+            lab.heartbeatWriter().setInterval(HEARTBEAT);
             MariaDbTestServer server = usualMetric ? lab.replica(0) : lab.primary();
             List<String> stores = new ArrayList<>(List.of(storesConfig(lab, server.port(), addresses)));
             if (postgres != null) {
@@ -112,9 +112,10 @@ final class ProbeBench extends Bench.ComparisonBench {
                                 "",
                                 StoresConfigJson.hostAddresses(postgres.servers())))
                         .toList();
-                stores.add(StoresConfigJson.databaseTypeSection("PostgreSQL", postgres.probeUser(), "", all));
+                stores.add(StoresConfigJson.jsonForDatabaseType("PostgreSQL", postgres.probeUser(), "", all));
             }
-            try (ComparedNodes nodes = startComparedNodes("freno", lab.directory(), stores.toArray(String[]::new))) {
+            try (ComparedFrenoNodes nodes =
+                    startFrenoNodesToCompare("freno", lab.directory(), stores.toArray(String[]::new))) {
                 nodes.all().values().forEach(FrenoNodeProcess::freezeProcess);
                 for (FrenoNodeProcess node : nodes.all().values()) {
                     node.resumeProcess();
@@ -122,28 +123,32 @@ final class ProbeBench extends Bench.ComparisonBench {
                     Thread.sleep(WARM_UP);
                     node.freezeProcess();
                 }
-                compareNodes(nodes, server, postgres);
+                compareFrenoNodes(nodes, server, postgres);
             }
         }
     }
 
-    private void compareNodes(ComparedNodes nodes, MariaDbTestServer server, @Nullable PostgresCluster postgres)
+    private void compareFrenoNodes(
+            ComparedFrenoNodes nodes, MariaDbTestServer server, @Nullable PostgresCluster postgres)
             throws IOException, InterruptedException {
-        Map<String, List<RoundResult>> measured = new LinkedHashMap<>();
+        Map<String, List<ProbeRateAndResourceUsage>> measured = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
             for (Map.Entry<String, FrenoNodeProcess> node : nodes.all().entrySet()) {
-                RoundResult one = measure(server, postgres, node.getValue());
+                ProbeRateAndResourceUsage one = measure(server, postgres, node.getValue());
                 measured.computeIfAbsent(node.getKey(), _ -> new ArrayList<>()).add(one);
                 out.println(node.getKey() + ": " + one);
             }
         }
         measured.forEach((name, all) -> out.println(name + ", medians: "
-                + new RoundResult(
-                        Percentiles.of(all, RoundResult::allowedFraction).median(),
-                        Percentiles.of(all, RoundResult::probesPerSecond).median(),
-                        Percentiles.of(all, RoundResult::cores).median(),
-                        Percentiles.of(all, RoundResult::mebibytes).median(),
-                        Percentiles.of(all, RoundResult::threads).median())));
+                + new ProbeRateAndResourceUsage(
+                        Percentiles.of(all, ProbeRateAndResourceUsage::allowedFraction)
+                                .median(),
+                        Percentiles.of(all, ProbeRateAndResourceUsage::probesPerSecond)
+                                .median(),
+                        Percentiles.of(all, ProbeRateAndResourceUsage::cores).median(),
+                        Percentiles.of(all, ProbeRateAndResourceUsage::mebibytes)
+                                .median(),
+                        Percentiles.of(all, ProbeRateAndResourceUsage::threads).median())));
     }
 
     private String storesConfig(MariaDbCluster lab, int port, List<String> addresses) {
@@ -153,7 +158,7 @@ final class ProbeBench extends Bench.ComparisonBench {
                     .add(addresses.get(host % addresses.size()) + ":" + port);
         }
         String keys = "\"ThrottleThreshold\": 1, \"ProbeIntervalMillis\": 50, ";
-        return StoresConfigJson.databaseTypeSection(
+        return StoresConfigJson.jsonForDatabaseType(
                 "MySQL",
                 lab.probeUser(),
                 keys + (usualMetric ? "" : StoresConfigJson.HEARTBEAT_METRIC_KEYS),
@@ -165,7 +170,7 @@ final class ProbeBench extends Bench.ComparisonBench {
                         .toList());
     }
 
-    private static RoundResult measure(
+    private static ProbeRateAndResourceUsage measure(
             MariaDbTestServer server, @Nullable PostgresCluster postgres, FrenoNodeProcess node)
             throws IOException, InterruptedException {
         node.resumeProcess();
@@ -174,9 +179,9 @@ final class ProbeBench extends Bench.ComparisonBench {
         long begin = System.nanoTime();
         long cpu = ProcessUsage.cpuTime(node.pid()).toNanos();
         long probes = countProbes(server, postgres);
-        double allowed = measureAllowedFraction(node);
+        double allowed = measureFractionOfAllowedChecks(node);
         double nanos = System.nanoTime() - begin;
-        RoundResult round = new RoundResult(
+        ProbeRateAndResourceUsage round = new ProbeRateAndResourceUsage(
                 allowed,
                 (countProbes(server, postgres) - probes) * 1e9 / nanos,
                 (ProcessUsage.cpuTime(node.pid()).toNanos() - cpu) / nanos,
@@ -190,7 +195,8 @@ final class ProbeBench extends Bench.ComparisonBench {
      * Sends checks for the length of a round, and returns the fraction that was allowed. The checks use HEAD, because
      * GET would make freno probe the hosts more often.
      */
-    private static double measureAllowedFraction(FrenoNodeProcess node) throws IOException, InterruptedException {
+    private static double measureFractionOfAllowedChecks(FrenoNodeProcess node)
+            throws IOException, InterruptedException {
         try (SimpleHttpClient client = new SimpleHttpClient(node.httpAddress(), ROUND)) {
             int allowed = 0;
             for (int i = 0; i < CHECKS; i++) {

@@ -64,7 +64,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
                 .withSetting("innodb-log-file-size", "1G"));
         // Pause the heartbeat writer, whose UPDATEs also read rows and would distort the count of rows that the purge
         // reads.
-        cluster.heartbeat().pause();
+        cluster.heartbeatWriter().pause();
         return new MySqlPurgeServer("MariaDB", cluster.primary(), cluster);
     }
 
@@ -100,10 +100,10 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     abstract String jdbcUrl();
 
     /** Returns an SQL expression for the timestamp that is the given number of minutes after 2020-01-01. */
-    abstract String timestampExpression(String minutes);
+    abstract String timestampSql(String minutes);
 
     /** Waits until InnoDB's purge or VACUUM has removed the deleted rows, and updates the table's statistics. */
-    abstract void cleanUpDeletedRows() throws SQLException;
+    abstract void vacuumOrAwaitInnoDbPurge() throws SQLException;
 
     /**
      * Returns how many rows and index entries the database server has read in all tables. Reads by sessions that are
@@ -121,13 +121,13 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     abstract String deleteChunkStatement(String table, String condition, int rows);
 
     /** Returns the statements that open a transaction with a snapshot, which prevents the cleanup of deleted rows. */
-    abstract String[] openSnapshotStatements();
+    abstract String[] beginSnapshotTransactionSql();
 
     /** Starts retaining the binary log or WAL, so that {@link #transactionSizes} can read the transactions later. */
-    abstract void recordTransactions() throws SQLException;
+    abstract void startRetainingTransactionLog() throws SQLException;
 
     /**
-     * The size in bytes of each transaction since {@link #recordTransactions}: in the binary log, or as text of
+     * The size in bytes of each transaction since {@link #startRetainingTransactionLog}: in the binary log, or as text of
      * PostgreSQL's logical decoding.
      */
     abstract LongSummaryStatistics transactionSizes() throws SQLException;
@@ -195,22 +195,22 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         StringBuilder first = new StringBuilder();
         for (int id = 1; id <= Math.min(rows, FIRST_ROWS); id++) {
             first.append(id == 1 ? "" : ", ")
-                    .append("(" + id + ", " + createdDateExpression("" + id, rows, isScattered) + ", " + id % 1_000
+                    .append("(" + id + ", " + createdDateSql("" + id, rows, isScattered) + ", " + id % 1_000
                             + ", 'two shirts and a pair of shoes, sent by mail')");
         }
         execute("insert into orders values " + first);
         for (int filled = FIRST_ROWS; filled < rows; filled *= 2) {
             String id = "(id + " + filled + ")";
-            execute("insert into orders select " + id + ", " + createdDateExpression(id, rows, isScattered)
+            execute("insert into orders select " + id + ", " + createdDateSql(id, rows, isScattered)
                     + ", customer, note from orders where id <= " + (rows - filled));
         }
-        cleanUpDeletedRows();
+        vacuumOrAwaitInnoDbPurge();
     }
 
     abstract String dateColumnType();
 
-    private String createdDateExpression(String id, int rows, boolean isScattered) {
-        return timestampExpression(
+    private String createdDateSql(String id, int rows, boolean isScattered) {
+        return timestampSql(
                 (isScattered ? "floor(" + id + " * 7919 % " + rows : "floor(" + id) + " / " + ROWS_PER_MINUTE + ")");
     }
 
@@ -269,12 +269,12 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String timestampExpression(String minutes) {
+        String timestampSql(String minutes) {
             return "timestamp '2020-01-01 00:00:00' + interval " + minutes + " minute";
         }
 
         @Override
-        void cleanUpDeletedRows() throws SQLException {
+        void vacuumOrAwaitInnoDbPurge() throws SQLException {
             String history = isMariaDb
                     ? "select variable_value from information_schema.global_status where variable_name = 'innodb_history_list_length'"
                     : "select count from information_schema.innodb_metrics where name = 'trx_rseg_history_len'";
@@ -307,12 +307,12 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String[] openSnapshotStatements() {
+        String[] beginSnapshotTransactionSql() {
             return new String[] {"start transaction with consistent snapshot", "select 1 from orders limit 1"};
         }
 
         @Override
-        void recordTransactions() throws SQLException {
+        void startRetainingTransactionLog() throws SQLException {
             execute("set global binlog_expire_logs_seconds = 0", "flush binary logs");
             firstRecordedLog = queryColumn("show binary logs").size() - 1;
         }
@@ -362,12 +362,12 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String timestampExpression(String minutes) {
+        String timestampSql(String minutes) {
             return "timestamp '2020-01-01' + " + minutes + " * interval '1 minute'";
         }
 
         @Override
-        void cleanUpDeletedRows() throws SQLException {
+        void vacuumOrAwaitInnoDbPurge() throws SQLException {
             execute("vacuum analyze orders", "checkpoint");
         }
 
@@ -399,12 +399,12 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         }
 
         @Override
-        String[] openSnapshotStatements() {
+        String[] beginSnapshotTransactionSql() {
             return new String[] {"begin isolation level repeatable read", "select 1 from orders limit 1"};
         }
 
         @Override
-        void recordTransactions() throws SQLException {
+        void startRetainingTransactionLog() throws SQLException {
             execute("select pg_create_logical_replication_slot('recorded', 'test_decoding')");
         }
 

@@ -53,15 +53,15 @@ final class PurgeProgressSampler implements AutoCloseable {
      * time for the second third. Returns 0 if the purge was too fast to be sampled.
      */
     synchronized double slowdownFactor() {
-        long firstThird = timeOfProgressNanos(1 / 3.0);
-        long secondThird = timeOfProgressNanos(2 / 3.0);
+        long firstThird = nanoTimeAtFractionDone(1 / 3.0);
+        long secondThird = nanoTimeAtFractionDone(2 / 3.0);
         return secondThird == firstThird
                 ? 0
-                : (double) (timeOfProgressNanos(1) - secondThird) / (secondThird - firstThird);
+                : (double) (nanoTimeAtFractionDone(1) - secondThird) / (secondThird - firstThird);
     }
 
     /** Returns the {@code nanoTime} at which the given fraction of the purge was done. */
-    private long timeOfProgressNanos(double share) {
+    private long nanoTimeAtFractionDone(double share) {
         long first = samples.getFirst().progress();
         long wanted = first + (long) (share * (samples.getLast().progress() - first));
         return samples.stream()

@@ -30,7 +30,7 @@ final class SoakBench extends Bench {
 
     @Override
     void validateOptions() {
-        requireAtLeast(2 * (int) PERIOD.toMinutes(), "--minutes", minutes);
+        requireOptionAtLeast(2 * (int) PERIOD.toMinutes(), "--minutes", minutes);
     }
 
     @Override
@@ -38,13 +38,13 @@ final class SoakBench extends Bench {
         List<String> addresses =
                 IntStream.rangeClosed(1, HOSTS).mapToObj(i -> "127.0.1." + i).toList();
         TestClusterConfig config = TestClusterConfig.ofReplicas(0)
-                .withExtraAddresses(addresses)
+                .withExtraBindAddresses(addresses)
                 .withSetting("max-connections", "" + 4 * HOSTS);
         try (MariaDbCluster lab = MariaDbCluster.start(config)) {
             List<String> hosts = addresses.stream()
                     .map(address -> address + ":" + lab.primary().port())
                     .toList();
-            String stores = StoresConfigJson.databaseTypeSection(
+            String stores = StoresConfigJson.jsonForDatabaseType(
                     "MySQL",
                     lab.probeUser(),
                     StoresConfigJson.HEARTBEAT_METRIC_KEYS,

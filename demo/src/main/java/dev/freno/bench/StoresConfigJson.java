@@ -32,7 +32,7 @@ public final class StoresConfigJson {
      * @param kind the database type, such as {@code MySQL}
      * @param keys the settings that apply to all of these stores
      */
-    public static String databaseTypeSection(String kind, DatabaseAccount user, String keys, List<String> stores) {
+    public static String jsonForDatabaseType(String kind, DatabaseAccount user, String keys, List<String> stores) {
         return "\"%s\": {\"User\": \"%s\", \"Password\": \"%s\", %s\"Clusters\": {%s}}"
                 .formatted(kind, user.name(), user.password(), keys, String.join(", ", stores));
     }
@@ -48,15 +48,15 @@ public final class StoresConfigJson {
      * Returns the JSON configuration of one database type, such as MySQL, with the benchmarks' default store as its
      * only store and the given servers as that store's hosts.
      */
-    public static String singleStoreSection(
+    public static String jsonForSingleStore(
             String kind, DatabaseAccount user, String keys, List<? extends DatabaseServer> servers) {
-        return databaseTypeSection(kind, user, keys, List.of(storeSection(DEFAULT_STORE, "", hostAddresses(servers))));
+        return jsonForDatabaseType(kind, user, keys, List.of(storeSection(DEFAULT_STORE, "", hostAddresses(servers))));
     }
 
     /** Returns a MySQL configuration whose only store is {@link #DEFAULT_STORE}, with the given threshold and servers. */
     public static String defaultMySqlSection(
             DatabaseAccount user, double thresholdSeconds, List<? extends DatabaseServer> servers) {
-        return singleStoreSection("MySQL", user, "\"ThrottleThreshold\": " + thresholdSeconds + ", ", servers);
+        return jsonForSingleStore("MySQL", user, "\"ThrottleThreshold\": " + thresholdSeconds + ", ", servers);
     }
 
     public static List<String> hostAddresses(List<? extends DatabaseServer> servers) {

@@ -1,7 +1,7 @@
 package dev.freno.bench;
 
-import dev.freno.bench.users.BenchPrimary;
 import dev.freno.bench.users.JobPacing;
+import dev.freno.bench.users.LatencyBenchDatabase;
 import dev.freno.bench.users.LatencyExperiment;
 import dev.freno.bench.users.LatencyRunResult;
 import dev.freno.bench.users.LoadScenario;
@@ -98,10 +98,11 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     @Override
     void validateOptions() {
         super.validateOptions();
-        requireAtLeast(1, "--seconds", seconds);
-        requireOption(rate.orElse(1.0) > 0, "--rate must be more than 0, not " + rate.orElse(1.0));
-        sleeps.forEach(sleep -> requireAtLeast(0, "--sleep", sleep));
-        thresholds.forEach(threshold -> requireOption(threshold > 0, "--busy must be more than 0, not " + threshold));
+        requireOptionAtLeast(1, "--seconds", seconds);
+        requireValidOption(rate.orElse(1.0) > 0, "--rate must be more than 0, not " + rate.orElse(1.0));
+        sleeps.forEach(sleep -> requireOptionAtLeast(0, "--sleep", sleep));
+        thresholds.forEach(
+                threshold -> requireValidOption(threshold > 0, "--busy must be more than 0, not " + threshold));
     }
 
     @Override
@@ -109,7 +110,8 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         out.println("seed " + seed);
         Map<LoadScenario, ScenarioResults> all = new EnumMap<>(LoadScenario.class);
         for (LoadScenario scene : scenes) {
-            try (BenchPrimary primary = postgresql ? PostgresPrimary.start(scene) : MariaDbPrimary.start(scene);
+            try (LatencyBenchDatabase primary =
+                            postgresql ? PostgresPrimary.start(scene) : MariaDbPrimary.start(scene);
                     FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
                             serveCommandLine, primary.directory().resolve("node"), primary.storesJson());
                     LatencyExperiment experiment = new LatencyExperiment(primary, scene, Duration.ofSeconds(seconds))) {
@@ -146,7 +148,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         int processors = Runtime.getRuntime().availableProcessors();
         List<Double> usual = List.of(0.35 * processors, 0.5 * processors, 0.75 * processors);
         (thresholds.isEmpty() ? usual : thresholds)
-                .forEach(threshold -> pacings.add(experiment.paceByBusySessions(threshold)));
+                .forEach(threshold -> pacings.add(experiment.throttleOnActiveSessions(threshold)));
         return pacings;
     }
 

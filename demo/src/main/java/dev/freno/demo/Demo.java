@@ -49,7 +49,7 @@ final class Demo {
                         Bench.serveCommandLine(),
                         isPortFree(wantedPort) ? wantedPort : FreePorts.allocate(),
                         scenario.lab.directory().resolve("freno"),
-                        StoresConfigJson.databaseTypeSection(
+                        StoresConfigJson.jsonForDatabaseType(
                                 scenario.kind,
                                 scenario.lab.probeUser(),
                                 "\"ThrottleThreshold\": " + THRESHOLD + ", ",

@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
             "asking, then asking freno before each chunk."
         })
 public final class DemoCommand implements ExtraCommand {
-    @Option(names = "--port", description = "HTTP port of freno; a free port is used if it is taken (default:"
-            + " ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--port",
+            description = "HTTP port of freno; a free port is used if it is taken (default:" + " ${DEFAULT-VALUE}).")
     private int port = 9777;
 
     @Option(

@@ -65,7 +65,7 @@ final class DemoProgressView {
                     .collect(Collectors.joining());
             terminal.printLine(
                     String.format(Locale.ROOT, "%5.1f s  %,7d rows  the job %-7s%s", elapsed, done, job, rest));
-            String reason = job.equals("waits") ? fetchExplanation() : "";
+            String reason = job.equals("waits") ? fetchThrottleExplanation() : "";
             // The lag may have recovered since the job's last check, so print the reason only if freno still throttles.
             if (reason.startsWith("wait")) {
                 terminal.printLine("         freno: " + reason);
@@ -91,7 +91,7 @@ final class DemoProgressView {
         int rows = Math.clamp(terminal.windowSize().rows() - OTHER_LINES, 3, MOST_ROWS);
         LagChart chart = createChart(rows, before == null ? List.of(lags) : List.of(before, lags));
         List<String> lines = new ArrayList<>(chart.plot(lags));
-        lines.addAll(timeAxisWithFaults(chart));
+        lines.addAll(renderTimeAxisAndFaultLabels(chart));
         lines.add("");
         int full = (int) ((long) BAR * done / scenario.rows);
         lines.add(String.format(
@@ -103,12 +103,13 @@ final class DemoProgressView {
                 scenario.rows));
         facts.forEach(fact -> lines.add("  %-9s  ".formatted(fact.name())
                 + terminal.colourize(fact.isFine() ? Colour.GREEN : Colour.RED, fact.text())));
-        lines.add("  freno      " + (before == null ? "is not used; it would say: " : "says: ") + fetchExplanation());
+        lines.add("  freno      " + (before == null ? "is not used; it would say: " : "says: ")
+                + fetchThrottleExplanation());
         return lines;
     }
 
     /** Returns a shortened answer of {@code /explain}, such as "wait, replica-2:3306 is 1.20 s behind". */
-    private String fetchExplanation() {
+    private String fetchThrottleExplanation() {
         JsonFields answer = JsonFields.parseOrNull(
                 SimpleHttpClient.getOnNewConnection(node, "/explain/" + Demo.APP + "/" + scenario.storeName())
                         .body());
@@ -130,7 +131,7 @@ final class DemoProgressView {
             terminal.printLine("        " + result.name());
             chart.plot(result.lags()).forEach(terminal::printLine);
         }
-        timeAxisWithFaults(chart).forEach(terminal::printLine);
+        renderTimeAxisAndFaultLabels(chart).forEach(terminal::printLine);
     }
 
     private LagChart createChart(int rows, List<LagSeries> runs) {
@@ -142,11 +143,11 @@ final class DemoProgressView {
     }
 
     /** Returns the lines of the time axis, followed by a bracket that marks the duration of each fault. */
-    private List<String> timeAxisWithFaults(LagChart chart) {
+    private List<String> renderTimeAxisAndFaultLabels(LagChart chart) {
         List<String> lines = new ArrayList<>(chart.timeAxis());
         scenario.scheduledFaults()
                 .forEach(trouble ->
-                        lines.add(chart.drawIntervalBracket(trouble.from(), trouble.until(), trouble.text())));
+                        lines.add(chart.drawTimeRangeLabel(trouble.from(), trouble.until(), trouble.text())));
         return lines;
     }
 }

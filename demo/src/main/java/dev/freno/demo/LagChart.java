@@ -112,7 +112,7 @@ final class LagChart {
     }
 
     /** Returns a labelled bracket that marks a time interval, to be printed below the time axis. */
-    String drawIntervalBracket(double from, double until, String text) {
+    String drawTimeRangeLabel(double from, double until, String text) {
         int begin = columnAtSecond(from);
         int length = Math.min(columns, columnAtSecond(until)) - begin;
         int spare = length - text.length() - 4;

@@ -111,8 +111,7 @@ final class PostgresScenario extends DemoScenario {
     List<ScheduledFault> scheduledFaults() {
         return List.of(
                 slowLinkFault(6),
-                new ScheduledFault(
-                        "consumer offline", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
+                new ScheduledFault("consumer offline", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
     }
 
     @Override
@@ -178,7 +177,9 @@ final class PostgresScenario extends DemoScenario {
                 : " of " + Math.round((state.retainedWalBytes() + state.safeWalSize()) / MEGABYTE);
         String kept = Math.round(state.retainedWalBytes() / MEGABYTE) + limit + " MB";
         return List.of(new StatusLine(
-                "unread", !state.isSlotLost(), state.isSlotLost() ? "LOST" : kept + (reader == null ? ", offline" : "")));
+                "unread",
+                !state.isSlotLost(),
+                state.isSlotLost() ? "LOST" : kept + (reader == null ? ", offline" : "")));
     }
 
     @Override
@@ -191,9 +192,8 @@ final class PostgresScenario extends DemoScenario {
         if (error.isEmpty()) {
             return List.of("missed nothing", "The slot's consumer reconnected, and resumed where it had stopped.");
         }
-        List<String> lines =
-                new ArrayList<>(List.of("lost changes", "The slot's consumer reconnected, and got this error"
-                        + " from PostgreSQL:"));
+        List<String> lines = new ArrayList<>(
+                List.of("lost changes", "The slot's consumer reconnected, and got this error from PostgreSQL:"));
         error.lines().forEach(line -> lines.add("  " + line.strip()));
         return lines;
     }

@@ -17,7 +17,7 @@ class CheckBenchIT {
     void check_besideAnother_printsATableInWhichAllIsAnswered() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CheckBench bench = new CheckBench();
-        bench.serveCommandLine = BuiltFreno.serveCommand();
+        bench.serveCommandLine = FrenoCommandLines.serveCommand();
         bench.beside = Optional.of(String.join(" ", bench.serveCommandLine));
         bench.rounds = 1;
         bench.seconds = 0;

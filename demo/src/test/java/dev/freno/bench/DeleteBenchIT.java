@@ -17,7 +17,7 @@ class DeleteBenchIT {
     void delete_withACommandThatLeavesRows_measuresOursAndNamesIt() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         DeleteBench bench = new DeleteBench();
-        bench.serveCommandLine = BuiltFreno.serveCommand();
+        bench.serveCommandLine = FrenoCommandLines.serveCommand();
         bench.rounds = 1;
         bench.rows = 3_000;
         bench.tools = List.of("NO=1 /bin/true $FRENO_URL");

@@ -16,7 +16,7 @@ class OrphanPurgeBenchIT {
     void orphans_ofAFewRows_measuresMemoryAndTransactions() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         OrphanPurgeBench bench = new OrphanPurgeBench();
-        bench.launcher = BuiltFreno.launcher();
+        bench.launcher = FrenoCommandLines.launcherCommand();
         bench.sizes = List.of(900);
         bench.servers = List.of("postgresql");
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);

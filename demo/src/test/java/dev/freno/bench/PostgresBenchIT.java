@@ -16,7 +16,7 @@ class PostgresBenchIT {
     void postgresql_withFewRows_hasALineForEachJob() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PostgresBench bench = new PostgresBench();
-        bench.serveCommandLine = BuiltFreno.serveCommand();
+        bench.serveCommandLine = FrenoCommandLines.serveCommand();
         bench.rounds = 1;
         bench.rows = 10_000;
         bench.sleeps = List.of(0);

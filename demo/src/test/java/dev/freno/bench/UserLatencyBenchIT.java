@@ -23,7 +23,7 @@ class UserLatencyBenchIT {
             throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         UserLatencyBench bench = new UserLatencyBench();
-        bench.serveCommandLine = BuiltFreno.serveCommand();
+        bench.serveCommandLine = FrenoCommandLines.serveCommand();
         bench.postgresql = postgresql;
         bench.rounds = 1;
         bench.seconds = 1;

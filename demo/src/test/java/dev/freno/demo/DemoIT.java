@@ -31,7 +31,7 @@ class DemoIT {
 
     @Test
     void demo_whenTold_showsThatAskingKeepsTheLagLow() throws Exception {
-        String out = DemoOutput.of(directory);
+        String out = DemoRunner.runAndCaptureOutput(directory);
         Row without = Row.of("without asking", out);
         Row asking = Row.of("asking freno", out);
         assertThat(asking.rows()).isEqualTo(without.rows()).isPositive();

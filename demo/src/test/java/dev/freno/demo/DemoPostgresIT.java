@@ -15,7 +15,7 @@ class DemoPostgresIT {
 
     @Test
     void demo_withPostgresql_showsThatAskingKeepsTheReplicationSlot() throws Exception {
-        assertThat(DemoOutput.of(directory, "--postgresql"))
+        assertThat(DemoRunner.runAndCaptureOutput(directory, "--postgresql"))
                 .containsPattern("without asking .* 0%  lost changes")
                 .containsPattern("asking freno .*  missed nothing");
     }

@@ -27,7 +27,7 @@ class LagChartTest {
         List<String> lines = new ArrayList<>(
                 chart.plot(lags(0, 0.1, 0.4, 1, 1.5, 2, 2.5, 3, 3.5, 3.9, 3, 2, 1, 0.6, 0.5, 0.2, 0.1)));
         lines.addAll(chart.timeAxis());
-        lines.add(chart.drawIntervalBracket(2, 14, "slow"));
+        lines.add(chart.drawTimeRangeLabel(2, 14, "slow"));
         assertThat(lines)
                 .containsExactly(
                         "    4 s         ▄▇",
@@ -51,7 +51,7 @@ class LagChartTest {
     @Test
     void stretch_ofAnyWidth_holdsItsText() {
         for (int width = 1; width < 130; width++) {
-            assertThat(chart(width).drawIntervalBracket(2, 14, "replica 2 is slow"))
+            assertThat(chart(width).drawTimeRangeLabel(2, 14, "replica 2 is slow"))
                     .contains("replica 2 is slow");
         }
     }
@@ -62,7 +62,7 @@ class LagChartTest {
             LagChart chart = chart(width);
             assertThat(chart.plot(lags(0, 1, 2, 3, 4, 5))).allMatch(line -> line.length() <= width);
             assertThat(chart.timeAxis()).allMatch(line -> line.length() <= width);
-            assertThat(chart.drawIntervalBracket(2, 30, "replica 2 is slow")).hasSizeLessThanOrEqualTo(width);
+            assertThat(chart.drawTimeRangeLabel(2, 30, "replica 2 is slow")).hasSizeLessThanOrEqualTo(width);
         }
     }
 }

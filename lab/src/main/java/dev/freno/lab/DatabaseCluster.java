@@ -75,14 +75,14 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
     @Override
     public void close() {
         try {
-            inParallel(servers, DatabaseServer::kill);
+            forEachInParallel(servers, DatabaseServer::kill);
         } finally {
             files.close();
         }
     }
 
     /** Runs the startup steps of the cluster, and closes the cluster if a step fails. */
-    final void startOrClose(Runnable startup) {
+    final void startAndCloseOnFailure(Runnable startup) {
         try {
             startup.run();
         } catch (RuntimeException | Error e) {
@@ -92,7 +92,7 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
     }
 
     /** Runs the action on all items in parallel. Waits for every action even if one fails, so none is left running. */
-    static <T> void inParallel(List<T> all, Consumer<T> action) {
+    static <T> void forEachInParallel(List<T> all, Consumer<T> action) {
         try {
             CompletableFuture.allOf(all.stream()
                             .map(each ->

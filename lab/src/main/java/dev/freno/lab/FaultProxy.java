@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy that injects network faults between two programs. Each fault applies at once to existing and new
- * connections, and lasts until {@link #clearFaults()}. Faults can be combined: one {@link ProxyTrafficDirection} (direction) may be slow while
+ * connections, and lasts until {@link #clearFaults()}. Faults can be combined: one {@link OneWayProxyLink} (direction) may be slow while
  * the other hangs.
  *
  * <p>The proxy buffers at most 1 MiB per connection and direction, and then stops reading from the sender. Thread-safe.
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class FaultProxy implements AutoCloseable {
     private final InetSocketAddress address;
     private volatile InetSocketAddress target;
-    private final ProxyTrafficDirection clientToServer = new ProxyTrafficDirection();
-    private final ProxyTrafficDirection serverToClient = new ProxyTrafficDirection();
+    private final OneWayProxyLink clientToServer = new OneWayProxyLink();
+    private final OneWayProxyLink serverToClient = new OneWayProxyLink();
     private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
     private @Nullable ServerSocket listener;
@@ -74,12 +74,12 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /** Returns the client-to-server direction of the proxy, so that a test can delay or drop only that traffic. */
-    public ProxyTrafficDirection clientToServer() {
+    public OneWayProxyLink clientToServer() {
         return clientToServer;
     }
 
     /** Returns the server-to-client direction of the proxy, so that a test can delay or drop only that traffic. */
-    public ProxyTrafficDirection serverToClient() {
+    public OneWayProxyLink serverToClient() {
         return serverToClient;
     }
 

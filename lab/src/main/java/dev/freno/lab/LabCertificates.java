@@ -14,7 +14,7 @@ import java.time.Instant;
  *
  * @param authority the certificate of the CA that signed the server certificate, for clients to trust
  * @param serverCertificate the certificate of all servers, for {@code localhost}, {@code 127.0.0.1} and {@code ::1}. It
- *     omits the {@linkplain TestClusterConfig#withExtraAddresses extra addresses}, so that tests can cause a name mismatch
+ *     omits the {@linkplain TestClusterConfig#withExtraBindAddresses extra addresses}, so that tests can cause a name mismatch
  * @param serverKey the private key of the server certificate, in PKCS #8
  * @param unrelatedAuthority the certificate of an unrelated CA. A client that trusts only this CA must refuse to connect
  */

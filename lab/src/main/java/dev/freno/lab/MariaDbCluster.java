@@ -36,7 +36,7 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
     public static MariaDbCluster start(TestClusterConfig config) {
         MariaDbInstallation mariaDb = MariaDbInstallation.findOrUnpack();
         MariaDbCluster cluster = new MariaDbCluster(config, mariaDb);
-        cluster.startOrClose(() -> {
+        cluster.startAndCloseOnFailure(() -> {
             mariaDb.initializeDataDirectory(cluster.primary().dataDirectory(), cluster, cluster.replicator);
             cluster.startServers();
         });
@@ -47,10 +47,10 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
         replicas()
                 .forEach(replica ->
                         TemporaryDirectory.copyRecursively(primary().dataDirectory(), replica.dataDirectory()));
-        inParallel(servers, MariaDbTestServer::start);
-        inParallel(replicas(), replica -> replica.replicateFrom(currentPrimary.port()));
+        forEachInParallel(servers, MariaDbTestServer::start);
+        forEachInParallel(replicas(), replica -> replica.replicateFrom(currentPrimary.port()));
         heartbeat.start();
-        inParallel(replicas(), MariaDbTestServer::awaitCaughtUp);
+        forEachInParallel(replicas(), MariaDbTestServer::awaitCaughtUp);
     }
 
     /** Returns the server that is currently the primary, which may be a promoted replica. */
@@ -58,7 +58,7 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
         return currentPrimary;
     }
 
-    public PrimaryHeartbeatWriter heartbeat() {
+    public PrimaryHeartbeatWriter heartbeatWriter() {
         return heartbeat;
     }
 
@@ -196,7 +196,7 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
     public void repairAllServers() {
         repairPrimary();
         heartbeat.resume();
-        inParallel(replicas(), MariaDbTestServer::repairReplication);
+        forEachInParallel(replicas(), MariaDbTestServer::repairReplication);
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     public static PostgresCluster start(TestClusterConfig config) {
         PostgresDirectory files = new PostgresDirectory();
         PostgresCluster cluster = new PostgresCluster(files, config.tls());
-        cluster.startOrClose(() -> {
+        cluster.startAndCloseOnFailure(() -> {
             Path bin = findBinaries(config.version(), files);
             for (int id = 0; id <= config.replicas(); id++) {
                 String name = id == 0 ? "primary" : "standby" + (id - 1);
@@ -140,7 +140,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         primary()
                 .execute("CREATE ROLE freno LOGIN PASSWORD '%s' IN ROLE pg_monitor"
                         .formatted(probeUser().password()));
-        inParallel(replicas(), standby -> standby.replicateFrom(primary().port()));
+        forEachInParallel(replicas(), standby -> standby.replicateFrom(primary().port()));
         awaitCaughtUp();
     }
 

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * lasts until both streams have ended, one stream fails, or it is closed. Thread-safe.
  *
  * <p>In each direction, one thread timestamps incoming bytes into a bounded queue, and another thread forwards them
- * when the {@link ProxyTrafficDirection} allows. A delay therefore adds latency without slowing down the bytes that follow.
+ * when the {@link OneWayProxyLink} allows. A delay therefore adds latency without slowing down the bytes that follow.
  */
 final class ProxiedConnection {
     private static final int CHUNK = 16 * 1024;
@@ -51,9 +51,9 @@ final class ProxiedConnection {
      * Starts proxying this connection in the background: connects to the target server, after any injected hang or
      * delay, and then forwards bytes in both directions.
      */
-    void start(InetSocketAddress target, ProxyTrafficDirection clientToServer, ProxyTrafficDirection serverToClient) {
+    void start(InetSocketAddress target, OneWayProxyLink clientToServer, OneWayProxyLink serverToClient) {
         runInBackground(() -> {
-            clientToServer.awaitBlockAndLatency(System.nanoTime());
+            clientToServer.waitUntilUnblockedAndDelayed(System.nanoTime());
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             server.connect(target, CONNECT_LIMIT_MILLIS);
@@ -62,7 +62,7 @@ final class ProxiedConnection {
         });
     }
 
-    private void forwardBytes(Socket from, Socket to, ProxyTrafficDirection flow) {
+    private void forwardBytes(Socket from, Socket to, OneWayProxyLink flow) {
         BlockingQueue<ReceivedBytes> queue = new ArrayBlockingQueue<>(CHUNKS);
         runInBackground(() -> {
             InputStream in = from.getInputStream();
@@ -79,11 +79,11 @@ final class ProxiedConnection {
         runInBackground(() -> {
             OutputStream out = to.getOutputStream();
             for (ReceivedBytes chunk = queue.take(); chunk.bytes.length > 0; chunk = queue.take()) {
-                flow.awaitBlockAndLatency(chunk.arrivedNanos);
+                flow.waitUntilUnblockedAndDelayed(chunk.arrivedNanos);
                 flow.awaitBandwidthLimit(chunk.bytes.length);
                 out.write(chunk.bytes);
             }
-            flow.awaitBlockAndLatency(System.nanoTime());
+            flow.waitUntilUnblockedAndDelayed(System.nanoTime());
             to.shutdownOutput();
             if (openStreams.decrementAndGet() == 0) {
                 close();

@@ -25,7 +25,7 @@ public final class SharedTestCluster {
                 MariaDbCluster.start(TestClusterConfig.ofReplicas(2).withSetting("max-connections", "1000"));
 
         static {
-            CLUSTER.heartbeat().setInterval(HEARTBEAT_INTERVAL);
+            CLUSTER.heartbeatWriter().setInterval(HEARTBEAT_INTERVAL);
             Runtime.getRuntime().addShutdownHook(new Thread(CLUSTER::close, "lab-close"));
         }
     }

@@ -34,7 +34,7 @@ public record TestClusterConfig(int replicas, int version, Map<String, String> s
     }
 
     /** Makes each MariaDB server also listen on these loopback addresses, so that one server can act as many hosts. */
-    public TestClusterConfig withExtraAddresses(List<String> addresses) {
+    public TestClusterConfig withExtraBindAddresses(List<String> addresses) {
         return withSetting("bind-address", ServerProcess.LOCALHOST + "," + String.join(",", addresses));
     }
 

@@ -39,7 +39,7 @@ public final class TrueLagMonitor implements AutoCloseable {
 
     /** Starts polling the heartbeat on all servers of the cluster, at the given interval. */
     public TrueLagMonitor(MariaDbCluster lab, Duration interval) {
-        this.heartbeat = lab.heartbeat();
+        this.heartbeat = lab.heartbeatWriter();
         this.intervalNanos = interval.toNanos();
         lab.servers().forEach(server -> readings.put(server, new ConcurrentSkipListMap<>()));
         readings.forEach((server, serverReadings) -> Thread.ofPlatform()
@@ -80,7 +80,7 @@ public final class TrueLagMonitor implements AutoCloseable {
 
     /** Returns the current replication lag of a server, based on its latest reading. */
     public Duration currentLag(MariaDbTestServer server) {
-        return lagBetween(laggingSinceNanos(server), System.nanoTime());
+        return nonNegativeDuration(laggingSinceNanos(server), System.nanoTime());
     }
 
     /**
@@ -100,7 +100,7 @@ public final class TrueLagMonitor implements AutoCloseable {
         Duration worst = Duration.ZERO;
         for (MariaDbTestServer server : servers) {
             Map.Entry<Long, Long> after = lagReadingsOf(server).ceilingEntry(untilNanos);
-            Duration lag = after == null ? Duration.ZERO : lagBetween(after.getValue(), fromNanos);
+            Duration lag = after == null ? Duration.ZERO : nonNegativeDuration(after.getValue(), fromNanos);
             worst = worst.compareTo(lag) >= 0 ? worst : lag;
         }
         return worst;
@@ -120,7 +120,7 @@ public final class TrueLagMonitor implements AutoCloseable {
                     last == null ? null : lagReadingsOf(server).lowerEntry(last);
             sinceNanos = Math.min(sinceNanos, before == null ? 0 : Math.min(before.getKey(), before.getValue()));
         }
-        return lagBetween(sinceNanos, untilNanos);
+        return nonNegativeDuration(sinceNanos, untilNanos);
     }
 
     /**
@@ -129,7 +129,7 @@ public final class TrueLagMonitor implements AutoCloseable {
      */
     public Duration timeSinceLastReading(MariaDbTestServer server, long nanos) {
         Long lastReadingNanos = lagReadingsOf(server).lowerKey(nanos);
-        return lagBetween(lastReadingNanos == null ? 0 : lastReadingNanos, nanos);
+        return nonNegativeDuration(lastReadingNanos == null ? 0 : lastReadingNanos, nanos);
     }
 
     /**
@@ -143,7 +143,7 @@ public final class TrueLagMonitor implements AutoCloseable {
                 () -> readings.values().stream().allMatch(serverReadings -> serverReadings.ceilingKey(now) != null));
     }
 
-    private static Duration lagBetween(long missingSinceNanos, long nanos) {
+    private static Duration nonNegativeDuration(long missingSinceNanos, long nanos) {
         return missingSinceNanos >= nanos ? Duration.ZERO : Duration.ofNanos(nanos - missingSinceNanos);
     }
 

@@ -28,7 +28,7 @@ final class LabOptionsIT {
     @BeforeAll
     static void start() {
         lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1)
-                .withExtraAddresses(HUNDREDS)
+                .withExtraBindAddresses(HUNDREDS)
                 .withSetting("max-connections", "321")
                 .withTls());
     }

@@ -36,7 +36,7 @@ final class MariaDbClusterIT {
     @Test
     void heartbeat_whilePaused_growsOld() {
         eventually("lag", LIMIT, () -> lab.replica(0).heartbeatLag(), lag -> lag.compareTo(BEHIND) < 0);
-        lab.heartbeat().pause();
+        lab.heartbeatWriter().pause();
         eventually("lag", LIMIT, () -> lab.replica(1).heartbeatLag(), lag -> lag.compareTo(BEHIND) > 0);
     }
 
@@ -100,7 +100,7 @@ final class MariaDbClusterIT {
         try (TrueLagMonitor truth = new TrueLagMonitor(lab, Duration.ofMillis(5))) {
             long before = System.nanoTime();
             lab.stopReplicaSqlThread(0);
-            long missing = lab.heartbeat().awaitNextHeartbeat();
+            long missing = lab.heartbeatWriter().awaitNextHeartbeat();
             eventually("lag", LIMIT, () -> truth.currentLag(lab.replica(0)), lag -> lag.compareTo(BEHIND) > 0);
             assertThat(truth.laggingSinceNanos(lab.replica(0))).isLessThanOrEqualTo(missing);
             eventually(LIMIT, () -> {

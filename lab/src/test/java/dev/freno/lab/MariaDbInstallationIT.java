@@ -25,7 +25,7 @@ final class MariaDbInstallationIT {
     }
 
     private static Process start(Path cache) throws IOException {
-        ProcessBuilder builder = LabInAnotherJvm.command(ExtractInAnotherJvm.class, cache);
+        ProcessBuilder builder = FrozenMariaDbReplicaMain.childJvmBuilder(UnpackMariaDbMain.class, cache);
         builder.environment().put("XDG_CACHE_HOME", cache.toString());
         return builder.start();
     }

@@ -158,8 +158,8 @@ final class PostgresClusterIT {
     @Test
     void sigkillOfTheJvm_withAFrozenServer_leavesNoProcess(@TempDir Path temporary) throws Exception {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Process jvm =
-                LabInAnotherJvm.command(PostgresInAnotherJvm.class, temporary).start();
+        Process jvm = FrozenMariaDbReplicaMain.childJvmBuilder(FrozenPostgresMain.class, temporary)
+                .start();
         List<ProcessHandle> servers = Stream.of(jvm.inputReader().readLine().split(" "))
                 .map(Long::parseLong)
                 .flatMap(pid -> ProcessHandle.of(pid).stream())

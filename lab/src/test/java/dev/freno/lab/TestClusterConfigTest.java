@@ -15,7 +15,7 @@ final class TestClusterConfigTest {
                         .withTls()
                         .withVersion(14)
                         .withSetting("a", "1")
-                        .withExtraAddresses(List.of("127.0.1.1")))
+                        .withExtraBindAddresses(List.of("127.0.1.1")))
                 .isEqualTo(new TestClusterConfig(0, 14, Map.of("a", "1", "bind-address", "127.0.0.1,127.0.1.1"), true));
     }
 

@@ -29,7 +29,8 @@ final class WatchdogIT {
 
     @BeforeEach
     void startJvm() throws IOException {
-        jvm = LabInAnotherJvm.command(LabInAnotherJvm.class, temporary).start();
+        jvm = FrozenMariaDbReplicaMain.childJvmBuilder(FrozenMariaDbReplicaMain.class, temporary)
+                .start();
     }
 
     @AfterEach
@@ -63,11 +64,11 @@ final class WatchdogIT {
         StringBuilder seen = new StringBuilder();
         BufferedReader lines = jvm.inputReader();
         String line = lines.readLine();
-        while (line != null && !line.equals(LabInAnotherJvm.READY)) {
+        while (line != null && !line.equals(FrozenMariaDbReplicaMain.READY)) {
             seen.append(line).append('\n');
             line = lines.readLine();
         }
-        assertThat(line).as(seen.toString()).isEqualTo(LabInAnotherJvm.READY);
+        assertThat(line).as(seen.toString()).isEqualTo(FrozenMariaDbReplicaMain.READY);
     }
 
     /** What was just being started when the JVM died shows a moment later, and is over soon, too: hence the second look. */

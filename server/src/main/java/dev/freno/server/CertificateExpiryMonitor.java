@@ -1,8 +1,8 @@
 package dev.freno.server;
 
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import java.nio.file.Path;
@@ -58,15 +58,17 @@ public final class CertificateExpiryMonitor {
         List<String> found = new ArrayList<>();
         HttpServerTls web = config.web().tls();
         if (web != null) {
-            addIfNotNull(found, expiryWarning(web.certificate(), now, "jobs and other clients cannot ask this node"));
+            addWarningIfPresent(
+                    found, expiryWarning(web.certificate(), now, "jobs and other clients cannot ask this node"));
         }
-        if (config.group() instanceof GroupSettings.Raft raft && raft.tls() != null) {
-            addIfNotNull(found, expiryWarning(raft.tls().certificate(), now, "nodes cannot connect to each other"));
+        if (config.group() instanceof NodeGroupSettings.Raft raft && raft.tls() != null) {
+            addWarningIfPresent(
+                    found, expiryWarning(raft.tls().certificate(), now, "nodes cannot connect to each other"));
         }
         return List.copyOf(found);
     }
 
-    private static void addIfNotNull(List<String> found, @Nullable String warning) {
+    private static void addWarningIfPresent(List<String> found, @Nullable String warning) {
         if (warning != null) {
             found.add(warning);
         }

@@ -5,7 +5,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
-import dev.freno.server.config.ConfigLoader.FileStamp;
+import dev.freno.server.config.ConfigLoader.FileFingerprint;
 import dev.freno.server.config.ConfigProblem;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.EnumCounter;
@@ -50,8 +50,8 @@ public final class ConfigReloader implements AutoCloseable {
     private final NodeConfig started;
     private final BackgroundWorker worker;
     private NodeConfig applied;
-    private Map<Path, FileStamp> polledStamps = Map.of();
-    private Map<Path, FileStamp> loadedStamps = Map.of();
+    private Map<Path, FileFingerprint> polledStamps = Map.of();
+    private Map<Path, FileFingerprint> loadedStamps = Map.of();
     private List<Path> existingFiles;
     private volatile ConfigStatus status;
 
@@ -120,32 +120,32 @@ public final class ConfigReloader implements AutoCloseable {
      * the fix may be to create a file that is not watched yet.
      */
     void pollFiles() {
-        Map<Path, FileStamp> before = polledStamps;
-        polledStamps = readFileStamps();
+        Map<Path, FileFingerprint> before = polledStamps;
+        polledStamps = readFileChangeStamps();
         if (polledStamps.equals(before)
                 && !(polledStamps.equals(loadedStamps) && status.errors().isEmpty())) {
             reload(false);
         }
     }
 
-    private Map<Path, FileStamp> readFileStamps() {
+    private Map<Path, FileFingerprint> readFileChangeStamps() {
         Stream<Path> named = applied.stores().stream()
-                .flatMap(store -> Stream.concat(store.kind().files().stream(), store.source().files().stream()))
+                .flatMap(store -> Stream.concat(
+                        store.kind().referencedFiles().stream(), store.source().referencedFiles().stream()))
                 .distinct();
         Stream<Path> identities = Stream.ofNullable(applied.access().file());
-        return FileStamp.of(Stream.of(files.paths().stream(), named, identities)
+        return FileFingerprint.of(Stream.of(files.paths().stream(), named, identities)
                 .flatMap(paths -> paths)
                 .toList());
     }
 
     /** Reloads the configuration. Logs nothing if the reload was not requested and the configuration is unchanged. */
     private void reload(boolean isRequested) {
-        loadedStamps = readFileStamps();
+        loadedStamps = readFileChangeStamps();
         long now = moments.now().epochMillis();
         List<String> missing = existingFiles.stream()
                 .filter(file -> !file.toFile().exists())
-                .map(file ->
-                        file + ": the file has disappeared. If it was removed on purpose, run freno config reload")
+                .map(file -> file + ": the file has disappeared. If it was removed on purpose, run freno config reload")
                 .toList();
         if (!missing.isEmpty() && (!isRequested || missing.size() == existingFiles.size())) {
             rejectReload(missing, now, isRequested);
@@ -160,7 +160,7 @@ public final class ConfigReloader implements AutoCloseable {
                         now,
                         isRequested);
             case ConfigResult.Loaded loaded
-            when wouldDropMisconfiguredStore(loaded) ->
+            when mightRemoveStoreBecauseOfConfigTypo(loaded) ->
                 rejectReload(
                         loaded.ignoredSettings().stream()
                                 .map(ConfigProblem::toString)
@@ -184,7 +184,7 @@ public final class ConfigReloader implements AutoCloseable {
      * misspelled section of {@code Stores}. Such a reload is rejected, because {@code /check-if-exists} would then
      * answer 200 for that store.
      */
-    private boolean wouldDropMisconfiguredStore(ConfigResult.Loaded loaded) {
+    private boolean mightRemoveStoreBecauseOfConfigTypo(ConfigResult.Loaded loaded) {
         Set<StoreKey> latest = loaded.config().stores().stream()
                 .map(store -> store.spec().key())
                 .collect(Collectors.toSet());

@@ -4,10 +4,10 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.EventPublisher;
-import dev.freno.server.group.EmbeddedGroup;
-import dev.freno.server.http.check.InProcessChecks;
-import dev.freno.server.stores.GroupChangeDispatcher;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.group.EmbeddedSingleNodeGroup;
+import dev.freno.server.http.check.InProcessCheckApi;
+import dev.freno.server.stores.NodeGroupEventDispatcher;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.WaitingChecks;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
@@ -26,27 +26,28 @@ public final class EmbeddedNode implements AutoCloseable {
     private static final Duration STANDBY = Duration.ofSeconds(1);
 
     private final ShutdownSequence shutdown = new ShutdownSequence();
-    private final NodeCore core;
-    private final InProcessChecks checks;
+    private final ThrottlerComponents core;
+    private final InProcessCheckApi checks;
 
     private EmbeddedNode(EventPublisher events) {
         FrenoServer.shortenDnsCaching();
         TimeSource moments = new FrenoServer.SystemTimeSource();
         Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
-        EmbeddedGroup group = new EmbeddedGroup();
-        GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
-        core = NodeCore.createComponents(
-                new NodeCore.NodeDependencies(
+        EmbeddedSingleNodeGroup group = new EmbeddedSingleNodeGroup();
+        NodeGroupEventDispatcher groupToStores = new NodeGroupEventDispatcher(events, moments);
+        core = ThrottlerComponents.createComponents(
+                new ThrottlerComponents.NodeDependencies(
                         vertx,
                         group,
                         groupToStores,
-                        DormancySettings.DEFAULT,
+                        IdleStoreSettings.DEFAULT,
                         STANDBY,
                         store -> StoreListener.combine(List.of()),
                         events,
                         moments),
                 shutdown);
-        checks = new InProcessChecks(core.checker(), shutdown.add("waiting checks", new WaitingChecks(core.checker())));
+        checks = new InProcessCheckApi(
+                core.checker(), shutdown.add("waiting checks", new WaitingChecks(core.checker())));
         groupToStores.leadershipChanged(true);
     }
 
@@ -69,7 +70,7 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */
-    public InProcessChecks localChecks() {
+    public InProcessCheckApi inProcessCheckApi() {
         return checks;
     }
 

@@ -1,6 +1,6 @@
 package dev.freno.server;
 
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -17,7 +17,7 @@ final class ForcedLeadershipWarning {
     private ForcedLeadershipWarning() {}
 
     /** If leadership is forced, logs a warning now and then at this interval, until Vert.x is closed. */
-    static void logWarning(GroupSettings group, Vertx vertx, Duration interval) {
+    static void logWarning(NodeGroupSettings group, Vertx vertx, Duration interval) {
         if (group.forceLeadership()) {
             logWarning();
             vertx.setPeriodic(interval.toMillis(), timer -> logWarning());

@@ -4,10 +4,10 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
-import dev.freno.server.access.LocalAccessFile;
+import dev.freno.server.access.LocalLoginFile;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventBus;
@@ -25,9 +25,9 @@ import dev.freno.server.http.check.FastCheckTransport;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.HostNameResolver;
 import dev.freno.server.net.UnhandledErrorLogger;
-import dev.freno.server.stores.GroupChangeDispatcher;
+import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.RunningStores;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.report.StoreReport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -86,11 +86,12 @@ public final class FrenoServer implements AutoCloseable {
      * @throws StartException if the node cannot start; nothing is left running
      */
     public static FrenoServer start(NodeConfig config, Consumer<String> onFatal) throws StartException {
-        return start(config, onFatal, DormancySettings.DEFAULT, new SystemTimeSource());
+        return start(config, onFatal, IdleStoreSettings.DEFAULT, new SystemTimeSource());
     }
 
     /** Starts a node for a test, which controls the clock and how soon unchecked stores are probed less often. */
-    static FrenoServer start(NodeConfig config, Consumer<String> onFatal, DormancySettings dormancy, TimeSource moments)
+    static FrenoServer start(
+            NodeConfig config, Consumer<String> onFatal, IdleStoreSettings dormancy, TimeSource moments)
             throws StartException {
         FrenoServer server = new FrenoServer();
         try {
@@ -106,7 +107,7 @@ public final class FrenoServer implements AutoCloseable {
     }
 
     private void assembleAndStart(
-            NodeConfig config, Consumer<String> onFatal, DormancySettings dormancy, TimeSource moments)
+            NodeConfig config, Consumer<String> onFatal, IdleStoreSettings dormancy, TimeSource moments)
             throws GroupStartException, StartException {
         shortenDnsCaching();
         int cores = Runtime.getRuntime().availableProcessors();
@@ -117,15 +118,15 @@ public final class FrenoServer implements AutoCloseable {
         String name = NodeAddresses.nodeName(config);
         RunningFeatures features = shutdown.add("features", new RunningFeatures());
         EventBus events = new EventBus(name, moments);
-        GroupChangeDispatcher groupToStores = new GroupChangeDispatcher(events, moments);
-        Group group = shutdown.add("group", openNodeGroup(config, groupToStores, moments, onFatal));
+        NodeGroupEventDispatcher groupToStores = new NodeGroupEventDispatcher(events, moments);
+        Group group = shutdown.add("group", openConsensusGroup(config, groupToStores, moments, onFatal));
         rules = group::rules;
 
         // Create the stores, their host discovery and their probes.
-        DormancySettings dormant = dormancy.withHealthSharing(usesShareDomain(config));
-        dormant.warnIfIneffective(config);
-        NodeCore core = NodeCore.createComponents(
-                new NodeCore.NodeDependencies(
+        IdleStoreSettings dormant = dormancy.withShareDomainEnabled(isShareDomainEnabled(config));
+        dormant.warnIfSettingHasNoEffect(config);
+        ThrottlerComponents core = ThrottlerComponents.createComponents(
+                new ThrottlerComponents.NodeDependencies(
                         vertx,
                         group,
                         groupToStores,
@@ -152,7 +153,7 @@ public final class FrenoServer implements AutoCloseable {
                 counters,
                 store -> {
                     StoreReport report = running.report(store);
-                    return report == null ? null : report.withNotes(features.notesForStoreReport(store));
+                    return report == null ? null : report.withNotes(features.collectExtraStoreStatusInfo(store));
                 },
                 events,
                 this::configStatus,
@@ -199,14 +200,14 @@ public final class FrenoServer implements AutoCloseable {
                 events,
                 counters.reloadCounts(),
                 moments);
-        shutdown.add("HTTP", () -> await(http.close(), STEP_LIMIT));
+        shutdown.add("HTTP", () -> awaitFuture(http.close(), STEP_LIMIT));
         shutdown.add("work of features", features::stop);
         port = bindHttpPort(http, config.listenPort(), checkLoops);
-        writeLocalAccessFile(config, access);
+        writeLocalLoginFile(config, access);
         shutdown.add("leadership", group::handOverLeadership);
         counters.start();
         LOG.info("serving {} stores on port {}", config.stores().size(), port);
-        String open = config.openAccessWarning();
+        String open = config.anonymousAccessWarning();
         if (open != null) {
             LOG.info(open);
         }
@@ -254,7 +255,7 @@ public final class FrenoServer implements AutoCloseable {
      * Writes the node's URL and a read-only token to the state directory, for commands on this machine. A failure is
      * not fatal: local commands then need the configured port and a login, like remote clients.
      */
-    private void writeLocalAccessFile(NodeConfig config, AccessControl access) {
+    private void writeLocalLoginFile(NodeConfig config, AccessControl access) {
         Path directory = config.stateDirectory();
         if (directory == null) {
             return;
@@ -263,15 +264,16 @@ public final class FrenoServer implements AutoCloseable {
             Files.createDirectories(directory);
             shutdown.add(
                     "local access",
-                    new LocalAccessFile(config.web().localUrl(port), access.localToken()).write(directory));
+                    new LocalLoginFile(config.web().localUrl(port), access.tokenForLocalCli()).write(directory));
         } catch (IOException e) {
-            LOG.info("cannot write the local access file, so local commands must log in like remote"
-                    + " ones: {}", e.toString());
+            LOG.info(
+                    "cannot write the local access file, so local commands must log in like remote ones: {}",
+                    e.toString());
         }
     }
 
     /** Returns the throttles, exemptions and skipped hosts that are in force on this node. */
-    public Rules rules() {
+    public Rules activeThrottleRules() {
         return rules.get();
     }
 
@@ -289,13 +291,14 @@ public final class FrenoServer implements AutoCloseable {
         shutdown.close();
     }
 
-    private Group openNodeGroup(NodeConfig config, GroupListener listener, TimeSource moments, Consumer<String> onFatal)
+    private Group openConsensusGroup(
+            NodeConfig config, GroupListener listener, TimeSource moments, Consumer<String> onFatal)
             throws GroupStartException {
         return switch (config.group()) {
-            case GroupSettings.Raft raft ->
+            case NodeGroupSettings.Raft raft ->
                 RaftGroup.open(raft, NodeAddresses.advertisedHttpAddress(config, raft), listener, moments, onFatal);
-            case GroupSettings.InMemory _ -> InMemoryGroup.open(NodeAddresses.nodeName(config), listener, moments);
-            case GroupSettings.MySqlBackend backend -> {
+            case NodeGroupSettings.InMemory _ -> InMemoryGroup.open(NodeAddresses.nodeName(config), listener, moments);
+            case NodeGroupSettings.MySqlBackend backend -> {
                 Path directory = config.stateDirectory();
                 if (directory != null && RaftGroup.hasRaftData(directory)) {
                     LOG.info(
@@ -303,7 +306,8 @@ public final class FrenoServer implements AutoCloseable {
                                     + " copies them from a node that still runs with raft",
                             directory);
                 }
-                yield MySqlGroup.open(backend, NodeAddresses.groupMember(config), directory, listener, moments);
+                yield MySqlGroup.open(
+                        backend, NodeAddresses.identityInMySqlBackend(config), directory, listener, moments);
             }
         };
     }
@@ -321,15 +325,15 @@ public final class FrenoServer implements AutoCloseable {
                         HostNameResolver.resolverOptions(hostsFile == null ? null : Path.of(hostsFile)));
         Vertx vertx = Vertx.builder()
                 .with(options)
-                .withTransport(FastCheckTransport.createNativeOrNio())
+                .withTransport(FastCheckTransport.wrapNativeOrNioTransport())
                 .build();
-        shutdown.add("network", () -> await(vertx.close(), STEP_LIMIT));
+        shutdown.add("network", () -> awaitFuture(vertx.close(), STEP_LIMIT));
         return vertx.exceptionHandler(new UnhandledErrorLogger(moments));
     }
 
-    private static boolean usesShareDomain(NodeConfig config) {
+    private static boolean isShareDomainEnabled(NodeConfig config) {
         String domain = config.identity().shareDomain();
-        boolean hasBackend = config.group() instanceof GroupSettings.MySqlBackend;
+        boolean hasBackend = config.group() instanceof NodeGroupSettings.MySqlBackend;
         if (!hasBackend && !domain.isEmpty()) {
             LOG.warn(
                     "ShareDomain '{}' has no effect with raft: leaders find each other in a MySQL backend"
@@ -341,7 +345,7 @@ public final class FrenoServer implements AutoCloseable {
 
     private static int bindHttpPort(HttpApi http, int port, int loops) throws StartException {
         try {
-            return await(http.start(port, loops), LISTEN_LIMIT);
+            return awaitFuture(http.start(port, loops), LISTEN_LIMIT);
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             String reason = cause instanceof TimeoutException
@@ -351,7 +355,7 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    private static <T> T await(Future<T> future, Duration limit) {
+    private static <T> T awaitFuture(Future<T> future, Duration limit) {
         return future.toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)

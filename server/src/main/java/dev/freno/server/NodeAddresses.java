@@ -1,8 +1,8 @@
 package dev.freno.server;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.mysql.BackendNodeIdentity;
 import java.net.InetAddress;
@@ -24,14 +24,14 @@ final class NodeAddresses {
 
     static String nodeName(NodeConfig config) throws GroupStartException {
         return switch (config.group()) {
-            case GroupSettings.Raft raft -> raft.bind();
-            case GroupSettings.MySqlBackend backend -> serviceId(config);
-            case GroupSettings.InMemory _ -> hostName();
+            case NodeGroupSettings.Raft raft -> raft.bind();
+            case NodeGroupSettings.MySqlBackend backend -> uniqueNodeName(config);
+            case NodeGroupSettings.InMemory _ -> hostName();
         };
     }
 
     /** Returns the HTTP address that this node advertises to its raft group, or null if the port is not known yet. */
-    static @Nullable InstanceKey advertisedHttpAddress(NodeConfig config, GroupSettings.Raft raft)
+    static @Nullable InstanceKey advertisedHttpAddress(NodeConfig config, NodeGroupSettings.Raft raft)
             throws GroupStartException {
         if (config.httpAdvertise() != null || config.listenPort() == 0) {
             return config.httpAdvertise();
@@ -49,12 +49,14 @@ final class NodeAddresses {
      *
      * @throws GroupStartException if the node has no unique name; two nodes with the same name would both become leader
      */
-    static BackendNodeIdentity groupMember(NodeConfig config) throws GroupStartException {
+    static BackendNodeIdentity identityInMySqlBackend(NodeConfig config) throws GroupStartException {
         return new BackendNodeIdentity(
-                serviceId(config), config.identity().domain(), config.identity().shareDomain());
+                uniqueNodeName(config),
+                config.identity().domain(),
+                config.identity().shareDomain());
     }
 
-    private static String serviceId(NodeConfig config) throws GroupStartException {
+    private static String uniqueNodeName(NodeConfig config) throws GroupStartException {
         InstanceKey advertised = config.httpAdvertise();
         if (advertised != null) {
             return advertised.toString();

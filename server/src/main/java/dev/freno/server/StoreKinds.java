@@ -13,7 +13,7 @@ public final class StoreKinds {
     private StoreKinds() {}
 
     /** Returns the store types that are valid in URLs, such as {@code mysql}, even if no such store is configured. */
-    static Set<String> types() {
+    static Set<String> typeNames() {
         return ALL.stream().map(StoreKind::type).collect(Collectors.toUnmodifiableSet());
     }
 }

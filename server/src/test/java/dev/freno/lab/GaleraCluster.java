@@ -42,7 +42,7 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         MariaDbInstallation mariaDb = MariaDbInstallation.findOrUnpack();
         GaleraCluster cluster = new GaleraCluster(
                 mariaDb, library().orElseThrow(() -> new LabException("no libgalera_smm.so in " + PLACES)));
-        cluster.startOrClose(() -> {
+        cluster.startAndCloseOnFailure(() -> {
             Path data = cluster.primary().data;
             mariaDb.initializeDataDirectory(data, cluster, DatabaseAccount.withRandomPassword("replicator"));
             TemporaryDirectory.copyRecursively(data, cluster.replica(0).data);

@@ -39,14 +39,14 @@ class AuroraPostgresIT {
                                 + " $$ values ('writer', 'MASTER_SESSION_ID', null::float8)"
                                 + " union all select 'reader', 'b3-45', millis from aurora.lag $$",
                         "alter role freno set search_path = aurora, pg_catalog");
-        node = LocalNode.prepareWith("", """
+        node = LocalNode.prepareConfigWithKeys("", """
                 "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {%s}}
                 """.formatted(
                                 lab.probeUser().name(),
                                 lab.probeUser().password(),
                                 LocalNode.clusterJson(
                                         "orders",
-                                        LocalNode.PATIENT,
+                                        LocalNode.LONG_TIMEOUT_KEYS,
                                         lab.primary().address(),
                                         lab.standby(0).address())))
                 .start();
@@ -66,11 +66,11 @@ class AuroraPostgresIT {
         lab.primary().execute("update aurora.lag set millis = 5000");
         var _ = eventually(
                 "a refusal because of the reader",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/check/app/postgresql/orders"),
                 reply -> reply.status() == 429
-                        && reply.text("Host").equals(lab.standby(0).address())
-                        && reply.number("Value") == 5);
+                        && reply.stringField("Host").equals(lab.standby(0).address())
+                        && reply.numberField("Value") == 5);
         lab.primary().execute("update aurora.lag set millis = 20");
         node.awaitStatus("/check/app/postgresql/orders", 200);
         assertThat(lab.standby(0).logTail().split("currently not supported", -1))
@@ -82,7 +82,7 @@ class AuroraPostgresIT {
         lab.primary().alterSystemSetting("default_transaction_read_only", "on");
         var _ = eventually(
                 "read-only",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/check/app/postgresql/orders"),
                 reply -> reply.reason().equals("READ_ONLY"));
         lab.primary().alterSystemSetting("default_transaction_read_only", "off");

@@ -29,7 +29,7 @@ final class BlackholeProxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var _ = Thread.startVirtualThread(this::accept);
+        var _ = Thread.startVirtualThread(this::acceptConnections);
     }
 
     String address() {
@@ -51,7 +51,7 @@ final class BlackholeProxy implements AutoCloseable {
         silentLogins.set(count);
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (true) {
                 Socket client = listener.accept();

@@ -42,7 +42,7 @@ public final class CheckPoller implements AutoCloseable {
         request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(10))
                 .build();
-        thread = Thread.ofPlatform().daemon().name("watch " + path).start(this::run);
+        thread = Thread.ofPlatform().daemon().name("watch " + path).start(this::pollUntilClosed);
     }
 
     /** Starts polling a URL path. The freno node need not be running yet. */
@@ -54,7 +54,7 @@ public final class CheckPoller implements AutoCloseable {
         return new CheckPoller(node.port(), "/check/watch/mysql/" + store);
     }
 
-    private void run() {
+    private void pollUntilClosed() {
         while (watching) {
             seen.add(sendCheck());
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -86,10 +86,10 @@ public final class CheckPoller implements AutoCloseable {
     }
 
     /** Waits for the first response that matches the predicate, among the requests sent since {@code fromNanos}. */
-    public RecordedResponse awaitFirst(String what, long fromNanos, Predicate<RecordedResponse> wanted) {
+    public RecordedResponse awaitMatchingResponse(String what, long fromNanos, Predicate<RecordedResponse> wanted) {
         Eventually.eventually(
                 what + " from " + this,
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> seen.stream().anyMatch(each -> each.sentNanos() - fromNanos >= 0 && wanted.test(each)));
         return seen.stream()
                 .filter(each -> each.sentNanos() - fromNanos >= 0 && wanted.test(each))
@@ -98,19 +98,19 @@ public final class CheckPoller implements AutoCloseable {
     }
 
     public RecordedResponse awaitStatus(int status, long fromNanos) {
-        return awaitFirst("status " + status, fromNanos, each -> each.status() == status);
+        return awaitMatchingResponse("status " + status, fromNanos, each -> each.status() == status);
     }
 
     /** Waits until at least {@code count} responses have been recorded. */
-    public void awaitAnswers(int count) {
-        Eventually.eventually("answers from " + this, LocalNode.SOON, () -> seen.size() >= count);
+    public void awaitResponseCount(int count) {
+        Eventually.eventually("answers from " + this, LocalNode.AWAIT_TIMEOUT, () -> seen.size() >= count);
     }
 
     /** Waits until at least {@code count} responses have been recorded for requests sent since {@code fromNanos}. */
-    public void awaitAnswers(int count, long fromNanos) {
+    public void awaitResponseCount(int count, long fromNanos) {
         Eventually.eventually(
                 "answers from " + this,
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> responsesBetween(fromNanos, System.nanoTime()).size() >= count);
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class CloseIT {
     private static final String SLOW =
-            "\"MetricQuery\": \"select sleep(0.3)\", \"ProbeIntervalMillis\": 1, " + LocalNode.PATIENT;
+            "\"MetricQuery\": \"select sleep(0.3)\", \"ProbeIntervalMillis\": 1, " + LocalNode.LONG_TIMEOUT_KEYS;
 
     /** D44: the log tells of hosts that are down, and these are not. */
     @Test
@@ -21,8 +21,8 @@ class CloseIT {
             int known;
             try (LocalNode node =
                     LocalNode.start(lab, clusterJson("one", SLOW, host), clusterJson("two", SLOW, host))) {
-                node.awaitCheck("one", 200);
-                node.awaitCheck("two", 200);
+                node.awaitCheckStatus("one", 200);
+                node.awaitCheckStatus("two", 200);
                 known = log.lines().size();
             }
             assertThat(log.lines().stream().skip(known)).noneMatch(line -> line.startsWith("WARN"));

@@ -7,7 +7,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PrimaryHeartbeatWriter;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +32,7 @@ class DormancyIT {
     @BeforeEach
     void start() {
         lab = SharedTestCluster.reset();
-        node = LocalNode.prepare(
+        node = LocalNode.prepareConfig(
                         lab,
                         clusterJson(
                                 STORE,
@@ -42,8 +42,8 @@ class DormancyIT {
                                         + ", \"DormantProbeMillis\": 60000, \"ProbeDeadlineMillis\": 60000",
                                 lab.replica(0).address(),
                                 lab.replica(1).address()))
-                .start(LocalNode.QUICK_TO_SLEEP);
-        node.awaitCheck(STORE, 200);
+                .start(LocalNode.QUICKLY_IDLE);
+        node.awaitCheckStatus(STORE, 200);
     }
 
     @AfterEach
@@ -52,7 +52,7 @@ class DormancyIT {
         SharedTestCluster.reset();
     }
 
-    private Reply report() {
+    private JsonResponse report() {
         return node.get("/stores/mysql/" + STORE);
     }
 
@@ -61,16 +61,22 @@ class DormancyIT {
     }
 
     private long probesOfAnAsker() {
-        assertThat(node.check(STORE).status()).isEqualTo(200);
+        assertThat(node.sendCheck(STORE).status()).isEqualTo(200);
         return probes();
     }
 
     /** Nobody asks until the newest reading is too old to prove anything. */
     private void sleep() {
         Eventually.eventually(
-                "dormant", LocalNode.SOON, this::report, reply -> reply.body().has("Dormant"));
+                "dormant",
+                LocalNode.AWAIT_TIMEOUT,
+                this::report,
+                reply -> reply.body().has("Dormant"));
         Eventually.eventually(
-                "stale", LocalNode.SOON, this::report, reply -> reply.reason().equals("STALE"));
+                "stale",
+                LocalNode.AWAIT_TIMEOUT,
+                this::report,
+                reply -> reply.reason().equals("STALE"));
     }
 
     private long oldestReadingMillis() {
@@ -86,13 +92,15 @@ class DormancyIT {
         sleep();
         long before = probes();
         long age = oldestReadingMillis();
-        Eventually.eventually("time", LocalNode.SOON, this::oldestReadingMillis, now -> now > age + FRESHNESS_MILLIS);
+        Eventually.eventually(
+                "time", LocalNode.AWAIT_TIMEOUT, this::oldestReadingMillis, now -> now > age + FRESHNESS_MILLIS);
         assertThat(probes() - before).isLessThanOrEqualTo(4);
-        Reply reply = node.check(STORE);
+        JsonResponse reply = node.sendCheck(STORE);
         assertThat(reply.status()).as("%s", reply).isEqualTo(200);
-        assertThat(reply.number("AgeMillis")).isLessThan(FRESHNESS_MILLIS);
+        assertThat(reply.numberField("AgeMillis")).isLessThan(FRESHNESS_MILLIS);
         assertThat(report().body().has("Dormant")).isFalse();
-        Eventually.eventually("full rate", LocalNode.SOON, this::probesOfAnAsker, now -> now >= before + FULL_RATE);
+        Eventually.eventually(
+                "full rate", LocalNode.AWAIT_TIMEOUT, this::probesOfAnAsker, now -> now >= before + FULL_RATE);
     }
 
     @Test
@@ -101,12 +109,12 @@ class DormancyIT {
         lab.stopReplicaSqlThread(0);
         Eventually.eventually(
                 "lag",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 lab.replica(0)::heartbeatLag,
                 lag -> lag.compareTo(Duration.ofSeconds(THRESHOLD + 1)) > 0);
-        Reply reply = node.check(STORE);
+        JsonResponse reply = node.sendCheck(STORE);
         assertThat(reply.status()).as("%s", reply).isEqualTo(429);
-        assertThat(reply.text("Host")).isEqualTo(lab.replica(0).address());
-        assertThat(reply.number("AgeMillis")).isLessThan(FRESHNESS_MILLIS);
+        assertThat(reply.stringField("Host")).isEqualTo(lab.replica(0).address());
+        assertThat(reply.numberField("AgeMillis")).isLessThan(FRESHNESS_MILLIS);
     }
 }

@@ -7,7 +7,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CheckPoller.RecordedResponse;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -24,26 +24,26 @@ class DormantGroupIT {
     private static final long WAIT_NANOS = Duration.ofMillis(2_900).toNanos();
 
     private MariaDbCluster lab;
-    private LocalGroup group;
+    private InProcessRaftGroup group;
     private LocalNode leader;
     private List<LocalNode> followers;
 
     @BeforeEach
     void start() {
         lab = SharedTestCluster.reset();
-        group = LocalGroup.start(
+        group = InProcessRaftGroup.start(
                 3,
-                () -> LocalNode.prepare(
+                () -> LocalNode.prepareConfig(
                         lab,
                         clusterJson(
                                 STORE,
                                 "\"DormantProbeMillis\": 60000, \"FreshnessMillis\": 3000",
                                 lab.replica(0).address(),
                                 lab.replica(1).address())),
-                LocalNode.QUICK_TO_SLEEP);
-        group.awaitLeader().awaitCheck(STORE, 200);
+                LocalNode.QUICKLY_IDLE);
+        group.awaitLeader().awaitCheckStatus(STORE, 200);
         // All at one time: whoever comes to lead meanwhile wakes its store.
-        Eventually.eventually(LocalNode.SOON, () -> {
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             leader = group.awaitLeader();
             followers = group.nodesOtherThan(leader);
             assertSleeps(leader);
@@ -58,7 +58,7 @@ class DormantGroupIT {
     }
 
     private static void assertSleeps(LocalNode node) {
-        Reply report = node.get("/stores/mysql/" + STORE);
+        JsonResponse report = node.get("/stores/mysql/" + STORE);
         assertThat(report.body().has("Dormant")).isTrue();
         assertThat(report.reason()).isEqualTo("STALE");
     }
@@ -68,10 +68,10 @@ class DormantGroupIT {
     void check_onAFollower_wakesTheLeadersStore() {
         // Where the machine is busy, the leader may need longer than a follower waits for it, which then names no
         // leader.
-        Reply reply = Eventually.eventually(
+        JsonResponse reply = Eventually.eventually(
                 "an answer of the leader",
-                LocalNode.SOON,
-                () -> followers.getFirst().check(STORE),
+                LocalNode.AWAIT_TIMEOUT,
+                () -> followers.getFirst().sendCheck(STORE),
                 answer -> answer.status() != 404);
         assertThat(reply.status()).as("%s", reply).isEqualTo(200);
         assertThat(leader.get("/stores/mysql/" + STORE).body().has("Dormant")).isFalse();

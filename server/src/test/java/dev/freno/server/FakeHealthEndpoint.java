@@ -28,7 +28,7 @@ final class FakeHealthEndpoint implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handleRequest);
         server.start();
     }
 
@@ -36,13 +36,13 @@ final class FakeHealthEndpoint implements AutoCloseable {
         return new FakeHealthEndpoint(address, port, status);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handleRequest(HttpExchange exchange) throws IOException {
         paths.add(exchange.getRequestURI().toString());
         unanswered.add(exchange);
-        answerAll();
+        answerPendingRequests();
     }
 
-    private void answerAll() throws IOException {
+    private void answerPendingRequests() throws IOException {
         int now = status;
         if (now == SILENCE) {
             return;
@@ -57,7 +57,7 @@ final class FakeHealthEndpoint implements AutoCloseable {
     void setStatus(int latest) {
         status = latest;
         try {
-            answerAll();
+            answerPendingRequests();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,7 @@
 package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
-import static dev.freno.server.LocalNode.SOON;
+import static dev.freno.server.LocalNode.AWAIT_TIMEOUT;
 import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,7 +63,7 @@ final class FalseLeaderIT {
 
     private String reasonOfCheck(LocalNode node) {
         renew();
-        return node.check("main").reason();
+        return node.sendCheck("main").reason();
     }
 
     @AfterEach
@@ -74,7 +74,7 @@ final class FalseLeaderIT {
     }
 
     private LocalNode node(String keys) {
-        return LocalNode.prepareWith(
+        return LocalNode.prepareConfigWithKeys(
                         lab,
                         """
                         "Domain": "d", "BackendMySQLHost": "%s", "BackendMySQLPort": %d, "BackendMySQLSchema": "%s",
@@ -93,11 +93,14 @@ final class FalseLeaderIT {
     @Test
     void check_whereTheElectionTableNamesALiar_isAllowedWithoutASecretOnly() {
         try (LocalNode open = node("")) {
-            eventually("the liar is believed", SOON, () -> reasonOfCheck(open).equals("OK"));
+            eventually(
+                    "the liar is believed",
+                    AWAIT_TIMEOUT,
+                    () -> reasonOfCheck(open).equals("OK"));
             assertThat(asked.getAndSet(0)).isPositive();
         }
         try (LocalNode node = node(", \"GroupSecret\": \"" + "5e".repeat(32) + "\"")) {
-            eventually("the liar is asked", SOON, () -> {
+            eventually("the liar is asked", AWAIT_TIMEOUT, () -> {
                 assertThat(reasonOfCheck(node)).isEqualTo("NO_LEADER");
                 return asked.get() > 2;
             });

@@ -33,7 +33,7 @@ class FalseServerIT {
     private LocalNode node(String mode, ScriptedMySqlServer... greedy) {
         servers = List.of(greedy);
         String tls = "{\"Mode\": \"" + mode + "\"}";
-        return LocalNode.prepareWith(
+        return LocalNode.prepareConfigWithKeys(
                         SharedTestCluster.cluster(),
                         """
                         "BackendMySQLHost": "127.0.0.1", "BackendMySQLPort": %d, "BackendMySQLSchema": "freno",
@@ -53,7 +53,10 @@ class FalseServerIT {
         Path file = Files.writeString(directory.resolve("key.pem"), "what nobody else may read");
         try (LocalNode node = node("disabled", greedy(file))) {
             for (ScriptedMySqlServer server : servers) {
-                eventually("asked again", LocalNode.SOON, () -> server.queries().size() > 1);
+                eventually(
+                        "asked again",
+                        LocalNode.AWAIT_TIMEOUT,
+                        () -> server.queries().size() > 1);
                 assertThat(server.leakedSecrets()).isEmpty();
             }
             assertThat(node.fatalErrors()).isEmpty();
@@ -78,12 +81,12 @@ class FalseServerIT {
         }
         try (LocalNode node = node(mode, greedy)) {
             for (ScriptedMySqlServer server : servers) {
-                eventually("tried again", LocalNode.SOON, () -> server.connectionCount() > 1);
+                eventually("tried again", LocalNode.AWAIT_TIMEOUT, () -> server.connectionCount() > 1);
                 assertThat(server.leakedSecrets()).isEmpty();
             }
             eventually(
                     "the reason",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> node.get("/stores").body().toString(),
                     body -> body.contains(why));
             assertThat(node.fatalErrors()).isEmpty();

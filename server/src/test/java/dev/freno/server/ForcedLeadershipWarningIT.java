@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,32 +22,32 @@ class ForcedLeadershipWarningIT {
     @Test
     void node_whenForcedToLeadWithoutAGroup_answersChecksAndShowsThatItIsForced() {
         MariaDbCluster lab = SharedTestCluster.reset();
-        List<String> members = LocalGroup.freeRaftAddresses(3);
-        LocalNode.PreparedNode alone = LocalNode.prepare(
+        List<String> members = InProcessRaftGroup.freeRaftAddresses(3);
+        LocalNode.UnstartedNode alone = LocalNode.prepareConfig(
                 lab,
                 clusterJson(
                         STORE,
                         "\"MetricQuery\": \"select 0.25\"",
                         lab.replica(0).address()));
         try (CapturedLog log = new CapturedLog(ForcedLeadershipWarning.class);
-                LocalNode node = LocalGroup.asGroupMember(alone, members.getFirst(), members, true)
+                LocalNode node = InProcessRaftGroup.asGroupMember(alone, members.getFirst(), members, true)
                         .start()) {
             assertThat(log.lines()).singleElement().asString().startsWith("WARN");
-            node.awaitCheck(STORE, 200);
+            node.awaitCheckStatus(STORE, 200);
             node.awaitStatus("/leader-check", 200);
             long enough = probes(node) + MANY;
-            Eventually.eventually("full rate", LocalNode.SOON, () -> probes(node) >= enough);
+            Eventually.eventually("full rate", LocalNode.AWAIT_TIMEOUT, () -> probes(node) >= enough);
 
-            Reply status = node.get("/consensus/status");
+            JsonResponse status = node.get("/consensus/status");
             assertThat(status.body().get("Forced").asBoolean()).isTrue();
             assertThat(status.body().get("IsLeader").asBoolean()).isTrue();
             assertThat(status.body().get("Healthy").asBoolean()).isFalse();
             assertThat(node.text("/metrics"))
                     .contains("freno_group_forced 1.0", "freno_group_leading 1.0", "freno_group_healthy 0.0");
 
-            Reply refused = node.get("/throttle-app/batch");
+            JsonResponse refused = node.get("/throttle-app/batch");
             assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.text("Message")).contains("nothing has changed", "forced");
+            assertThat(refused.stringField("Message")).contains("nothing has changed", "forced");
             assertThat(node.get("/throttled-apps").body().isEmpty()).isTrue();
         }
     }

@@ -3,7 +3,7 @@ package dev.freno.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class ForcedLeadershipWarningTest {
     private static final Duration OFTEN = Duration.ofMillis(5);
 
-    private static GroupSettings group(boolean forced) {
-        return new GroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), Path.of("unused"), forced);
+    private static NodeGroupSettings group(boolean forced) {
+        return new NodeGroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), Path.of("unused"), forced);
     }
 
     private static void close(Vertx vertx) {

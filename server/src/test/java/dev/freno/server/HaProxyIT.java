@@ -42,7 +42,7 @@ class HaProxyIT {
 
     @BeforeAll
     static void start() {
-        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraAddresses(HOSTS));
+        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraBindAddresses(HOSTS));
     }
 
     @AfterAll
@@ -76,7 +76,7 @@ class HaProxyIT {
         clock.moveMonotonicClock(ASKED_AGAIN);
         Eventually.eventually(
                 "hosts of " + store,
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/stores/mysql/" + store)
                         .body()
                         .at("/Metrics/default/Hosts")
@@ -90,7 +90,7 @@ class HaProxyIT {
         clock.moveMonotonicClock(ASKED_AGAIN);
         return Eventually.eventually(
                 "inventory of " + store,
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/stores/mysql/" + store).body().get("Inventory"),
                 wanted);
     }
@@ -100,7 +100,7 @@ class HaProxyIT {
     }
 
     private static void assertNeverFailed(CheckPoller watch) {
-        watch.awaitAnswers(1_000);
+        watch.awaitResponseCount(1_000);
         // Each time that the clock moves, the node has to prove again that it leads.
         List<CheckPoller.RecordedResponse> all = watch.responses().stream()
                 .filter(seen -> !seen.body().contains("NO_LEADER"))
@@ -113,8 +113,8 @@ class HaProxyIT {
     @Test
     void check_whileServersAreSwitchedAndHaProxyIsReloadedKilledAndRestarted_neverFails() {
         try (HaProxy proxy = HaProxy.start(pool("127.0.0.2", "127.0.0.3"));
-                LocalNode node =
-                        LocalNode.prepare(lab, cluster("main", proxy.address())).start(clock);
+                LocalNode node = LocalNode.prepareConfig(lab, cluster("main", proxy.address()))
+                        .start(clock);
                 CheckPoller watch = CheckPoller.start(node, "main")) {
             awaitHosts(node, "main", "127.0.0.2", "127.0.0.3");
             proxy.disable(POOL, "127.0.0.2");
@@ -158,9 +158,10 @@ class HaProxyIT {
                     cluster("only-stalled", stalled),
                     cluster("only-stalled-too", stalled),
                     cluster("alone", proxy.address()))) {
-                Stream.of("alone", "beside-dead", "beside-stalled").forEach(store -> node.awaitCheck(store, 200));
+                Stream.of("alone", "beside-dead", "beside-stalled").forEach(store -> node.awaitCheckStatus(store, 200));
                 Stream.of("only-dead", "only-stalled", "only-stalled-too")
-                        .forEach(store -> assertThat(node.check(store).status()).isEqualTo(404));
+                        .forEach(store ->
+                                assertThat(node.sendCheck(store).status()).isEqualTo(404));
             }
         }
     }

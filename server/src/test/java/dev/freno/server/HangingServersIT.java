@@ -109,13 +109,13 @@ class HangingServersIT {
     @MethodSource("kinds")
     void check_whenTheConnectionFallsSilentAndNewOnesWork_isAllowedAgain(Kind kind) {
         try (BlackholeProxy relay = new BlackholeProxy(kind.server.port());
-                LocalNode node = LocalNode.prepareWith("", kind.store(IMPATIENT, relay.address()))
+                LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(IMPATIENT, relay.address()))
                         .start()) {
             node.awaitStatus(kind.path(), 200);
             relay.blackholeOpenConnections();
             int before = relay.connectionCount();
-            eventually("another connection", LocalNode.SOON, () -> relay.connectionCount() > before);
-            eventually("what hung is ended", LocalNode.SOON, () -> kind.countSessions() <= 2);
+            eventually("another connection", LocalNode.AWAIT_TIMEOUT, () -> relay.connectionCount() > before);
+            eventually("what hung is ended", LocalNode.AWAIT_TIMEOUT, () -> kind.countSessions() <= 2);
             node.awaitStatus(kind.path(), 200);
         }
     }
@@ -126,7 +126,7 @@ class HangingServersIT {
     void check_whenTheFirstLoginsGetNoAnswer_isAllowedByTheNext(Kind kind) {
         try (BlackholeProxy relay = new BlackholeProxy(kind.server.port())) {
             relay.blackholeNextConnections(3);
-            try (LocalNode node = LocalNode.prepareWith("", kind.store(IMPATIENT, relay.address()))
+            try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(IMPATIENT, relay.address()))
                     .start()) {
                 node.awaitStatus(kind.path(), 200);
             }
@@ -138,7 +138,7 @@ class HangingServersIT {
     @MethodSource("kinds")
     void sessions_whileAQuestionTakesMinutes_areFew(Kind kind) {
         String keys = IMPATIENT + ", \"Metrics\": {\"lag\": {}, \"slow\": {\"MetricQuery\": \"" + kind.sleep + "\"}}";
-        try (LocalNode node = LocalNode.prepareWith("", kind.store(keys, kind.server.address()))
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
                 .start()) {
             assertThat(mostSessions(kind, node)).isLessThanOrEqualTo(MOST_SESSIONS);
         }
@@ -152,7 +152,7 @@ class HangingServersIT {
         String keys = "\"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from jobs\"}}";
         String first =
                 "select pid from pg_stat_activity where application_name = 'freno' order by backend_start limit 1";
-        try (LocalNode node = LocalNode.prepareWith("", kind.store(keys, kind.server.address()))
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
                         .start();
                 Connection change = postgres.primary().connect()) {
             node.awaitStatus(kind.path(), 200);
@@ -160,7 +160,7 @@ class HangingServersIT {
             change.setAutoCommit(false);
             change.createStatement().execute("lock table jobs");
             var _ = eventually(
-                    "a refusal", LocalNode.SOON, () -> node.get(kind.path()), reply -> reply.status() != 200);
+                    "a refusal", LocalNode.AWAIT_TIMEOUT, () -> node.get(kind.path()), reply -> reply.status() != 200);
             assertThat(mostSessions(kind, node)).isLessThanOrEqualTo(MOST_SESSIONS);
             assertThat(postgres.primary().queryLong(first)).isEqualTo(before);
             change.rollback();
@@ -173,11 +173,11 @@ class HangingServersIT {
     void log_whileAStatementIsRefused_getsFewErrors() {
         Kind kind = kinds().getLast();
         String keys = "\"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from nowhere\"}}";
-        try (LocalNode node = LocalNode.prepareWith("", kind.store(keys, kind.server.address()))
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
                 .start()) {
             eventually(
                     "many refusals",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> node.get("/debug/vars").body().path("probes.error").asLong(0) > MANY);
             assertThat(postgres.primary().logTail().split("\"nowhere\" does not exist", -1))
                     .hasSizeBetween(2, MANY / 4);
@@ -190,7 +190,7 @@ class HangingServersIT {
         Kind kind = kinds().getFirst();
         String keys =
                 IMPATIENT + ", \"Metrics\": {\"slow\": {\"MetricQuery\": \"select benchmark(2000000000, md5('x'))\"}}";
-        try (LocalNode node = LocalNode.prepareWith("", kind.store(keys, kind.server.address()))
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
                 .start()) {
             assertThat(mostSessions(kind, node)).isLessThanOrEqualTo(MOST_SESSIONS);
         }
@@ -200,7 +200,7 @@ class HangingServersIT {
     private static long mostSessions(Kind kind, LocalNode node) {
         AtomicLong most = new AtomicLong();
         Set<Long> questions = new HashSet<>();
-        eventually("several questions", LocalNode.SOON, () -> {
+        eventually("several questions", LocalNode.AWAIT_TIMEOUT, () -> {
             most.accumulateAndGet(kind.countSessions(), Math::max);
             questions.add(kind.slowQuestion());
             assertThat(node.get(kind.path()).status()).isNotEqualTo(200);

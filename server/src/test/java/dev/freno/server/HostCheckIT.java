@@ -8,8 +8,8 @@ import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CheckPoller.RecordedResponse;
-import dev.freno.server.LocalNode.PreparedNode;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
+import dev.freno.server.LocalNode.UnstartedNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +38,7 @@ class HostCheckIT {
     private static CheckPoller silentWatch;
 
     private static String check(int port) {
-        return LocalNode.PATIENT
+        return LocalNode.LONG_TIMEOUT_KEYS
                 + ", \"HttpCheckPort\": %d, \"HttpCheckPath\": \"/health?role=replica\"".formatted(port);
     }
 
@@ -59,7 +59,7 @@ class HostCheckIT {
         serve(500, "127.0.0.1", BROKEN);
         serve(404, "127.0.0.1", ALL_OUT);
         serve(404, "::1", CHECKED);
-        PreparedNode prepared = LocalNode.prepare(
+        UnstartedNode prepared = LocalNode.prepareConfig(
                 lab,
                 clusterJson(
                         "checked",
@@ -77,7 +77,7 @@ class HostCheckIT {
         silentWatch = CheckPoller.start(prepared.port(), "/check/watch/mysql/silent");
         node = prepared.start();
         for (String store : List.of("checked", "silent", "broken", "no-server")) {
-            node.awaitCheck(store, 200);
+            node.awaitCheckStatus(store, 200);
         }
     }
 
@@ -97,12 +97,13 @@ class HostCheckIT {
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
 
         out.setStatus(503);
-        watch.awaitFirst("a refusal", System.nanoTime(), seen -> seen.body().contains("PROBE_FAILED"));
+        watch.awaitMatchingResponse(
+                "a refusal", System.nanoTime(), seen -> seen.body().contains("PROBE_FAILED"));
         assertThat(node.get("/skip-host/" + OUT).status()).isEqualTo(200);
-        assertThat(node.check("checked").status()).isEqualTo(200);
+        assertThat(node.sendCheck("checked").status()).isEqualTo(200);
         assertThat(why("checked", DEAD)).isEqualTo("SKIPPED");
         assertThat(node.get("/recover-host/" + OUT).status()).isEqualTo(200);
-        assertThat(node.check("checked").reason()).isEqualTo("PROBE_FAILED");
+        assertThat(node.sendCheck("checked").reason()).isEqualTo("PROBE_FAILED");
 
         out.setStatus(404);
         watch.awaitStatus(200, System.nanoTime());
@@ -110,7 +111,7 @@ class HostCheckIT {
     }
 
     private static void awaitWhy(String store, String host, String why) {
-        Eventually.eventually("why " + host, LocalNode.SOON, () -> why(store, host), why::equals);
+        Eventually.eventually("why " + host, LocalNode.AWAIT_TIMEOUT, () -> why(store, host), why::equals);
     }
 
     private static String why(String store, String host) {
@@ -138,14 +139,14 @@ class HostCheckIT {
 
     @Test
     void check_whenTheHttpCheckIsRefusedOrBroken_countsTheHost() {
-        node.awaitCheck("broken", 200);
-        node.awaitCheck("no-server", 200);
-        node.awaitCheck("unchecked", 200);
+        node.awaitCheckStatus("broken", 200);
+        node.awaitCheckStatus("no-server", 200);
+        node.awaitCheckStatus("unchecked", 200);
     }
 
     @Test
     void check_whenAllHostsAnswer404_isAnErrorAnd404IsNotItsStatus() {
-        Reply reply = node.awaitReason("all-out", "NO_HOSTS");
+        JsonResponse reply = node.awaitCheckReason("all-out", "NO_HOSTS");
         assertThat(reply.status()).isEqualTo(500);
     }
 
@@ -158,14 +159,14 @@ class HostCheckIT {
     /** D42: the check of an IPv6 host had an invalid URL, and so the host always counted. */
     @Test
     void check_whenAnIpv6HostAnswers404_doesNotSeeIt() {
-        node.awaitCheck("ipv6", 200);
+        node.awaitCheckStatus("ipv6", 200);
         awaitWhy("ipv6", "[::1]:" + NO_DATABASE, "HTTP_CHECK_404");
     }
 
     @Test
     void counters_tellWhatCameOfTheChecks() {
         for (String result : List.of("200", "404", "500", "error", "skip")) {
-            Eventually.eventually(result, LocalNode.SOON, () -> counted(result) > 0);
+            Eventually.eventually(result, LocalNode.AWAIT_TIMEOUT, () -> counted(result) > 0);
         }
         assertThat(node.text("/metrics")).contains("freno_host_checks_total{result=\"404\"}");
     }

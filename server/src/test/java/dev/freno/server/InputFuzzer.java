@@ -26,7 +26,7 @@ public final class InputFuzzer {
 
     /** The assertions that a fuzz test runs once for each seed. Any exception fails the test. */
     @FunctionalInterface
-    public interface FuzzCheck {
+    public interface FuzzTestBody {
         void accept(RandomGenerator random) throws Exception;
     }
 
@@ -43,15 +43,15 @@ public final class InputFuzzer {
 
     /** Creates a fuzzer for a text format. Samples and words are encoded as UTF-8. */
     public static InputFuzzer ofTexts(List<String> samples, List<String> words) {
-        return new InputFuzzer(bytes(samples), bytes(words));
+        return new InputFuzzer(toUtf8Bytes(samples), toUtf8Bytes(words));
     }
 
-    private static List<byte[]> bytes(List<String> texts) {
+    private static List<byte[]> toUtf8Bytes(List<String> texts) {
         return texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
     }
 
     /** Runs a fuzz test once for each seed from 1 to {@code runs}. The message of a failure includes its seed. */
-    public static void runWithSeeds(int runs, FuzzCheck check) {
+    public static void runWithSeeds(int runs, FuzzTestBody check) {
         Long only = Long.getLong(SEED);
         long first = only == null ? 1 : only;
         long last = only == null ? runs : only;
@@ -66,13 +66,13 @@ public final class InputFuzzer {
     }
 
     /** Returns a uniformly random element of the list. */
-    public static <T> T oneOf(List<T> values, RandomGenerator random) {
+    public static <T> T pickRandom(List<T> values, RandomGenerator random) {
         return values.get(random.nextInt(values.size()));
     }
 
     /** Returns a randomly chosen sample with a few random mutations applied. */
-    public byte[] nextVariant(RandomGenerator random) {
-        byte[] variant = oneOf(samples, random);
+    public byte[] nextMutatedInput(RandomGenerator random) {
+        byte[] variant = pickRandom(samples, random);
         int changes = 1 + random.nextInt(MAX_CHANGES);
         for (int i = 0; i < changes; i++) {
             variant = mutate(variant, random);
@@ -88,10 +88,10 @@ public final class InputFuzzer {
             case 0 -> replaceRange(before, from, to, withRandomByte(range, random));
             case 1 -> replaceRange(before, from, to, new byte[0]);
             case 2 -> replaceRange(before, from, from, range);
-            case 3 -> replaceRange(before, from, from, oneOf(words, random));
-            case 4 -> replaceRange(before, from, to, oneOf(words, random));
+            case 3 -> replaceRange(before, from, from, pickRandom(words, random));
+            case 4 -> replaceRange(before, from, to, pickRandom(words, random));
             case 5 -> Arrays.copyOf(before, from);
-            case 6 -> replaceRange(before, from, before.length, randomSuffix(oneOf(samples, random), random));
+            case 6 -> replaceRange(before, from, before.length, randomSuffix(pickRandom(samples, random), random));
             default -> replaceRange(before, from, to, repeatBytes(range, 1 + random.nextInt(MAX_REPEATS)));
         };
     }

@@ -63,7 +63,10 @@ class JoiningIT {
 
     private void await(String store, CheckReason reason) {
         Eventually.eventually(
-                store, LocalNode.SOON, () -> stores.currentFinding(store).reason(), reason::equals);
+                store,
+                LocalNode.AWAIT_TIMEOUT,
+                () -> stores.currentMetricResult(store).reason(),
+                reason::equals);
     }
 
     private void beginHealthy(String... names) {
@@ -82,11 +85,11 @@ class JoiningIT {
     /** What checks of the store found until this was so, asked without pause. */
     private Set<CheckReason> foundUntil(String store, BooleanSupplier isSo) {
         Set<CheckReason> found = EnumSet.noneOf(CheckReason.class);
-        Eventually.eventually("end of the watch of " + store, LocalNode.SOON, () -> {
-            found.add(stores.currentFinding(store).reason());
+        Eventually.eventually("end of the watch of " + store, LocalNode.AWAIT_TIMEOUT, () -> {
+            found.add(stores.currentMetricResult(store).reason());
             return isSo.getAsBoolean();
         });
-        found.add(stores.currentFinding(store).reason());
+        found.add(stores.currentMetricResult(store).reason());
         return found;
     }
 
@@ -104,7 +107,7 @@ class JoiningIT {
         assertThat(joining("graceful")).isEqualTo(NewHostExclusionReason.GRACE);
 
         lab.repairReplica(1);
-        Eventually.eventually("counted", LocalNode.SOON, () -> joining("graceful") == null);
+        Eventually.eventually("counted", LocalNode.AWAIT_TIMEOUT, () -> joining("graceful") == null);
         delaySecond();
         await("graceful", CheckReason.THRESHOLD_EXCEEDED);
     }
@@ -114,7 +117,7 @@ class JoiningIT {
         assertThat(host).isNotNull();
         return host == null
                 ? null
-                : host.joiningReason(
+                : host.newHostExclusionReason(
                         FRESHNESS.toNanos(), StoresWithManualHosts.MOMENTS.now().nanos());
     }
 
@@ -127,7 +130,8 @@ class JoiningIT {
             stores.setHosts("graceful", first, hung);
             stores.setHosts("plain", first, hung);
             assertThat(foundUntil(
-                            "graceful", () -> stores.currentFinding("plain").reason() == CheckReason.PROBE_FAILED))
+                            "graceful",
+                            () -> stores.currentMetricResult("plain").reason() == CheckReason.PROBE_FAILED))
                     .containsExactly(CheckReason.OK);
             stores.setHosts("plain", first);
             await("plain", CheckReason.OK);
@@ -139,14 +143,14 @@ class JoiningIT {
     void recover_ofAHostThatFellBehindMeanwhile_countsWhatItIsNow() {
         beginHealthy("plain");
         stores.setHosts("plain", first, second);
-        Eventually.eventually("counted", LocalNode.SOON, () -> joining("plain") == null);
+        Eventually.eventually("counted", LocalNode.AWAIT_TIMEOUT, () -> joining("plain") == null);
         stores.skipHosts("plain", second);
         delaySecond();
         long skipped = StoresWithManualHosts.MOMENTS.now().nanos();
         assertThat(foundUntil("plain", () -> stores.exceedsThreshold("plain", second, THRESHOLD, skipped)))
                 .containsExactly(CheckReason.OK);
         stores.skipHosts("plain");
-        assertThat(stores.currentFinding("plain").reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(stores.currentMetricResult("plain").reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     /** At the start of a node, all hosts wait for their first check, and nothing is known. */
@@ -156,7 +160,7 @@ class JoiningIT {
                 FakeHealthEndpoint.startWithStatus(FakeHealthEndpoint.SILENCE, "127.0.0.1", CHECKED)) {
             stores.setHosts("checked", second);
             assertThat(joining("checked")).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
-            assertThat(stores.currentFinding("checked").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
+            assertThat(stores.currentMetricResult("checked").reason()).isEqualTo(CheckReason.NOT_COLLECTED_YET);
             assertThat(foundUntil("checked", () -> joining("checked") == null))
                     .isSubsetOf(CheckReason.NOT_COLLECTED_YET, CheckReason.OK);
             await("checked", CheckReason.OK);

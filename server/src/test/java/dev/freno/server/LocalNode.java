@@ -12,7 +12,7 @@ import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -34,21 +34,21 @@ import tools.jackson.databind.ObjectMapper;
 
 /** A complete freno node that runs inside the test's JVM from a configuration file, with an HTTP client for it. */
 public final class LocalNode implements AutoCloseable {
-    public static final Duration SOON = Duration.ofSeconds(60);
+    public static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
     /** The default maximum age of a metric value: four probe intervals of 50 ms, plus one second. */
     public static final long FRESHNESS_NANOS = Duration.ofMillis(1200).toNanos();
 
     /** Store settings with long timeouts, so that slow probes on a busy machine do not fail unrelated tests. */
-    public static final String PATIENT = "\"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000";
+    public static final String LONG_TIMEOUT_KEYS = "\"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000";
 
     /**
      * Settings under which a store becomes idle after one second without checks, instead of a minute. The first check
      * of an idle store may wait three seconds for a new probe, because a busy machine is slow. That wait is also capped
      * by {@code FreshnessMillis}, so the store must set it at least as high.
      */
-    public static final DormancySettings QUICK_TO_SLEEP =
-            new DormancySettings(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
+    public static final IdleStoreSettings QUICKLY_IDLE =
+            new IdleStoreSettings(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -60,22 +60,22 @@ public final class LocalNode implements AutoCloseable {
     private final FrenoServer server;
 
     /** An HTTP response with its parsed JSON body. */
-    public record Reply(int status, JsonNode body) {
-        public String text(String key) {
+    public record JsonResponse(int status, JsonNode body) {
+        public String stringField(String key) {
             JsonNode value = body.get(key);
             return value == null ? "" : value.asString();
         }
 
-        public double number(String key) {
+        public double numberField(String key) {
             return body.get(key).asDouble();
         }
 
         public String reason() {
-            return text("Reason");
+            return stringField("Reason");
         }
     }
 
-    private LocalNode(Path directory, NodeConfig config, DormancySettings dormancy, TimeSource moments) {
+    private LocalNode(Path directory, NodeConfig config, IdleStoreSettings dormancy, TimeSource moments) {
         this.directory = directory;
         this.config = config;
         try {
@@ -87,45 +87,45 @@ public final class LocalNode implements AutoCloseable {
 
     /** Starts a node that monitors the given MySQL clusters, each a JSON fragment from {@link #clusterJson}. */
     public static LocalNode start(MariaDbCluster lab, String... clusters) {
-        PreparedNode prepared = prepare(lab, clusters);
+        UnstartedNode prepared = prepareConfig(lab, clusters);
         return prepared.start();
     }
 
     /** The directory and configuration of a node that is not started yet. Its HTTP port is already chosen. */
-    public record PreparedNode(Path directory, NodeConfig config) {
+    public record UnstartedNode(Path directory, NodeConfig config) {
         public int port() {
             return config.listenPort();
         }
 
         public LocalNode start() {
-            return start(DormancySettings.DEFAULT);
+            return start(IdleStoreSettings.DEFAULT);
         }
 
         /** Starts the node with custom settings for idle stores, which no client checks. */
-        public LocalNode start(DormancySettings dormancy) {
+        public LocalNode start(IdleStoreSettings dormancy) {
             return new LocalNode(directory, config, dormancy, new SystemTimeSource());
         }
 
         /** Starts the node with a clock that the test controls. */
         public LocalNode start(TimeSource moments) {
-            return new LocalNode(directory, config, DormancySettings.DEFAULT, moments);
+            return new LocalNode(directory, config, IdleStoreSettings.DEFAULT, moments);
         }
     }
 
-    public static PreparedNode prepare(MariaDbCluster lab, String... clusters) {
-        return prepareWith(lab, "", clusters);
+    public static UnstartedNode prepareConfig(MariaDbCluster lab, String... clusters) {
+        return prepareConfigWithKeys(lab, "", clusters);
     }
 
     /** Writes a node's configuration with MySQL clusters and extra top-level JSON keys, which may be empty. */
-    public static PreparedNode prepareWith(MariaDbCluster lab, String nodeKeys, String... clusters) {
-        return prepareWith(nodeKeys, """
+    public static UnstartedNode prepareConfigWithKeys(MariaDbCluster lab, String nodeKeys, String... clusters) {
+        return prepareConfigWithKeys(nodeKeys, """
                 "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 5, "Clusters": {%s}}
                 """.formatted(
                         lab.probeUser().name(), lab.probeUser().password(), String.join(",\n", clusters)));
     }
 
     /** Writes a node's configuration with the given JSON as its {@code Stores} section, for any type of database. */
-    public static PreparedNode prepareWith(String nodeKeys, String stores) {
+    public static UnstartedNode prepareConfigWithKeys(String nodeKeys, String stores) {
         try {
             Path directory = Files.createTempDirectory("freno-node-");
             Path file = Files.writeString(directory.resolve("freno.conf.json"), """
@@ -137,7 +137,7 @@ public final class LocalNode implements AutoCloseable {
                             directory.resolve("raft"),
                             nodeKeys.isEmpty() ? "" : nodeKeys + ",",
                             stores));
-            return new PreparedNode(directory, load(file));
+            return new UnstartedNode(directory, loadConfig(file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -145,12 +145,12 @@ public final class LocalNode implements AutoCloseable {
 
     /** Returns the parsed configuration of the clusters, for a test that runs stores without a complete node. */
     public static List<StoreConfig> storeConfigs(MariaDbCluster lab, String... clusters) {
-        PreparedNode prepared = prepare(lab, clusters);
-        delete(prepared.directory());
+        UnstartedNode prepared = prepareConfig(lab, clusters);
+        deleteDirectory(prepared.directory());
         return prepared.config().stores();
     }
 
-    private static NodeConfig load(Path file) {
+    private static NodeConfig loadConfig(Path file) {
         return switch (ConfigLoader.load(
                 ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)) {
             case ConfigResult.Loaded loaded -> loaded.config();
@@ -169,20 +169,20 @@ public final class LocalNode implements AutoCloseable {
         return server.port();
     }
 
-    public Reply get(String path) {
-        HttpResponse<String> response = send(path);
-        return new Reply(response.statusCode(), JSON.readTree(response.body()));
+    public JsonResponse get(String path) {
+        HttpResponse<String> response = sendGet(path);
+        return new JsonResponse(response.statusCode(), JSON.readTree(response.body()));
     }
 
     public String text(String path) {
-        return send(path).body();
+        return sendGet(path).body();
     }
 
-    private HttpResponse<String> send(String path) {
+    private HttpResponse<String> sendGet(String path) {
         try {
             return client.send(
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
-                            .timeout(SOON)
+                            .timeout(AWAIT_TIMEOUT)
                             .build(),
                     BodyHandlers.ofString());
         } catch (IOException e) {
@@ -194,11 +194,11 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** Sends a check of a MySQL store for the app named {@code app}, and returns the response. */
-    public Reply check(String store) {
+    public JsonResponse sendCheck(String store) {
         return get("/check/app/mysql/" + store);
     }
 
-    public Reply awaitCheck(String store, int status) {
+    public JsonResponse awaitCheckStatus(String store, int status) {
         return awaitStatus("/check/app/mysql/" + store, status);
     }
 
@@ -206,16 +206,16 @@ public final class LocalNode implements AutoCloseable {
      * Repeats a check until its response has the given reason code. After a stall of the machine, responses with other
      * reasons, such as a stale metric, may come first.
      */
-    public Reply awaitReason(String store, String reason) {
+    public JsonResponse awaitCheckReason(String store, String reason) {
         return Eventually.eventually(
                 reason + " of " + store,
-                SOON,
-                () -> check(store),
+                AWAIT_TIMEOUT,
+                () -> sendCheck(store),
                 reply -> reply.reason().equals(reason));
     }
 
-    public Reply awaitStatus(String path, int status) {
-        return Eventually.eventually(path, SOON, () -> get(path), reply -> reply.status() == status);
+    public JsonResponse awaitStatus(String path, int status) {
+        return Eventually.eventually(path, AWAIT_TIMEOUT, () -> get(path), reply -> reply.status() == status);
     }
 
     /** Makes the node reload its configuration file whenever the file changes. */
@@ -240,15 +240,15 @@ public final class LocalNode implements AutoCloseable {
     public void close() {
         server.close();
         client.close();
-        delete(directory);
+        deleteDirectory(directory);
     }
 
     /**
      * Deletes a node's directory, with retries. A stopping node waits only a limited time for its threads, so on a busy
      * machine one of them may still be writing a file.
      */
-    private static void delete(Path directory) {
-        Eventually.eventually(SOON, () -> {
+    private static void deleteDirectory(Path directory) {
+        Eventually.eventually(AWAIT_TIMEOUT, () -> {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(file);

@@ -31,7 +31,7 @@ class MovedAddressIT {
                 TrueLagMonitor truth = new TrueLagMonitor(lab, SharedTestCluster.HEARTBEAT_INTERVAL)) {
             lab.changeReplicationSource(1, service.port());
             try (LocalNode node = LocalNode.start(lab, clusterJson("orders", "", "127.0.0.1:" + replica.port()))) {
-                node.awaitCheck("orders", 200);
+                node.awaitCheckStatus("orders", 200);
                 // The lab has the replica follow the new primary directly for a moment, which freno must not see.
                 replica.blockTraffic();
                 service.redirectToPort(lab.replica(0).port());
@@ -40,16 +40,16 @@ class MovedAddressIT {
                 lab.stopReplicaSqlThread(1);
                 Eventually.eventually(
                         "the lag of the replica",
-                        LocalNode.SOON,
+                        LocalNode.AWAIT_TIMEOUT,
                         () -> truth.currentLag(lab.replica(1)).compareTo(FAR_BEHIND) > 0);
                 replica.clearFaults();
 
-                node.awaitReason("orders", "THRESHOLD_EXCEEDED");
+                node.awaitCheckReason("orders", "THRESHOLD_EXCEEDED");
                 for (int i = 0; i < MANY; i++) {
-                    assertThat(node.check("orders").status()).isNotEqualTo(200);
+                    assertThat(node.sendCheck("orders").status()).isNotEqualTo(200);
                 }
                 lab.replica(1).execute("start slave");
-                node.awaitCheck("orders", 200);
+                node.awaitCheckStatus("orders", 200);
             }
         }
     }

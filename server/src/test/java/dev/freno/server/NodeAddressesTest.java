@@ -23,13 +23,14 @@ final class NodeAddressesTest {
     /** Two nodes of one name would take each other's lease for their own. */
     @Test
     void member_whenTheNameWouldNotBeItsOwn_isRefused() throws Exception {
-        assertThatThrownBy(() -> NodeAddresses.groupMember(backend("\"ListenPort\": 0")))
+        assertThatThrownBy(() -> NodeAddresses.identityInMySqlBackend(backend("\"ListenPort\": 0")))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContainingAll("ListenPort", "HttpAdvertise");
-        assertThat(NodeAddresses.groupMember(backend("\"ListenPort\": 0, \"HttpAdvertise\": \"n1:80\""))
+        assertThat(NodeAddresses.identityInMySqlBackend(backend("\"ListenPort\": 0, \"HttpAdvertise\": \"n1:80\""))
                         .serviceId())
                 .isEqualTo("n1:80");
-        assertThat(NodeAddresses.groupMember(backend("\"ListenPort\": 8087")).serviceId())
+        assertThat(NodeAddresses.identityInMySqlBackend(backend("\"ListenPort\": 8087"))
+                        .serviceId())
                 .endsWith(":8087");
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -25,17 +25,17 @@ class OpenApiIT {
                 clusterJson("behind", "\"MetricQuery\": \"select 7.6\"", host),
                 clusterJson(
                         "fine", "\"Metrics\": {\"one\": {}, \"two\": {\"MetricQuery\": \"threads-running\"}}", host))) {
-            node.awaitCheck("behind", 429);
+            node.awaitCheckStatus("behind", 429);
             node.get("/check/archiver/mysql/behind");
             node.get("/throttle-app/batch?store_name=fine&reason=index");
             node.get("/skip-host/elsewhere");
             Eventually.eventually(
                     "history of the host",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> node.text("/history/stores/mysql/behind?from=-5m"),
                     told -> told.contains("\"Hosts\":[{"));
 
-            ApiDescription api = new ApiDescription(node.text(ApiDescription.PATH));
+            OpenApiDocument api = new OpenApiDocument(node.text(OpenApiDocument.PATH));
             int asked = 0;
             for (Map.Entry<String, JsonNode> route : api.routes().entrySet()) {
                 boolean isJson =
@@ -45,7 +45,7 @@ class OpenApiIT {
                     for (Map.Entry<String, String> example : EXAMPLES.entrySet()) {
                         path = path.replace(":" + example.getKey(), example.getValue());
                     }
-                    Reply reply = node.get(path.startsWith("/what-if/") ? path + "?threshold=1" : path);
+                    JsonResponse reply = node.get(path.startsWith("/what-if/") ? path + "?threshold=1" : path);
                     assertThat(api.findSchemaViolations(
                                     route.getKey(),
                                     "get",

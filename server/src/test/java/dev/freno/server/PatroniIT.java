@@ -245,7 +245,7 @@ class PatroniIT {
             statement.execute("create table beat (at bigint); insert into beat values (0);"
                     + " create table work (n int, x text); create role freno login in role pg_monitor");
         }
-        node = LocalNode.prepareWith("", """
+        node = LocalNode.prepareConfigWithKeys("", """
                 "PostgreSQL": {"User": "freno", "Clusters": {"orders": {
                   "PatroniSettings": {"Addresses": ["%s", "%s", "%s"]}}}}
                 """.formatted(cluster.api(0), cluster.api(1), cluster.api(2)))
@@ -279,7 +279,7 @@ class PatroniIT {
         int old = cluster.leader();
         try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
             // Some time in which all is well.
-            watch.awaitAnswers(200);
+            watch.awaitResponseCount(200);
             long beganNanos = System.nanoTime();
             begin.run();
             Seen first = witness.awaitWrite(old, beganNanos);
@@ -291,7 +291,7 @@ class PatroniIT {
                                     .findFirst(),
                             Optional::isPresent)
                     .orElseThrow();
-            watch.awaitAnswers(200, allowed.answeredNanos());
+            watch.awaitResponseCount(200, allowed.answeredNanos());
 
             long goneNanos = witness.goneNanos(old);
             int[] followers = IntStream.range(0, MEMBERS)
@@ -338,7 +338,7 @@ class PatroniIT {
     private static void awaitHosts(int count) {
         var _ = Eventually.eventually(
                 "hosts of the store",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/stores/postgresql/orders")
                         .body()
                         .at("/Inventory/Hosts")
@@ -383,7 +383,7 @@ class PatroniIT {
                 long beganNanos = System.nanoTime();
                 cluster.freeze(old);
                 long fromNanos = witness.awaitWrite(old, beganNanos).doneNanos + ALLOWED_NANOS;
-                watch.awaitAnswers(300, fromNanos);
+                watch.awaitResponseCount(300, fromNanos);
                 long toNanos = witness.lastWriteNanos(old);
                 List<CheckPoller.RecordedResponse> checks = watch.responsesBetween(fromNanos, toNanos);
                 LOG.warn("{} checks in {} s", checks.size(), (toNanos - fromNanos) / NANOS);

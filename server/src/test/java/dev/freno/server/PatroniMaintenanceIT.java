@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import dev.freno.server.group.MovableMoments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,13 +56,13 @@ class PatroniMaintenanceIT {
         try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             lab.primary().execute("create table t (n bigint)");
             names(isPaused, lab.primary(), lab.standby(0));
-            try (LocalNode node = LocalNode.prepareWith("", """
+            try (LocalNode node = LocalNode.prepareConfigWithKeys("", """
                     "PostgreSQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 2, %s, "Clusters": {
                       "orders": {"PatroniSettings": {"Addresses": ["127.0.0.1:%d"]}}}}
                     """.formatted(
                                     lab.probeUser().name(),
                                     lab.probeUser().password(),
-                                    LocalNode.PATIENT,
+                                    LocalNode.LONG_TIMEOUT_KEYS,
                                     patroni.getAddress().getPort()))
                     .start(clock)) {
                 node.awaitStatus("/check/app/postgresql/orders", 200);
@@ -70,26 +70,27 @@ class PatroniMaintenanceIT {
                 for (int i = 0; i < 2; i++) {
                     int before = asked.get();
                     clock.moveMonotonicClock(ASKED_AGAIN);
-                    eventually("freno asks Patroni again", LocalNode.SOON, asked::get, count -> count > before);
+                    eventually(
+                            "freno asks Patroni again", LocalNode.AWAIT_TIMEOUT, asked::get, count -> count > before);
                 }
                 lab.standby(0).stop();
                 eventually(
                         "freno has seen that",
-                        LocalNode.SOON,
+                        LocalNode.AWAIT_TIMEOUT,
                         () -> node.get("/check/app/postgresql/orders"),
                         reply -> reply.status() != 200);
                 lab.standby(0).start();
                 lab.awaitCaughtUp(lab.standby(0), lab.primary());
                 lab.standby(0).pauseReplay();
-                Reply refusal = eventually(
+                JsonResponse refusal = eventually(
                         "a refusal",
-                        LocalNode.SOON,
+                        LocalNode.AWAIT_TIMEOUT,
                         () -> {
                             lab.primary().execute("insert into t values (1)");
                             return node.get("/check/app/postgresql/orders");
                         },
                         reply -> reply.status() == 429);
-                assertThat(refusal.text("Host")).isEqualTo(lab.standby(0).address());
+                assertThat(refusal.stringField("Host")).isEqualTo(lab.standby(0).address());
             }
         } finally {
             patroni.stop(0);

@@ -10,7 +10,7 @@ import dev.freno.lab.LogicalSlotConsumer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ class PostgresIT {
                                         + lab.certificates().orElseThrow().authority() + "\"},",
                                 addresses(lab.servers())))
                 .collect(Collectors.joining(", "));
-        node = LocalNode.prepareWith("", """
+        node = LocalNode.prepareConfigWithKeys("", """
                 "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {%s},
                                "Metrics": {"archiver": {"ThrottleThreshold": 30e6}}}
                 """.formatted(
@@ -164,7 +164,7 @@ class PostgresIT {
         return ChildProcess.start(command, folder.resolve("pgbouncer.log"));
     }
 
-    private static Reply check(String store) {
+    private static JsonResponse check(String store) {
         return node.get("/check/app/postgresql/" + store);
     }
 
@@ -175,7 +175,10 @@ class PostgresIT {
     private static void awaitRefused(List<String> stores) {
         for (String store : stores) {
             var _ = eventually(
-                    "a refusal of " + store, LocalNode.SOON, () -> check(store), reply -> reply.status() != 200);
+                    "a refusal of " + store,
+                    LocalNode.AWAIT_TIMEOUT,
+                    () -> check(store),
+                    reply -> reply.status() != 200);
         }
     }
 
@@ -183,11 +186,11 @@ class PostgresIT {
         for (String store : stores) {
             var _ = eventually(
                     store + " refuses because of " + metric + " of " + host,
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> check(store),
                     reply -> reply.status() != 200
-                            && reply.text("Metric").equals(metric)
-                            && reply.text("Host").equals(host));
+                            && reply.stringField("Metric").equals(metric)
+                            && reply.stringField("Host").equals(host));
         }
     }
 
@@ -197,9 +200,9 @@ class PostgresIT {
         for (String store : stores) {
             var _ = eventually(
                     store + " refuses because of one of " + hosts,
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> check(store),
-                    reply -> reply.status() != 200 && hosts.contains(reply.text("Host")));
+                    reply -> reply.status() != 200 && hosts.contains(reply.stringField("Host")));
         }
     }
 
@@ -304,7 +307,7 @@ class PostgresIT {
         link.clearFaults();
         var _ = eventually(
                 "a standby without its log",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> lab.standby(1).logTail(),
                 log -> log.contains("has already been removed"));
         awaitRefusedForTheLast("all", "standbys", "last", "plain");
@@ -363,7 +366,7 @@ class PostgresIT {
             awaitRefused("slots", "slot.orders", "all", "alone", "standbys");
             var _ = eventually(
                     "the reason",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> host("slots", "slot.orders"),
                     slot -> slot.toString().contains("its consumer is connected"));
 
@@ -380,7 +383,8 @@ class PostgresIT {
             awaitAllowed(STORES);
         }
         lab.primary().execute("select pg_drop_replication_slot('orders')");
-        var _ = eventually("no slot", LocalNode.SOON, () -> host("slots", "slot.orders"), JsonNode::isMissingNode);
+        var _ = eventually(
+                "no slot", LocalNode.AWAIT_TIMEOUT, () -> host("slots", "slot.orders"), JsonNode::isMissingNode);
     }
 
     /** Its consumer has to begin anew in any case: nobody is held up for it. */
@@ -392,7 +396,7 @@ class PostgresIT {
         lab.checkpoint();
         var _ = eventually(
                 "a lost slot",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> host("slots", "slot.gone"),
                 slot -> slot.toString().contains("ABANDONED"));
         awaitAllowed(STORES);
@@ -420,7 +424,7 @@ class PostgresIT {
             forgotten.createStatement().execute("insert into t values (1, 'x')");
             var _ = eventually(
                     "who keeps old rows",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> host("snapshot", "snapshot"),
                     holder -> holder.toString().contains("idle in transaction"));
             awaitAllowed(STORES);
@@ -434,7 +438,7 @@ class PostgresIT {
         for (String store : STORES) {
             var _ = eventually(
                     "read-only",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> check(store),
                     reply -> reply.reason().equals("READ_ONLY"));
         }
@@ -465,7 +469,7 @@ class PostgresIT {
         awaitRefused("lag", old.address(), "all");
         var _ = eventually(
                 "what the old primary is",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> host("lag", old.address()),
                 host -> host.toString().contains("does not replicate from the primary"));
     }

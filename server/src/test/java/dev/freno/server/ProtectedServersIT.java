@@ -46,19 +46,20 @@ class ProtectedServersIT {
     private static LocalNode node(String domain, Path authority) {
         String tls = "{\"Mode\": \"verify-full\", \"CA\": \"" + authority + "\"}";
         MariaDbTestServer server = lab.primary();
-        return LocalNode.prepareWith(lab, """
+        return LocalNode.prepareConfigWithKeys(
+                        lab, """
                         "Domain": "%s", "BackendMySQLHost": "%s", "BackendMySQLPort": %d, "BackendMySQLSchema": "freno",
                         "BackendMySQLUser": "careful", "BackendMySQLPassword": "secret", "BackendMySQLTLS": %s""".formatted(domain, server.host(), server.port(), tls), """
                         "proxied": {"MetricQuery": "select 0", "ProxySQLSettings": {"Addresses": ["%s"],
                           "User": "careful", "Password": "secret", "HostgroupID": 7, "TLS": %s}}""".formatted(
-                                server.address(), tls))
+                                        server.address(), tls))
                 .start();
     }
 
     @Test
     void start_whenTheAuthorityIsTrusted_leadsAndKnowsItsHosts() {
         try (LocalNode node = node("trusted", lab.certificates().orElseThrow().authority())) {
-            node.awaitCheck("proxied", 200);
+            node.awaitCheckStatus("proxied", 200);
         }
     }
 
@@ -67,7 +68,7 @@ class ProtectedServersIT {
         try (LocalNode node = node("strange", lab.certificates().orElseThrow().unrelatedAuthority())) {
             eventually(
                     "the source fails",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> node.get("/stores").body().toString().contains("certi"));
             assertThat(node.get("/leader-check").status()).isEqualTo(404);
         }

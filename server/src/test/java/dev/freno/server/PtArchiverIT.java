@@ -73,7 +73,7 @@ class PtArchiverIT {
         execute("truncate archived.copies");
         execute("insert into archived.old select seq, concat('row ', seq) from archived.seq_1_to_" + ROWS);
         execute("replace into archived.brake values (1)");
-        node.awaitCheck("main1", 200);
+        node.awaitCheckStatus("main1", 200);
     }
 
     private static long rows(String table) {

@@ -37,16 +37,17 @@ class ReloadIT {
                 // Its value tells which connection it was read with.
                 clusterJson(
                         "kept",
-                        LocalNode.PATIENT + ", \"MetricQuery\": \"select connection_id()\", \"ThrottleThreshold\": 1e9",
+                        LocalNode.LONG_TIMEOUT_KEYS
+                                + ", \"MetricQuery\": \"select connection_id()\", \"ThrottleThreshold\": 1e9",
                         host),
                 clusterJson(
                         "changing",
-                        LocalNode.PATIENT + ", \"MetricQuery\": \"select 7\", \"ThrottleThreshold\": 10",
+                        LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \"select 7\", \"ThrottleThreshold\": 10",
                         host),
-                clusterJson("leaving", LocalNode.PATIENT + ", \"MetricQuery\": \"select 1\"", host));
-        node.awaitCheck("kept", 200);
-        node.awaitCheck("changing", 200);
-        node.awaitCheck("leaving", 200);
+                clusterJson("leaving", LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \"select 1\"", host));
+        node.awaitCheckStatus("kept", 200);
+        node.awaitCheckStatus("changing", 200);
+        node.awaitCheckStatus("leaving", 200);
         reload = node.watchConfigFile();
     }
 
@@ -76,20 +77,20 @@ class ReloadIT {
 
     @Test
     void reload_ofAStoreThatStaysTheSame_keepsItsConnectionAndReadings() {
-        double connection = node.check("kept").number("Value");
+        double connection = node.sendCheck("kept").numberField("Value");
         change("\"ThrottleThreshold\": 10,", "\"ThrottleThreshold\": 6,", "applied");
-        node.awaitCheck("changing", 429);
-        assertThat(node.check("kept").number("Value")).isEqualTo(connection);
+        node.awaitCheckStatus("changing", 429);
+        assertThat(node.sendCheck("kept").numberField("Value")).isEqualTo(connection);
         change("\"ThrottleThreshold\": 6,", "\"ThrottleThreshold\": 10,", "applied");
-        node.awaitCheck("changing", 200);
-        assertThat(node.check("kept").number("Value")).isEqualTo(connection);
+        node.awaitCheckStatus("changing", 200);
+        assertThat(node.sendCheck("kept").numberField("Value")).isEqualTo(connection);
     }
 
     @Test
     void reload_whenAStoreIsGoneAndAnotherComes_servesTheOther() {
         change("\"leaving\"", "\"coming\"", "applied");
-        assertThat(node.check("leaving").status()).isEqualTo(404);
-        node.awaitCheck("coming", 200);
+        assertThat(node.sendCheck("leaving").status()).isEqualTo(404);
+        node.awaitCheckStatus("coming", 200);
         assertThat(node.text("/metrics"))
                 .contains("freno_store_value{metric=\"default\",store=\"mysql/coming\"} 1.0")
                 .doesNotContain("store=\"mysql/leaving\"");
@@ -104,27 +105,30 @@ class ReloadIT {
         reload.reloadNow();
         node.awaitStatus("/throttled-apps", 401);
         assertThat(node.get("/unthrottle-app/x").status()).isEqualTo(401);
-        node.awaitCheck("kept", 200);
+        node.awaitCheckStatus("kept", 200);
     }
 
     @Test
     void reload_whenTheFileHasErrors_changesNothing() {
         change("\"ThrottleThreshold\": 10,", "\"ThrottleThreshold\": \"ten\",", "refused");
-        node.awaitCheck("changing", 200);
-        node.awaitCheck("leaving", 200);
+        node.awaitCheckStatus("changing", 200);
+        node.awaitCheckStatus("leaving", 200);
     }
 
     /** What is configured counts, also where it cannot be read. */
     @Test
     void reload_whenTheNewHostsOfAStoreAreDead_refusesItsChecks() {
-        change("\"changing\": {" + LocalNode.PATIENT, "\"changing\": {\"ProbeDeadlineMillis\": 500", "applied");
-        node.awaitCheck("changing", 200);
+        change(
+                "\"changing\": {" + LocalNode.LONG_TIMEOUT_KEYS,
+                "\"changing\": {\"ProbeDeadlineMillis\": 500",
+                "applied");
+        node.awaitCheckStatus("changing", 200);
         change(
                 "\"ThrottleThreshold\": 10, \"StaticHostsSettings\": {\"Hosts\": [",
                 "\"ThrottleThreshold\": 10, \"StaticHostsSettings\": {\"Hosts\": [\"" + dead + "\", ",
                 "applied");
-        node.awaitCheck("changing", 500);
-        node.awaitCheck("kept", 200);
+        node.awaitCheckStatus("changing", 500);
+        node.awaitCheckStatus("kept", 200);
     }
 
     @Test
@@ -135,8 +139,8 @@ class ReloadIT {
         List<Thread> clients = IntStream.range(0, CLIENTS)
                 .mapToObj(i -> Thread.ofPlatform().start(() -> {
                     while (!over.get()) {
-                        int kept = node.check("kept").status();
-                        int changing = node.check("changing").status();
+                        int kept = node.sendCheck("kept").status();
+                        int changing = node.sendCheck("changing").status();
                         if (kept != 200 || changing != 200) {
                             wrong.add(kept + " " + changing);
                         }
@@ -152,7 +156,7 @@ class ReloadIT {
                     "applied");
             double latest = threshold + 1;
             Eventually.eventually(
-                    "the new one serves", () -> node.check("changing").number("Threshold") == latest);
+                    "the new one serves", () -> node.sendCheck("changing").numberField("Threshold") == latest);
             Eventually.eventually("checks went on", () -> asked.get() > before + 100);
         }
         over.set(true);

@@ -10,7 +10,7 @@ import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.PrimaryHeartbeatWriter;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CheckPoller.RecordedResponse;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import dev.freno.server.group.MovableMoments;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +47,14 @@ class ReplicationIT {
         lab.primary().execute("insert into meta.stopped values (1, now(6))");
         lab.primary()
                 .execute("grant select on meta.stopped to " + lab.probeUser().name());
-        node = LocalNode.prepare(
+        node = LocalNode.prepareConfig(
                         lab,
                         clusterJson("strict", "\"ThrottleThreshold\": 1", first, second),
                         clusterJson("one-ignored", "\"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 1", first, second),
                         // On a busy machine a replica that is fine is seconds behind now and then.
                         clusterJson(
                                 "calm",
-                                LocalNode.PATIENT + ", \"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 60",
+                                LocalNode.LONG_TIMEOUT_KEYS + ", \"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 60",
                                 first,
                                 second),
                         clusterJson("connect-ignored", "\"IgnoreDialTcpErrors\": true", first, second),
@@ -73,7 +73,7 @@ class ReplicationIT {
                                 second),
                         clusterJson(
                                 "numbered",
-                                LocalNode.PATIENT
+                                LocalNode.LONG_TIMEOUT_KEYS
                                         + ", \"MetricQuery\": \"select @@server_id\", \"ThrottleThreshold\": 0",
                                 first,
                                 second))
@@ -84,7 +84,7 @@ class ReplicationIT {
     void awaitHealth() {
         lab = SharedTestCluster.reset();
         for (String store : List.of("strict", "one-ignored", "calm", "connect-ignored", "heartbeat")) {
-            node.awaitCheck(store, 200);
+            node.awaitCheckStatus(store, 200);
         }
     }
 
@@ -105,12 +105,12 @@ class ReplicationIT {
                 CheckPoller heartbeat = CheckPoller.start(node, "heartbeat")) {
             lab.stopReplicaSqlThread(0);
             // Before that it may be refused for a moment because it was asked late, and rightly be allowed again.
-            long behind = lab.heartbeat().awaitNextHeartbeat() + THRESHOLD_NANOS;
+            long behind = lab.heartbeatWriter().awaitNextHeartbeat() + THRESHOLD_NANOS;
             for (CheckPoller watch : List.of(strict, heartbeat)) {
                 RecordedResponse refusal = awaitRefusal(watch, behind, lab.replica(0), "THRESHOLD_EXCEEDED");
                 neverAllowed(watch, refusal.answeredNanos(), behind + FRESHNESS_NANOS);
             }
-            node.awaitCheck("one-ignored", 200);
+            node.awaitCheckStatus("one-ignored", 200);
             heal(strict, heartbeat);
         }
     }
@@ -126,7 +126,7 @@ class ReplicationIT {
                 RecordedResponse refusal = awaitRefusal(watch, frozen, lab.replica(0), "PROBE_FAILED");
                 neverAllowed(watch, refusal.answeredNanos(), frozen + FRESHNESS_OF_AGES_NANOS);
             }
-            node.awaitCheck("one-ignored", 200);
+            node.awaitCheckStatus("one-ignored", 200);
             heal(strict, heartbeat);
         }
     }
@@ -136,7 +136,7 @@ class ReplicationIT {
         try (CheckPoller strict = CheckPoller.start(node, "strict");
                 CheckPoller lenient = CheckPoller.start(node, "calm");
                 CheckPoller connect = CheckPoller.start(node, "connect-ignored")) {
-            lenient.awaitAnswers(1);
+            lenient.awaitResponseCount(1);
             lab.killReplica(0);
             long killed = System.nanoTime();
             RecordedResponse refusal = awaitRefusal(strict, killed, lab.replica(0), "PROBE_FAILED");
@@ -150,7 +150,7 @@ class ReplicationIT {
 
     @Test
     void check_whenAHostIsThePrimary_isAnsweredByTheOthers() {
-        node.awaitCheck("with-primary", 200);
+        node.awaitCheckStatus("with-primary", 200);
         lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary");
     }
@@ -158,26 +158,26 @@ class ReplicationIT {
     /** The primary has no lag, and none that could stand in for that of the only replica. */
     @Test
     void check_whenOneHostMayBeIgnoredBesideThePrimary_isStillForTheReplica() {
-        node.awaitCheck("with-primary-one-ignored", 200);
+        node.awaitCheckStatus("with-primary-one-ignored", 200);
         lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary-one-ignored");
         lab.killReplica(1);
-        node.awaitCheck("with-primary-one-ignored", 500);
+        node.awaitCheckStatus("with-primary-one-ignored", 500);
     }
 
     /** A quiet night: what comes after it, in a new binary log, is not as old as what was before. */
     @Test
     void check_whenThePrimaryWritesAgainAfterASilence_isAllowed() {
         try (CheckPoller calm = CheckPoller.start(node, "calm")) {
-            lab.heartbeat().pause();
+            lab.heartbeatWriter().pause();
             clock.moveMonotonicClock(Duration.ofHours(8));
             // Nothing was asked in the time that the clock has left out, so that it refuses for a moment.
             long quiet = calm.awaitStatus(200, System.nanoTime()).answeredNanos();
-            calm.awaitAnswers(MANY, quiet);
+            calm.awaitResponseCount(MANY, quiet);
             lab.primary().execute("flush binary logs");
             lab.primary().execute("flush binary logs");
-            lab.heartbeat().resume();
-            calm.awaitAnswers(3 * MANY, System.nanoTime());
+            lab.heartbeatWriter().resume();
+            calm.awaitResponseCount(3 * MANY, System.nanoTime());
             assertThat(calm.responsesBetween(quiet, System.nanoTime())).allMatch(seen -> seen.status() == 200);
         }
     }
@@ -185,10 +185,10 @@ class ReplicationIT {
     /** Where only replicas are listed, each was said to be behind, and nobody that the writer had stopped. */
     @Test
     void explain_whenNobodyWritesHeartbeats_asksForTheirWriter() {
-        node.awaitCheck("silent", 429);
+        node.awaitCheckStatus("silent", 429);
         Eventually.eventually(
                 "the conclusion",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.text("/explain/app/mysql/silent"),
                 text -> text.contains("no host has a newer one: does its writer run?"));
     }
@@ -197,7 +197,7 @@ class ReplicationIT {
     void explain_namesTheSituation() {
         Eventually.eventually(
                 "the situation",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.text("/explain/app/mysql/strict"),
                 text -> text.contains("The situation is 'steady': writes go to "
                         + lab.primary().address() + "."));
@@ -205,30 +205,30 @@ class ReplicationIT {
 
     @Test
     void skipHost_whenCommitted_countsForTheVeryNextCheck() {
-        String worst = node.awaitCheck("numbered", 429).text("Host");
+        String worst = node.awaitCheckStatus("numbered", 429).stringField("Host");
         for (int i = 0; i < 20; i++) {
             assertThat(node.get("/skip-host/" + worst).status()).isEqualTo(200);
-            assertThat(node.check("numbered").text("Host")).isNotEqualTo(worst);
+            assertThat(node.sendCheck("numbered").stringField("Host")).isNotEqualTo(worst);
             assertThat(node.get("/recover-host/" + worst).status()).isEqualTo(200);
-            assertThat(node.check("numbered").text("Host")).isEqualTo(worst);
+            assertThat(node.sendCheck("numbered").stringField("Host")).isEqualTo(worst);
         }
     }
 
     @Test
     void skipHost_whenItNamesAllHosts_leavesNone() {
         assertThat(node.get("/skip-host/127.0.0.1/ttl/5").status()).isEqualTo(200);
-        Reply none = node.check("strict");
+        JsonResponse none = node.sendCheck("strict");
         assertThat(none.status()).isEqualTo(500);
-        assertThat(none.text("Message")).isEqualTo("No hosts found");
+        assertThat(none.stringField("Message")).isEqualTo("No hosts found");
         assertThat(node.text("/skipped-hosts")).contains("\"127.0.0.1\"");
         assertThat(node.get("/recover-host/127.0.0.1").status()).isEqualTo(200);
-        node.awaitCheck("strict", 200);
+        node.awaitCheckStatus("strict", 200);
     }
 
     /** Waits for this refusal and no other: on a busy machine, a probe of a healthy replica can time out first. */
     private static RecordedResponse awaitRefusal(
             CheckPoller watch, long fromNanos, MariaDbTestServer host, String reason) {
-        return watch.awaitFirst(
+        return watch.awaitMatchingResponse(
                 reason + " of " + host,
                 fromNanos,
                 seen -> seen.body().contains('"' + reason + '"') && seen.body().contains('"' + host.address() + '"'));
@@ -237,14 +237,14 @@ class ReplicationIT {
     private static void awaitLagOf(MariaDbTestServer replica, String store) {
         var _ = Eventually.eventually(
                 "the lag of " + replica,
-                LocalNode.SOON,
-                () -> node.check(store),
-                reply -> reply.status() == 429 && reply.text("Host").equals(replica.address()));
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.sendCheck(store),
+                reply -> reply.status() == 429 && reply.stringField("Host").equals(replica.address()));
     }
 
     /** No check is allowed from the refusal or the deadline on, whichever is earlier, until many more were sent. */
     private static void neverAllowed(CheckPoller watch, long refusedNanos, long deadlineNanos) {
-        watch.awaitAnswers(MANY, deadlineNanos);
+        watch.awaitResponseCount(MANY, deadlineNanos);
         assertThat(watch.responsesBetween(Math.min(refusedNanos, deadlineNanos), System.nanoTime()))
                 .as("checks after the refusal or the deadline")
                 .noneMatch(seen -> seen.status() == 200 || seen.status() == 0);

@@ -35,12 +35,12 @@ class ReportsIT {
         String host = lab.replica(0).address();
         node = LocalNode.start(
                 lab,
-                clusterJson("fine", LocalNode.PATIENT + ", \"MetricQuery\": \"select 0.25\"", host),
-                clusterJson("over", LocalNode.PATIENT + ", \"MetricQuery\": \"select 7.5\"", host),
-                clusterJson("dead", LocalNode.PATIENT, "127.0.0.1:" + FreePorts.allocate()));
-        node.awaitCheck("fine", 200);
-        node.awaitCheck("over", 429);
-        node.awaitCheck("dead", 500);
+                clusterJson("fine", LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \"select 0.25\"", host),
+                clusterJson("over", LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \"select 7.5\"", host),
+                clusterJson("dead", LocalNode.LONG_TIMEOUT_KEYS, "127.0.0.1:" + FreePorts.allocate()));
+        node.awaitCheckStatus("fine", 200);
+        node.awaitCheckStatus("over", 429);
+        node.awaitCheckStatus("dead", 500);
     }
 
     @AfterAll
@@ -59,7 +59,7 @@ class ReportsIT {
 
     @Test
     void metricsHealth_whenAStoreWasNeverHealthy_countsFromTheStart() {
-        Eventually.eventually(LocalNode.SOON, () -> {
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             JsonNode health = node.get("/metrics-health").body();
             assertThat(seconds(health, "mysql/fine")).isZero();
             assertThat(seconds(health, "mysql/over")).isBetween(1L, 300L);
@@ -107,7 +107,7 @@ class ReportsIT {
         long probes = vars.get("probes.total").asLong();
         Eventually.eventually(
                 "more probes",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/debug/vars").body().get("probes.total").asLong() > probes + 10);
     }
 
@@ -138,7 +138,7 @@ class ReportsIT {
         String app = "scraped" + System.nanoTime();
         node.get("/check/" + app + "/mysql/fine");
         Eventually.eventually(
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> assertThat(node.text("/metrics"))
                         .contains(
                                 "freno_checks_total{app=\"" + app + "\",outcome=\"allowed\",store=\"mysql/fine\"} 1.0")
@@ -161,7 +161,8 @@ class ReportsIT {
                 .redirectErrorStream(true)
                 .redirectOutput(complaints.toFile())
                 .start();
-        assertThat(check.waitFor(LocalNode.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(check.waitFor(LocalNode.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(Files.readString(complaints)).isEmpty();
         assertThat(check.exitValue()).isZero();
     }

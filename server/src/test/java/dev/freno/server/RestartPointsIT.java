@@ -22,7 +22,7 @@ class RestartPointsIT {
                     + lab.probeUser().name());
             LogicalSlotConsumer.createSlot(primary, "orders");
             try (var _ = LogicalSlotConsumer.start(primary, lab.rootUser(), "orders");
-                    LocalNode node = LocalNode.prepareWith("", """
+                    LocalNode node = LocalNode.prepareConfigWithKeys("", """
                             "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {%s}}
                             """.formatted(
                                             lab.probeUser().name(),
@@ -34,7 +34,7 @@ class RestartPointsIT {
                 write(primary, 100);
                 var _ = eventually(
                         "a slot that keeps little",
-                        LocalNode.SOON,
+                        LocalNode.AWAIT_TIMEOUT,
                         () -> {
                             write(primary, 1);
                             return primary.queryLong(

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,9 +20,9 @@ class RulesIT {
     static void start() {
         MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
-        String fine = LocalNode.PATIENT + ", \"MetricQuery\": \"select 0.5\", \"ThrottleThreshold\": 1";
+        String fine = LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \"select 0.5\", \"ThrottleThreshold\": 1";
         node = LocalNode.start(lab, clusterJson("free", fine, host));
-        node.awaitCheck("free", 200);
+        node.awaitCheckStatus("free", 200);
     }
 
     @AfterAll
@@ -32,7 +32,7 @@ class RulesIT {
     }
 
     private static void ok(String command) {
-        Reply reply = node.get(command);
+        JsonResponse reply = node.get(command);
         assertThat(reply.status()).as(command + " " + reply.body()).isEqualTo(200);
     }
 

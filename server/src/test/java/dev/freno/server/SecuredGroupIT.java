@@ -1,7 +1,7 @@
 package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
-import static dev.freno.server.LocalNode.SOON;
+import static dev.freno.server.LocalNode.AWAIT_TIMEOUT;
 import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,17 +56,18 @@ final class SecuredGroupIT {
             "tls_server_config": {"cert_file": "%s", "key_file": "%s"}\
             """.formatted(
                         "5e".repeat(32), Credentials.hashToken(TOKEN), files.serverCertificate(), files.serverKey());
-        List<String> members = LocalGroup.freeRaftAddresses(3);
+        List<String> members = InProcessRaftGroup.freeRaftAddresses(3);
         for (String member : members) {
-            LocalNode.PreparedNode alone = LocalNode.prepareWith(
+            LocalNode.UnstartedNode alone = LocalNode.prepareConfigWithKeys(
                     lab, keys, clusterJson("main", "", lab.replica(0).address()));
-            nodes.add(LocalGroup.asGroupMember(alone, member, members, false).start());
+            nodes.add(InProcessRaftGroup.asGroupMember(alone, member, members, false)
+                    .start());
         }
     }
 
     @AfterEach
     void stop() {
-        LocalGroup.closeAll(nodes);
+        InProcessRaftGroup.closeAll(nodes);
         client.close();
         SharedTestCluster.reset();
     }
@@ -83,7 +84,7 @@ final class SecuredGroupIT {
 
     private @Nullable HttpResponse<String> ask(LocalNode node, String target, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + node.port() + target))
-                .timeout(SOON);
+                .timeout(AWAIT_TIMEOUT);
         if (headers.length > 0) {
             request.headers(headers);
         }
@@ -125,7 +126,7 @@ final class SecuredGroupIT {
             assertThat(status(node, "/throttle-app/" + app)).isEqualTo(401);
             eventually(
                     "a leader takes it",
-                    SOON,
+                    AWAIT_TIMEOUT,
                     () -> status(node, "/throttle-app/" + app, "Authorization", "Bearer " + TOKEN),
                     status -> status == 200);
             nodes.forEach(other -> awaitHeld(other, app));
@@ -148,7 +149,8 @@ final class SecuredGroupIT {
     /** A group may be without a leader for a moment, but a throttled app is never allowed. */
     private void awaitHeld(LocalNode node, String app) {
         String check = "/check/" + app + "/mysql/main";
-        int decided = eventually(check, SOON, () -> status(node, check), status -> status == 417 || status == 200);
+        int decided =
+                eventually(check, AWAIT_TIMEOUT, () -> status(node, check), status -> status == 417 || status == 200);
         assertThat(decided).isEqualTo(417);
     }
 }

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,21 +86,21 @@ class SignalsIT {
         page = text;
     }
 
-    private static Reply await(String store, String what, Predicate<Reply> wanted) {
-        return eventually(what, LocalNode.SOON, () -> node.check(store), wanted);
+    private static JsonResponse await(String store, String what, Predicate<JsonResponse> wanted) {
+        return eventually(what, LocalNode.AWAIT_TIMEOUT, () -> node.sendCheck(store), wanted);
     }
 
     /** The lag of the replicas counts as ever. */
     @Test
     void check_ofAStoreWithAQuery_goesByTheWorstSeries() {
         set("load{worker=\"a\"} 1\nload{worker=\"b\"} 2\n");
-        Reply fine = node.awaitCheck("workers", 200);
+        JsonResponse fine = node.awaitCheckStatus("workers", 200);
         assertThat(fine.body().get("Metrics")).hasSize(2);
 
         set("load{worker=\"a\"} 1\nload{worker=\"b\"} 9\n");
-        Reply high = node.awaitCheck("workers", 429);
-        assertThat(high.text("Metric")).isEqualTo("load");
-        assertThat(high.number("Value")).isEqualTo(9);
+        JsonResponse high = node.awaitCheckStatus("workers", 429);
+        assertThat(high.stringField("Metric")).isEqualTo("load");
+        assertThat(high.numberField("Value")).isEqualTo(9);
 
         set("load{worker=\"a\"} 1\n");
         await("workers", "a series that is missing", reply -> reply.reason().equals("PROBE_FAILED"));
@@ -109,9 +109,9 @@ class SignalsIT {
     @Test
     void check_ofAStoreWithAJsonDocument_goesByItsValueAndTakesNoneForNoZero() {
         set("{\"queue\": {\"waiting\": 3}}");
-        node.awaitCheck("queue", 200);
+        node.awaitCheckStatus("queue", 200);
         set("{\"queue\": {\"waiting\": \"12\"}}");
-        node.awaitCheck("queue", 429);
+        node.awaitCheckStatus("queue", 429);
         set("{\"queue\": {\"waiting\": null}}");
         await("queue", "a number that is missing", reply -> reply.reason().equals("PROBE_FAILED"));
     }

@@ -8,8 +8,8 @@ import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
-import dev.freno.server.LocalNode.PreparedNode;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
+import dev.freno.server.LocalNode.UnstartedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -37,7 +37,7 @@ class StartIT {
         String host = lab.replica(0).address();
         silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
         String hung = "127.0.0.1:" + silent.getLocalPort();
-        PreparedNode prepared = LocalNode.prepare(
+        UnstartedNode prepared = LocalNode.prepareConfig(
                 lab,
                 clusterJson("good", "", host),
                 clusterJson("refusing", "", "127.0.0.1:" + FreePorts.allocate()),
@@ -77,12 +77,12 @@ class StartIT {
     void checkIfExists_whenNothingIsKnownOfAConfiguredStore_isNever200() {
         good.awaitStatus(200, 0);
         assertThat(good.responses()).noneMatch(seen -> seen.body().contains("NO_SUCH_STORE"));
-        node.awaitCheck("refusing", 500);
-        node.awaitCheck("silent", 500);
-        node.awaitCheck("no-number", 500);
-        assertThat(node.check("no-source").status()).isEqualTo(404);
+        node.awaitCheckStatus("refusing", 500);
+        node.awaitCheckStatus("silent", 500);
+        node.awaitCheckStatus("no-number", 500);
+        assertThat(node.sendCheck("no-source").status()).isEqualTo(404);
         for (CheckPoller watch : neverKnown) {
-            watch.awaitAnswers(50, System.nanoTime());
+            watch.awaitResponseCount(50, System.nanoTime());
             assertThat(watch.responses()).as(watch.toString()).noneMatch(seen -> seen.status() == 200);
         }
     }
@@ -90,28 +90,29 @@ class StartIT {
     /** In the original, a host that accepted connections and never answered kept the whole store unknown for ever. */
     @Test
     void check_whenAHostNeverAnswers_isAnErrorThatMayBeIgnored() {
-        Reply error = Eventually.eventually(
+        JsonResponse error = Eventually.eventually(
                 "the silent host is named",
-                LocalNode.SOON,
-                () -> node.awaitReason("one-silent", "PROBE_FAILED"),
-                reply -> reply.text("Host").equals("127.0.0.1:" + silent.getLocalPort()));
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.awaitCheckReason("one-silent", "PROBE_FAILED"),
+                reply -> reply.stringField("Host").equals("127.0.0.1:" + silent.getLocalPort()));
         assertThat(error.status()).isEqualTo(500);
-        node.awaitCheck("one-silent-ignored", 200);
+        node.awaitCheckStatus("one-silent-ignored", 200);
     }
 
     /** In the original, stores that shared a host and a query shared one cached value, which only one of them saw. */
     @Test
     void check_whenTwoStoresCacheTheSameQueryOfTheSameHost_isAnsweredForBoth() {
-        assertThat(node.awaitCheck("cached", 200).number("Value")).isEqualTo(0.25);
-        assertThat(node.awaitCheck("cached-too", 200).number("Value")).isEqualTo(0.25);
-        node.awaitCheck("cached", 200);
+        assertThat(node.awaitCheckStatus("cached", 200).numberField("Value")).isEqualTo(0.25);
+        assertThat(node.awaitCheckStatus("cached-too", 200).numberField("Value"))
+                .isEqualTo(0.25);
+        node.awaitCheckStatus("cached", 200);
     }
 
     @Test
     void check_whenAStoreHasSeveralMetrics_isRefusedByAnyOfThem() {
-        Reply refused = node.awaitCheck("several", 429);
-        assertThat(refused.text("Metric")).isEqualTo("size");
-        assertThat(refused.number("Threshold")).isEqualTo(10);
+        JsonResponse refused = node.awaitCheckStatus("several", 429);
+        assertThat(refused.stringField("Metric")).isEqualTo("size");
+        assertThat(refused.numberField("Threshold")).isEqualTo(10);
         JsonNode metrics = refused.body().get("Metrics");
         assertThat(metrics.valueStream().map(metric -> metric.get("Metric").asString()))
                 .containsExactlyInAnyOrder("load", "size", "lag");
@@ -125,12 +126,12 @@ class StartIT {
     @Test
     void check_whenAHostHasAnIpv6Address_isAnswered() throws IOException {
         try (MariaDbCluster lab =
-                MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraAddresses(List.of("::1")))) {
+                MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraBindAddresses(List.of("::1")))) {
             String address = "[::1]:" + lab.primary().port();
             try (LocalNode six = LocalNode.start(lab, clusterJson("six", "\"MetricQuery\": \"select 1\"", address))) {
-                assertThat(six.awaitCheck("six", 200).text("Host")).isEqualTo(address);
+                assertThat(six.awaitCheckStatus("six", 200).stringField("Host")).isEqualTo(address);
                 assertThat(six.get("/skip-host/%5B::1%5D").status()).isEqualTo(200);
-                assertThat(six.check("six").text("Message")).isEqualTo("No hosts found");
+                assertThat(six.sendCheck("six").stringField("Message")).isEqualTo("No hosts found");
             }
         }
     }

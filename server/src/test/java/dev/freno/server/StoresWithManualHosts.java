@@ -12,7 +12,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.server.FrenoServer.SystemTimeSource;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.counters.HostCheckMeters;
+import dev.freno.server.counters.HostHealthCheckMeters;
 import dev.freno.server.net.HostNameResolver;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.RunningStore;
@@ -49,10 +49,10 @@ public final class StoresWithManualHosts implements AutoCloseable {
     private record StoreUnderTest(LiveStore live, RunningStore served) {}
 
     StoresWithManualHosts(MariaDbCluster lab, String... clusters) {
-        var shared = new RunningStore.Services(
+        var shared = new RunningStore.SharedServices(
                 threads,
                 ProbeObserver.NONE,
-                new HostCheckMeters(),
+                new HostHealthCheckMeters(),
                 fetcher,
                 time,
                 MOMENTS,
@@ -83,13 +83,13 @@ public final class StoresWithManualHosts implements AutoCloseable {
     /** Excludes hosts from a store's metrics, like {@code skip-host}, and returns once that has taken effect. */
     void skipHosts(String store, InstanceKey... hosts) {
         List<SkippedHost> skipped = Stream.of(hosts)
-                .map(host -> new SkippedHost(host.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .map(host -> new SkippedHost(host.toString(), Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                 .toList();
         store(store).served().rulesChanged(Rules.of(skipped));
     }
 
     /** Returns the result that a check would get now for the store's first metric. */
-    MetricCheckResult currentFinding(String store) {
+    MetricCheckResult currentMetricResult(String store) {
         return Checker.evaluateStore(store(store).live().state(), MOMENTS.now())
                 .findings()
                 .getFirst();

@@ -9,7 +9,7 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.sources.GrpcVtctld;
+import dev.freno.server.sources.FakeVtctld;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,19 +61,19 @@ class VitessIT {
         String vitess = "\"VitessSettings\": {\"API\": \"http://127.0.0.1:"
                 + vtctld.getAddress().getPort() + "\", \"Keyspace\": \"commerce\", \"Shard\": \"-80\"}";
         MovableMoments clock = new MovableMoments();
-        try (LocalNode node = LocalNode.prepare(
+        try (LocalNode node = LocalNode.prepareConfig(
                         lab, clusterJson("vitess", vitess, lab.primary().address()))
                 .start(clock)) {
-            node.awaitCheck("vitess", 200);
+            node.awaitCheckStatus("vitess", 200);
             tablets = "[{\"type\":2,";
             int before = answered.get();
             clock.moveMonotonicClock(ASKED_AGAIN);
             Eventually.eventually("a broken list is answered", () -> answered.get() > before);
-            node.awaitCheck("vitess", 200);
+            node.awaitCheckStatus("vitess", 200);
             // It works for something else from now on: an empty list would leave it where it is, for a while.
             tablets = "[" + tablet(lab.replica(0), 3) + "]";
             clock.moveMonotonicClock(ASKED_AGAIN);
-            assertThat(node.awaitReason("vitess", "NO_HOSTS").status()).isEqualTo(500);
+            assertThat(node.awaitCheckReason("vitess", "NO_HOSTS").status()).isEqualTo(500);
         }
     }
 
@@ -82,14 +82,14 @@ class VitessIT {
     void check_ofAStoreOfVitessByGrpc_followsWhatVtctldLists() {
         MariaDbCluster lab = SharedTestCluster.reset();
         MariaDbTestServer replica = lab.replica(0);
-        try (GrpcVtctld grpc = new GrpcVtctld()) {
-            grpc.setHandler(request -> GrpcVtctld.encodeTabletsResponse(
-                    GrpcVtctld.encodeTablet("zone1", "-80", 2, replica.host(), replica.port())));
+        try (FakeVtctld grpc = new FakeVtctld()) {
+            grpc.setHandler(request -> FakeVtctld.encodeTabletsResponse(
+                    FakeVtctld.encodeTablet("zone1", "-80", 2, replica.host(), replica.port())));
             String vitess = "\"VitessSettings\": {\"GRPCAddress\": \"" + grpc.address()
                     + "\", \"GRPCInsecure\": true, \"Keyspace\": \"commerce\"}";
             try (LocalNode node = LocalNode.start(
                     lab, clusterJson("vitess", vitess, lab.primary().address()))) {
-                node.awaitCheck("vitess", 200);
+                node.awaitCheckStatus("vitess", 200);
                 assertThat(node.get("/stores/mysql/vitess")
                                 .body()
                                 .at("/Inventory/Hosts")

@@ -27,7 +27,7 @@ class WarmFollowersIT {
 
     private MariaDbCluster lab;
     private Memcached memcached;
-    private LocalGroup group;
+    private InProcessRaftGroup group;
     private LocalNode leader;
     private List<LocalNode> followers;
 
@@ -35,7 +35,7 @@ class WarmFollowersIT {
     void start() {
         lab = SharedTestCluster.reset();
         memcached = new Memcached();
-        group = LocalGroup.start(3, this::configured);
+        group = InProcessRaftGroup.start(3, this::configured);
         settle();
     }
 
@@ -47,15 +47,15 @@ class WarmFollowersIT {
 
     /** Waits until whoever leads answers this: a group may elect anew at any time where the machine is busy. */
     private void awaitLeader(String store, int status) {
-        Eventually.eventually("a leader that says " + status + " for " + store, LocalNode.SOON, () -> {
+        Eventually.eventually("a leader that says " + status + " for " + store, LocalNode.AWAIT_TIMEOUT, () -> {
             leader = group.awaitLeader();
-            return leader.check(store).status() == status;
+            return leader.sendCheck(store).status() == status;
         });
         followers = group.nodesOtherThan(leader);
     }
 
-    private LocalNode.PreparedNode configured() {
-        return LocalNode.prepareWith(
+    private LocalNode.UnstartedNode configured() {
+        return LocalNode.prepareConfigWithKeys(
                 lab,
                 "\"FollowerRequests\": \"refuse\", \"MemcacheServers\": [\"" + memcached.address() + "\"]",
                 clusterJson(STORE, "", lab.replica(0).address()),
@@ -76,8 +76,8 @@ class WarmFollowersIT {
     private static void awaitReport(LocalNode node, String store, boolean error) {
         Eventually.eventually(
                 "report of " + store,
-                LocalNode.SOON,
-                () -> node.get("/aggregated-metrics").text("mysql/" + store),
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.get("/aggregated-metrics").stringField("mysql/" + store),
                 text -> text.startsWith("error") == error);
     }
 
@@ -109,13 +109,13 @@ class WarmFollowersIT {
         probesOfFollowersWhileTheLeaderMakesMany().forEach((follower, count) -> {
             assertThat(count).isLessThan(MANY / 2);
             long before = probes(follower);
-            Eventually.eventually("probes of a follower", LocalNode.SOON, () -> probes(follower) > before);
+            Eventually.eventually("probes of a follower", LocalNode.AWAIT_TIMEOUT, () -> probes(follower) > before);
             assertThat(follower.get("/metrics-health")
                             .body()
                             .get("mysql/" + STEADY)
                             .get("SecondsSinceLastHealthy")
                             .asLong())
-                    .isLessThan(LocalNode.SOON.toSeconds());
+                    .isLessThan(LocalNode.AWAIT_TIMEOUT.toSeconds());
         });
     }
 
@@ -129,7 +129,7 @@ class WarmFollowersIT {
             long enough = probes(leader) + MANY;
             Eventually.eventually(
                     "probes of the leader",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> probes(leader) >= enough || changes != leadershipChanges());
             Map<LocalNode, Long> made = before.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, entry -> probes(entry.getKey()) - entry.getValue()));
@@ -154,12 +154,12 @@ class WarmFollowersIT {
         try {
             group.stop(leader);
             awaitLeader(STEADY, 200);
-            watches.forEach(watch -> watch.awaitAnswers(MANY, System.nanoTime()));
+            watches.forEach(watch -> watch.awaitResponseCount(MANY, System.nanoTime()));
             assertThat(watches).allMatch(watch -> watch.responses().stream().noneMatch(seen -> seen.status() == 200));
             awaitLeader(STORE, 500);
             lab.repairAllServers();
             var _ = probesOfFollowersWhileTheLeaderMakesMany();
-            Eventually.eventually(LocalNode.SOON, () -> {
+            Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
                 LocalNode next = group.awaitLeader();
                 assertThat(memcached.readValue(key(STEADY))).isPresent();
                 assertThat(sets(next)).isPositive();
@@ -174,7 +174,9 @@ class WarmFollowersIT {
     @Test
     void check_whenLeadershipIsGone_isNever200AndNothingIsPublished() {
         Eventually.eventually(
-                "entry", LocalNode.SOON, () -> memcached.readValue(key(STEADY)).isPresent());
+                "entry",
+                LocalNode.AWAIT_TIMEOUT,
+                () -> memcached.readValue(key(STEADY)).isPresent());
         awaitLeader(STEADY, 200);
         try (CheckPoller watch = CheckPoller.start(leader, STEADY)) {
             watch.awaitStatus(200, System.nanoTime());
@@ -183,10 +185,10 @@ class WarmFollowersIT {
             long gone = System.nanoTime();
             Eventually.eventually(
                     "no entry",
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> memcached.readValue(key(STEADY)).isEmpty());
             long sets = sets(leader);
-            watch.awaitAnswers(MANY, gone);
+            watch.awaitResponseCount(MANY, gone);
             assertThat(watch.responsesBetween(gone, System.nanoTime())).noneMatch(seen -> seen.status() == 200);
             assertThat(watch.responsesBetween(gone, System.nanoTime()))
                     .allMatch(seen -> seen.status() == 404 && seen.body().contains("NO_LEADER"));

@@ -12,7 +12,7 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.sources.ProxySqlTable;
+import dev.freno.server.sources.FakeProxySqlPoolTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,15 +96,15 @@ class WaveringSourceIT {
                 "\"HAProxySettings\": {\"Addresses\": \"%s\", \"PoolName\": \"ro\"}".formatted(proxy.address()));
     }
 
-    private static String proxySql(ProxySqlTable table) {
+    private static String proxySql(FakeProxySqlPoolTable table) {
         return cluster(
                 "proxysql",
                 "\"ProxySQLSettings\": {\"Addresses\": [\"127.0.0.1:%d\"], \"User\": \"%s\", \"Password\": \"%s\", \"HostgroupID\": %d}"
-                        .formatted(table.port(), ProxySqlTable.USER, ProxySqlTable.SECRET, HOSTGROUP));
+                        .formatted(table.port(), FakeProxySqlPoolTable.USER, FakeProxySqlPoolTable.SECRET, HOSTGROUP));
     }
 
-    private static void add(ProxySqlTable table, MariaDbTestServer server) {
-        table.add(HOSTGROUP, new InstanceKey(server.host(), server.port()), "ONLINE");
+    private static void add(FakeProxySqlPoolTable table, MariaDbTestServer server) {
+        table.addServer(HOSTGROUP, new InstanceKey(server.host(), server.port()), "ONLINE");
     }
 
     private static String cluster(String name, String source) {
@@ -115,15 +115,15 @@ class WaveringSourceIT {
     private static void awaitFarBehind(LocalNode node, String store) {
         var _ = Eventually.eventually(
                 store + " is far behind",
-                LocalNode.SOON,
-                () -> node.check(store),
-                reply -> reply.status() == 429 && reply.number("Value") > 3);
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.sendCheck(store),
+                reply -> reply.status() == 429 && reply.numberField("Value") > 3);
     }
 
     private static void awaitKept(LocalNode node, String store, MariaDbTestServer server, String why) {
         Eventually.eventually(
                 server + " of " + store + " is kept",
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> node.get("/stores/mysql/" + store)
                         .body()
                         .at("/Inventory/Message")
@@ -143,11 +143,11 @@ class WaveringSourceIT {
                 HaProxy proxy = HaProxy.start(pool(
                         new Server(lab.replica(0).address(), lab.replica(0).address(), ""),
                         checked(still, health, 3)));
-                ProxySqlTable proxySql = new ProxySqlTable(lab.primary())) {
+                FakeProxySqlPoolTable proxySql = new FakeProxySqlPoolTable(lab.primary())) {
             HttpServer vtctld = vtctld();
             lab.replicas().forEach(replica -> add(proxySql, replica));
             tablets = "[" + tablet(lab.replica(0), "") + "," + tablet(still, "") + "]";
-            try (LocalNode node = LocalNode.prepare(
+            try (LocalNode node = LocalNode.prepareConfig(
                             lab,
                             haProxy(proxy),
                             proxySql(proxySql),
@@ -156,7 +156,7 @@ class WaveringSourceIT {
                                     "\"VitessSettings\": {\"API\": \"http://127.0.0.1:%d\", \"Keyspace\": \"k\"}"
                                             .formatted(vtctld.getAddress().getPort())))
                     .start(clock)) {
-                STORES.forEach(store -> node.awaitCheck(store, 200));
+                STORES.forEach(store -> node.awaitCheckStatus(store, 200));
                 lab.stopReplicaSqlThread(1);
                 STORES.forEach(store -> awaitFarBehind(node, store));
                 List<CheckPoller> watches = STORES.stream()
@@ -177,7 +177,7 @@ class WaveringSourceIT {
                 Eventually.eventually("HAProxy is asked again", () -> proxy.pagesServed() >= pages + 2);
                 long asked = System.nanoTime();
                 for (CheckPoller watch : watches) {
-                    watch.awaitAnswers(100, asked);
+                    watch.awaitResponseCount(100, asked);
                     // For its lag, and not only because a moved clock makes all values old.
                     var _ = watch.awaitStatus(429, asked);
                     watch.close();
@@ -185,7 +185,7 @@ class WaveringSourceIT {
                 }
                 // Who has left its pool and is dead holds nobody up.
                 lab.killReplica(1);
-                Stream.of("proxysql", "vitess").forEach(store -> node.awaitCheck(store, 200));
+                Stream.of("proxysql", "vitess").forEach(store -> node.awaitCheckStatus(store, 200));
             } finally {
                 vtctld.stop(0);
             }
@@ -205,7 +205,7 @@ class WaveringSourceIT {
                         new Server(lab.replica(1).address(), lab.replica(1).address(), ""),
                         checked(lab.replica(0), second, 1),
                         checked(lab.primary(), first, 1)));
-                ProxySqlTable proxySql = new ProxySqlTable(lab.primary())) {
+                FakeProxySqlPoolTable proxySql = new FakeProxySqlPoolTable(lab.primary())) {
             lab.servers().forEach(server -> add(proxySql, server));
             try (LocalNode node = LocalNode.start(lab, haProxy(proxy), proxySql(proxySql))) {
                 awaitVerdictOfReplica(lab, node);
@@ -222,15 +222,15 @@ class WaveringSourceIT {
     /** Yes while all is well, and no while one stands still. */
     private static void awaitVerdictOfReplica(MariaDbCluster lab, LocalNode node) {
         List<String> stores = List.of("haproxy", "proxysql");
-        stores.forEach(store -> node.awaitCheck(store, 200));
+        stores.forEach(store -> node.awaitCheckStatus(store, 200));
         lab.stopReplicaSqlThread(1);
         // After a failover the old primary may have to catch up first.
         stores.forEach(store -> Eventually.eventually(
                 "the replica is named",
-                LocalNode.SOON,
-                () -> node.awaitCheck(store, 429).text("Host"),
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.awaitCheckStatus(store, 429).stringField("Host"),
                 lab.replica(1).address()::equals));
         lab.replica(1).execute("start slave");
-        stores.forEach(store -> node.awaitCheck(store, 200));
+        stores.forEach(store -> node.awaitCheckStatus(store, 200));
     }
 }

@@ -27,17 +27,17 @@ record HtmlPageRenderer(String template, Set<String> files) {
     private static final int MAX_SIDEBAR_SECTIONS = 24;
 
     /** Renders a document as an HTML page. Call only once per document, because anchor links are added to its tree. */
-    String renderPage(Page page, MarkdownDocument document) {
+    String renderPage(ManualPage page, MarkdownDocument document) {
         return template.replace("{title}", escape(document.title()))
                 .replace("{contents}", renderPageList(page))
                 .replace("{parts}", renderSectionList(document))
                 .replace("{article}", renderArticle(document));
     }
 
-    private String renderPageList(Page currentPage) {
+    private String renderPageList(ManualPage currentPage) {
         StringBuilder list = new StringBuilder();
         String chapter = "";
-        for (Page page : Page.ALL) {
+        for (ManualPage page : ManualPage.ALL) {
             if (!page.chapter().equals(chapter)) {
                 list.append(chapter.isEmpty() ? "" : "</ul>\n");
                 chapter = page.chapter();

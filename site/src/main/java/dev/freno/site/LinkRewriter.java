@@ -30,9 +30,9 @@ final class LinkRewriter {
     LinkRewriter(Path checkout, Map<String, MarkdownDocument> documents) {
         this.checkout = checkout;
         this.documents = documents;
-        this.addresses = Page.ALL.stream()
+        this.addresses = ManualPage.ALL.stream()
                 .filter(page -> documents.containsKey(page.file()))
-                .collect(Collectors.toMap(Page::file, Page::url));
+                .collect(Collectors.toMap(ManualPage::file, ManualPage::url));
     }
 
     void rewriteLinks(MarkdownDocument document) {
@@ -49,7 +49,7 @@ final class LinkRewriter {
                     problems.add(
                             document.file() + " shows " + image.getDestination() + ", which is not in docs/images");
                 }
-                image.setDestination(Page.NODE + file.replace("docs/images/", "docs/"));
+                image.setDestination(ManualPage.NODE + file.replace("docs/images/", "docs/"));
             }
 
             @Override
@@ -70,7 +70,7 @@ final class LinkRewriter {
 
     private void rewriteLink(MarkdownDocument document, Link link) {
         String to = link.getDestination();
-        if (to.startsWith(Page.NODE) || to.matches("https?://.*")) {
+        if (to.startsWith(ManualPage.NODE) || to.matches("https?://.*")) {
             return;
         }
         int hash = to.indexOf('#');

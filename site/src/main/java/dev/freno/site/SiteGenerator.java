@@ -42,10 +42,12 @@ public final class SiteGenerator {
                 }
             }
         }
-        String description = Files.readString(checkout.resolve(Page.ROUTES));
+        String description = Files.readString(checkout.resolve(ManualPage.ROUTES));
         JsonNode routes =
                 JsonMapper.shared().valueToTree(new Load(LoadSettings.builder().build()).loadFromString(description));
-        documents.put(Page.ROUTES, MarkdownDocument.parse(Page.ROUTES, new RoutesPage(routes).toMarkdown()));
+        documents.put(
+                ManualPage.ROUTES,
+                MarkdownDocument.parse(ManualPage.ROUTES, new HttpApiReferencePage(routes).toMarkdown()));
         rewriteAndCheckLinks(documents);
 
         Files.createDirectories(target.resolve("above"));
@@ -69,7 +71,7 @@ public final class SiteGenerator {
         List<String> problems = new ArrayList<>(links.problems);
         for (String file : documents.keySet()) {
             if (file.startsWith("docs/")
-                    && Page.ALL.stream().noneMatch(page -> page.file().equals(file))) {
+                    && ManualPage.ALL.stream().noneMatch(page -> page.file().equals(file))) {
                 problems.add(file + " is on no page: it is missing in Page");
             }
         }
@@ -86,20 +88,20 @@ public final class SiteGenerator {
         }
         // The search index has one entry per section: page label, section title, relative URL and text.
         List<List<String>> search = new ArrayList<>();
-        for (Page page : Page.ALL) {
+        for (ManualPage page : ManualPage.ALL) {
             MarkdownDocument document = documents.get(page.file());
             if (document == null) {
                 continue;
             }
-            boolean isStart = page.file().equals(Page.START);
-            String address = isStart ? "../docs" : page.urlName();
+            boolean isStart = page.file().equals(ManualPage.START);
+            String address = isStart ? "../docs" : page.urlSlug();
             for (MarkdownDocument.Section section : document.sections()) {
                 boolean isFirst = section.equals(document.sections().getFirst());
                 String anchor = isFirst ? "" : "#" + section.anchor();
                 search.add(List.of(page.label(), section.title(), address + anchor, section.plainText()));
             }
             String text = html.renderPage(page, document);
-            write(isStart ? "index.html" : page.urlName() + ".html", text, "../");
+            write(isStart ? "index.html" : page.urlSlug() + ".html", text, "../");
             if (isStart) {
                 // Write a second copy of the start page for the URL /docs without a trailing slash. Browsers resolve
                 // that page's relative links one directory higher.
@@ -110,7 +112,7 @@ public final class SiteGenerator {
     }
 
     private void write(String name, String page, String node) throws IOException {
-        Files.writeString(target.resolve(name), page.replace("=\"" + Page.NODE, "=\"" + node));
+        Files.writeString(target.resolve(name), page.replace("=\"" + ManualPage.NODE, "=\"" + node));
     }
 
     private static List<Path> listFolder(Path folder) throws IOException {

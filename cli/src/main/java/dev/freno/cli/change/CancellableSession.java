@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -43,7 +43,7 @@ final class CancellableSession implements InvocationHandler {
     private static final String TRANSACTION_ROLLBACK = "40000";
 
     /** A session on the database server, whose running statement can be cancelled through a second connection. */
-    private interface Backend {
+    private interface ServerSession {
         void cancel(Connection other) throws SQLException;
     }
 
@@ -53,15 +53,15 @@ final class CancellableSession implements InvocationHandler {
      * The server process that serves this connection for its whole life. Null behind a PostgreSQL pooler, which assigns
      * a process to each transaction.
      */
-    private final @Nullable Backend sessionBackend;
+    private final @Nullable ServerSession sessionBackend;
 
-    private @Nullable Backend backend;
+    private @Nullable ServerSession backend;
     private @Nullable TransactionPurpose purpose;
     private boolean isEndingTransaction;
     private boolean isCancelled;
     private volatile boolean isClosed;
 
-    private CancellableSession(Connection connection, @Nullable Backend sessionBackend) {
+    private CancellableSession(Connection connection, @Nullable ServerSession sessionBackend) {
         this.connection = connection;
         this.sessionBackend = sessionBackend;
         this.backend = sessionBackend;
@@ -71,7 +71,8 @@ final class CancellableSession implements InvocationHandler {
     static CancellableSession of(Connection connection, boolean isPostgres) throws SQLException {
         try {
             return new CancellableSession(
-                    connection, isPostgres ? directPostgresBackend(connection) : mySqlBackend(connection));
+                    connection,
+                    isPostgres ? postgresSessionUnlessPooled(connection) : identifyMySqlSession(connection));
         } catch (SQLException failure) {
             connection.close();
             throw failure;
@@ -79,14 +80,14 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /** Returns the cancellable session of a connection that {@link #proxyConnection} created; null for any other connection. */
-    static @Nullable CancellableSession fromProxy(Connection connection) {
+    static @Nullable CancellableSession fromProxiedConnection(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
                 ? session
                 : null;
     }
 
-    private static Backend mySqlBackend(Connection connection) throws SQLException {
+    private static ServerSession identifyMySqlSession(Connection connection) throws SQLException {
         Map<String, String> row = Sql.queryRows(
                         connection, "SELECT CONNECTION_ID() AS id, " + MYSQL_SERVER + " AS server")
                 .getFirst();
@@ -102,19 +103,19 @@ final class CancellableSession implements InvocationHandler {
      * Returns the PostgreSQL backend of a direct connection, or null behind a pooler. A pooler such as PgBouncer is
      * detected by the process id that it sends at login, which differs from {@code pg_backend_pid()}.
      */
-    private static @Nullable Backend directPostgresBackend(Connection connection) throws SQLException {
+    private static @Nullable ServerSession postgresSessionUnlessPooled(Connection connection) throws SQLException {
         Map<String, String> identity =
                 Sql.queryRows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
         String pidAtLogin =
                 Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
-        return pidAtLogin.equals(identity.get("pid")) ? postgresBackend(identity, "backend_start") : null;
+        return pidAtLogin.equals(identity.get("pid")) ? identifyPostgresSession(identity, "backend_start") : null;
     }
 
     /**
      * Identifies a backend for {@code pg_cancel_backend} by its pid and start time, so that a later user of that pid is
      * not cancelled.
      */
-    private static Backend postgresBackend(Map<String, String> identity, String startColumn) {
+    private static ServerSession identifyPostgresSession(Map<String, String> identity, String startColumn) {
         return other -> Sql.queryString(
                 other,
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = ? AND usename = session_user"
@@ -137,7 +138,7 @@ final class CancellableSession implements InvocationHandler {
     synchronized void onTransactionBegun(TransactionPurpose transactionPurpose, Map<String, String> postgresIdentity) {
         purpose = transactionPurpose;
         if (sessionBackend == null) {
-            backend = postgresBackend(postgresIdentity, "xact_start");
+            backend = identifyPostgresSession(postgresIdentity, "xact_start");
         }
     }
 
@@ -187,7 +188,8 @@ final class CancellableSession implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         return switch (method.getName()) {
-            case "equals" -> arguments != null && arguments[0] instanceof Connection other && equals(fromProxy(other));
+            case "equals" ->
+                arguments != null && arguments[0] instanceof Connection other && equals(fromProxiedConnection(other));
             case "commit", "close" -> endTransaction(method, arguments);
             case "rollback" ->
                 arguments == null ? endTransaction(method, arguments) : invokeOnConnection(method, arguments);

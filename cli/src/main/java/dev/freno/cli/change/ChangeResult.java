@@ -43,7 +43,7 @@ record ChangeResult(
             json.openObject()
                     .put("Table", count.table())
                     .put("Action", RowTotals.pastTenseVerb(count.action()))
-                    .put("Rows", thisRun.rowsOfSameTableAndAction(count))
+                    .put("Rows", thisRun.rowCountForTableAndAction(count))
                     .put("RowsOfAllRuns", count.rows())
                     .closeObject();
         }

@@ -146,11 +146,11 @@ public final class ChangeRun {
             view.printLine(database.describeServer(connection) + ": asking "
                     + guard.service().replaceFirst("//.*@", "//") + " about " + guard.store());
         }
-        runThrottled(createServiceClient(guard.service()), guard.store(), () -> null);
+        runThrottled(createRemoteFrenoClient(guard.service()), guard.store(), () -> null);
     }
 
     /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
-    private static Freno createServiceClient(String url) {
+    private static Freno createRemoteFrenoClient(String url) {
         String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
@@ -160,13 +160,13 @@ public final class ChangeRun {
         String app = change.throttling().app();
         Freno freno = dryRunRows == null
                 ? client.withListener(view)
-                : client.withListener(view).withListener(new FirstRefusalPrinter());
+                : client.withListener(view).withListener(new FirstThrottleReasonPrinter());
         try (RunMonitor monitor = new RunMonitor(view, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
             stop.onStopRequested(() -> sessions.statementCanceller()
                     .startCancelling(change.timing().statementTimeout()));
             if (change.timing().runTimeLimit() != null) {
-                monitor.stopAfter(change.timing().runTimeLimit());
+                monitor.stopAfterTimeLimit(change.timing().runTimeLimit());
             }
             RunContext run =
                     new RunContext(sessions, freno.throttler(app, store), view, stop, isPostgres(), !output.isQuiet());
@@ -179,13 +179,13 @@ public final class ChangeRun {
                         var _ = freno.checkAsync(app, store);
                     },
                     change.throttling().service() == null);
-            monitor.stopOnNewReplica(findNewReplica);
+            monitor.stopIfUnmonitoredReplicaAppears(findNewReplica);
             if (isPostgres()) {
-                monitor.explainWaitingCommits(database);
+                monitor.reportSyncStandbyWaits(database);
             }
             runJobs(run);
-            if (!isFinished && monitor.newReplicaError() != null) {
-                throw new IOException(monitor.newReplicaError());
+            if (!isFinished && monitor.unmonitoredReplicaError() != null) {
+                throw new IOException(monitor.unmonitoredReplicaError());
             }
         }
     }
@@ -239,7 +239,7 @@ public final class ChangeRun {
                     loops.add(new ChunkLoop(next.work(), job, run));
                     keptRows = loops.getLast().run();
                     if (keptRows > 0) {
-                        throw reportKeptRows(next.work().table(), list, jobs);
+                        throw reportSkippedRows(next.work().table(), list, jobs);
                     }
                 }
             }
@@ -263,7 +263,7 @@ public final class ChangeRun {
         isFinished = true;
         list.finishScript();
         for (ChangeJob job : jobs) {
-            job.markResultReported();
+            job.markResultShownToUser();
         }
     }
 
@@ -274,12 +274,12 @@ public final class ChangeRun {
      * time. Other jobs stay finished, because a scheduler that retries after exit status 1 would otherwise update or
      * insert all other rows a second time.
      */
-    private IOException reportKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
-        String statement = list.prependSetStatements(jobs.getLast().skippedRowsSql());
+    private IOException reportSkippedRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
+        String statement = list.prependSetStatements(jobs.getLast().sqlToChangeSkippedRows());
         if (list.hasNext()) {
             view.printLine("The remaining statements of the script were not run.");
         }
-        boolean startsAnew = view.onlyRemovesRows();
+        boolean startsAnew = view.allJobsDeleteOrMoveRows();
         view.printStoppedSummary(
                 startsAnew
                         ? "The same command would start a new job."
@@ -287,7 +287,7 @@ public final class ChangeRun {
         if (startsAnew) {
             list.finishScript();
             for (ChangeJob job : jobs) {
-                job.markResultReported();
+                job.markResultShownToUser();
             }
         }
         return new IOException(UnchangedRowsMessage.build(keptRows, table, statement, output.command()));
@@ -310,7 +310,7 @@ public final class ChangeRun {
      */
     private static String describeEffectOfRerun(List<ChunkLoop> loops, String opening) {
         List<RestartBehavior> answers =
-                loops.stream().map(ChunkLoop::rerunBehaviour).toList();
+                loops.stream().map(ChunkLoop::behaviorOnRestart).toList();
         if (answers.contains(RestartBehavior.STARTS_OVER)) {
             return "There is no checkpoint: the same command would start over, and could change other rows, or the same"
                     + " rows a second time.";
@@ -347,7 +347,7 @@ public final class ChangeRun {
     }
 
     /** Prints the reason for the first refused check of a dry run, because a dry run has no progress line for that. */
-    private final class FirstRefusalPrinter implements ThrottleListener {
+    private final class FirstThrottleReasonPrinter implements ThrottleListener {
         private boolean isPrinted;
 
         @Override

@@ -30,7 +30,7 @@ final class ChunkLoop {
      * Returns whether running the command again would resume or restart this job. A job that has changed nothing is
      * always safe to repeat.
      */
-    StepResult.RestartBehavior rerunBehaviour() {
+    StepResult.RestartBehavior behaviorOnRestart() {
         return afterStop;
     }
 
@@ -48,7 +48,7 @@ final class ChunkLoop {
                 new BackgroundRowCounter(job, view, run.sessions().statementCanceller())) {
             while (true) {
                 switch (job.runNextStep()) {
-                    case StepResult.Ready ready -> {
+                    case StepResult.JobReady ready -> {
                         view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
                         afterFirstChange = ready.restartBehavior();
                         if (ready.isDone()) {
@@ -56,14 +56,14 @@ final class ChunkLoop {
                         }
                         run.warnAboutTableBloat(ready.tables());
                     }
-                    case StepResult.RowsFound noted -> {
+                    case StepResult.MatchingRowsFound noted -> {
                         needsCount = false;
                         view.onRowsCounted(
                                 noted.rows(),
                                 view.changedRows(),
                                 noted.reason().isEmpty() ? "" : ". freno uses a key list, since " + noted.reason());
                     }
-                    case StepResult.Housekeeping _ -> retries.recordSuccess();
+                    case StepResult.HousekeepingDone _ -> retries.recordSuccess();
                     case StepResult.ChunkDone done -> {
                         retries.recordSuccess();
                         run.sessions().onChunkSucceeded();

@@ -37,12 +37,12 @@ final class CompletionForecast {
         }
         samples.add(new Sample(at, at.minus(held), done));
         if (samples.size() > MOST_SAMPLES) {
-            halveSamples();
+            dropEverySecondSample();
         }
     }
 
     /** Discards every second progress sample, to bound the memory of a long job. */
-    private void halveSamples() {
+    private void dropEverySecondSample() {
         minSampleInterval = samples.getLast().at().dividedBy(MOST_SAMPLES / 2);
         boolean stays = true;
         for (Iterator<Sample> each = samples.iterator(); each.hasNext(); stays = !stays) {

@@ -4,7 +4,7 @@ import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
 import dev.freno.client.change.script.SqlRefusedException;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.util.List;
@@ -30,7 +30,7 @@ final class JobList {
      */
     record PreparedJob(
             ChangeSettings work,
-            SessionSource sessions,
+            JobConnectionFactory sessions,
             @Nullable String name) {}
 
     private JobList(ChangeSettings change, RunContext run, Script script) {
@@ -94,7 +94,7 @@ final class JobList {
             run.view().printLine("Job " + startedJobs + " of " + script.jobs().size() + ": " + job.sql());
         }
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
-        SessionSource sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
+        JobConnectionFactory sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
         return new PreparedJob(change.withTask(job.task()), sessions, name);
     }
 

@@ -10,7 +10,7 @@ final class JobProgress {
     /** Progress is shown as at most 99 % before the last chunk, because more rows may match than were counted. */
     private static final double MOST_SHARE = 0.99;
 
-    private final StepResult.Ready start;
+    private final StepResult.JobReady start;
     private final CompletionForecast byRowsRead = new CompletionForecast();
     private final CompletionForecast byRowsChanged = new CompletionForecast();
     private StepResult.@Nullable ChunkDone latest;
@@ -23,7 +23,7 @@ final class JobProgress {
 
     private long changedAtCount;
 
-    JobProgress(StepResult.Ready start) {
+    JobProgress(StepResult.JobReady start) {
         this.start = start;
     }
 
@@ -35,7 +35,7 @@ final class JobProgress {
     }
 
     /** Records a count of the matching rows, and returns how many rows began to match since the previous count. */
-    long recordCount(long remaining, long changedBeforeCount) {
+    long recordMatchingRowCount(long remaining, long changedBeforeCount) {
         long arrived = hasMatchingRowCount() ? remaining - remainingAtCount + changedBeforeCount - changedAtCount : 0;
         announcedRows = hasMatchingRowCount() ? announcedRows : changedBeforeCount + remaining;
         remainingAtCount = remaining;
@@ -47,12 +47,12 @@ final class JobProgress {
         return announcedRows >= 0;
     }
 
-    long rowsChangedAtLastCount() {
+    long rowsChangedBeforeLastRecount() {
         return changedAtCount;
     }
 
     /** Returns how many more rows this run has changed than its first count found; 0 if it has changed fewer. */
-    long rowsChangedBeyondFirstCount() {
+    long rowsChangedAboveInitialEstimate() {
         return hasMatchingRowCount() ? Math.max(0, rowsChangedInThisRun() - announcedRows) : 0;
     }
 
@@ -68,7 +68,7 @@ final class JobProgress {
         return latest == null ? 0 : latest.chunks();
     }
 
-    boolean wasFinishedEarlier() {
+    boolean wasFinishedByEarlierRun() {
         return start.isDone();
     }
 

@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the job's thread may use this class, except that other threads may use it to count rows.
  */
-final class JobSessions implements SessionSource, AutoCloseable {
+final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private static final int MOST_DOUBLINGS = 7;
 
     /** A statement timeout that was raised for slow chunks is halved again after this many successful chunks. */
@@ -108,7 +108,7 @@ final class JobSessions implements SessionSource, AutoCloseable {
         connection.setNetworkTimeout(
                 Runnable::run,
                 Math.toIntExact(NETWORK_TIMEOUT.plus(withLockWait).toMillis()));
-        CancellableSession session = CancellableSession.fromProxy(connection);
+        CancellableSession session = CancellableSession.fromProxiedConnection(connection);
         if (session != null) {
             session.onTransactionBegun(purpose, postgresIdentity);
         }

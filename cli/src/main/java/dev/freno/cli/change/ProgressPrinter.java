@@ -90,7 +90,7 @@ final class ProgressPrinter implements ThrottleListener {
      * Starts tracking the next job, and prints a line if the job resumes from a checkpoint. If {@code jobTable} is
      * empty, messages name the last table that the job changes.
      */
-    synchronized void onJobStarted(String jobTable, String jobVerb, StepResult.Ready ready) {
+    synchronized void onJobStarted(String jobTable, String jobVerb, StepResult.JobReady ready) {
         JobProgress job = new JobProgress(ready);
         jobs.add(job);
         table = jobTable.isEmpty() && !ready.tables().isEmpty()
@@ -130,8 +130,8 @@ final class ProgressPrinter implements ThrottleListener {
                     : RowTotals.formatRows(total) + " matched at the start";
             printLine((table.isEmpty() ? "" : table + ": ") + count + remark);
         }
-        long changedBetweenCounts = changedBeforeCount - job.rowsChangedAtLastCount();
-        long arrived = job.recordCount(remaining, changedBeforeCount);
+        long changedBetweenCounts = changedBeforeCount - job.rowsChangedBeforeLastRecount();
+        long arrived = job.recordMatchingRowCount(remaining, changedBeforeCount);
         if (arrived > changedBetweenCounts) {
             printLine("More rows arrive than leave: " + RowTotals.formatRows(arrived) + " began to match while the job "
                     + job.rowsOfAllRuns().pastTenseVerb(verb) + " " + RowTotals.formatNumber(changedBetweenCounts)
@@ -143,7 +143,7 @@ final class ProgressPrinter implements ThrottleListener {
         JobProgress job = jobs.getLast();
         job.recordChunk(chunk, Duration.ofMillis(clock.getAsLong() - jobBeganMillis), held.minus(heldBeforeJob));
         refusal = null;
-        if (job.rowsChangedBeyondFirstCount() > 0 && !chunk.isLast()) {
+        if (job.rowsChangedAboveInitialEstimate() > 0 && !chunk.isLast()) {
             printLineOnce("There are more rows than were counted, because further rows " + NEW_MATCHES);
         }
         refreshProgress();
@@ -191,7 +191,7 @@ final class ProgressPrinter implements ThrottleListener {
     }
 
     /** Returns the latest refused check if the job has been waiting for at least this long; otherwise null. */
-    synchronized @Nullable Answer refusedCheckIfWaitingFor(Duration atLeast) {
+    synchronized @Nullable Answer lastRefusalIfThrottledLong(Duration atLeast) {
         return clock.getAsLong() - refusedMillis >= atLeast.toMillis() ? refusal : null;
     }
 
@@ -242,20 +242,21 @@ final class ProgressPrinter implements ThrottleListener {
                     + WaitReasons.describeRefusal(refusal);
         }
         RowTotals rows = job.rowsOfAllRuns();
-        boolean hasOneNumber = rows.tables().size() <= 1 || rows.isMove();
+        boolean hasOneNumber = rows.tables().size() <= 1 || rows.isArchiveMove();
         String progress = hasOneNumber
-                ? RowTotals.formatNumber(rows.isMove() ? rows.totalRows() / 2 : rows.totalRows()) + " "
+                ? RowTotals.formatNumber(rows.isArchiveMove() ? rows.totalRows() / 2 : rows.totalRows()) + " "
                         + rows.pastTenseVerb(verb) + "  " + RowTotals.formatNumber(job.rowsPerSecond()) + "/s"
                 : rows.describe("", verb);
         return (share + progress + "  " + job.describeEstimatedEnd(clock.getAsLong())).stripTrailing();
     }
 
-    private RowTotals sumOverJobs(Function<JobProgress, RowTotals> ofJob) {
+    private RowTotals sumRowTotalsOfAllJobs(Function<JobProgress, RowTotals> ofJob) {
         return jobs.stream().map(ofJob).reduce(RowTotals.NONE, RowTotals::plus);
     }
 
     private RowTotals rowsOfThisRun() {
-        return sumOverJobs(JobProgress::rowsOfAllRuns).minus(sumOverJobs(JobProgress::rowsOfEarlierRuns));
+        return sumRowTotalsOfAllJobs(JobProgress::rowsOfAllRuns)
+                .minus(sumRowTotalsOfAllJobs(JobProgress::rowsOfEarlierRuns));
     }
 
     /** Whether this run has changed a row of any table. */
@@ -264,7 +265,7 @@ final class ProgressPrinter implements ThrottleListener {
     }
 
     /** Whether all jobs up to now delete or move rows, so that repeating them cannot change a row twice. */
-    synchronized boolean onlyRemovesRows() {
+    synchronized boolean allJobsDeleteOrMoveRows() {
         return jobs.stream()
                 .allMatch(job ->
                         List.of("deleted", "moved").contains(job.rowsOfAllRuns().pastTenseVerb("")));
@@ -273,8 +274,8 @@ final class ProgressPrinter implements ThrottleListener {
     /** Prints the final summary of a run whose jobs are all finished. */
     synchronized void printFinishedSummary() {
         isOver = true;
-        RowTotals earlier = sumOverJobs(JobProgress::rowsOfEarlierRuns);
-        if (!jobs.isEmpty() && jobs.stream().allMatch(JobProgress::wasFinishedEarlier)) {
+        RowTotals earlier = sumRowTotalsOfAllJobs(JobProgress::rowsOfEarlierRuns);
+        if (!jobs.isEmpty() && jobs.stream().allMatch(JobProgress::wasFinishedByEarlierRun)) {
             printLine("An earlier run finished this job: " + earlier.describe("", verb)
                     + ". Nothing was changed now. Run the same command again for a new job.");
             return;
@@ -282,7 +283,7 @@ final class ProgressPrinter implements ThrottleListener {
         RowTotals rows = rowsOfThisRun();
         printLine("Done: " + rows.describe("", verb) + (rows.tables().size() > 1 ? "," : "") + " in "
                 + formatDuration(elapsed()) + "."
-                + describeRowsBeyondFirstCount() + describeWaits()
+                + describeRowsAboveInitialEstimate() + describeWaits()
                 + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + "."));
     }
 
@@ -296,20 +297,20 @@ final class ProgressPrinter implements ThrottleListener {
         boolean hasShare = jobs.size() == 1
                 && !jobs.getLast().isFinished()
                 && jobs.getLast().canShowPercentage();
-        RowTotals earlier = sumOverJobs(JobProgress::rowsOfEarlierRuns);
+        RowTotals earlier = sumRowTotalsOfAllJobs(JobProgress::rowsOfEarlierRuns);
         printLine("Stopped"
                 + (hasShare
                         ? " at " + DisplayFormat.formatPercent(jobs.getLast().completedFraction())
                         : "") + ": "
-                + rowsOfThisRun().describe("", verb) + "." + describeRowsBeyondFirstCount() + describeWaits()
+                + rowsOfThisRun().describe("", verb) + "." + describeRowsAboveInitialEstimate() + describeWaits()
                 + (refusal == null ? "" : " The job was waiting: " + WaitReasons.describeRefusal(refusal) + ".")
                 + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + ".")
                 + (advice.isEmpty() ? "" : " " + advice));
     }
 
-    private String describeRowsBeyondFirstCount() {
+    private String describeRowsAboveInitialEstimate() {
         long rows = jobs.stream()
-                .mapToLong(JobProgress::rowsChangedBeyondFirstCount)
+                .mapToLong(JobProgress::rowsChangedAboveInitialEstimate)
                 .sum();
         return rows == 0 ? "" : " That is more than were counted: " + RowTotals.formatRows(rows) + " " + NEW_MATCHES;
     }
@@ -350,7 +351,7 @@ final class ProgressPrinter implements ThrottleListener {
                 error,
                 tried != null,
                 tried == null ? rowsOfThisRun() : tried,
-                tried == null ? sumOverJobs(JobProgress::rowsOfAllRuns) : tried,
+                tried == null ? sumRowTotalsOfAllJobs(JobProgress::rowsOfAllRuns) : tried,
                 keptRows,
                 elapsed(),
                 totalThrottledTime(),

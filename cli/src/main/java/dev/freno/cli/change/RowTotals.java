@@ -21,12 +21,12 @@ record RowTotals(List<TableRowCount> tables) {
 
     RowTotals minus(RowTotals other) {
         return plus(new RowTotals(other.tables.stream()
-                .map(count -> count.withRows(-count.rows()))
+                .map(count -> count.withRowCount(-count.rows()))
                 .toList()));
     }
 
     /** Returns the number of rows in these totals that have the same table and action as {@code entry}. */
-    long rowsOfSameTableAndAction(TableRowCount entry) {
+    long rowCountForTableAndAction(TableRowCount entry) {
         return tables.stream()
                 .filter(count -> count.table().equals(entry.table()) && count.action() == entry.action())
                 .mapToLong(TableRowCount::rows)
@@ -38,7 +38,7 @@ record RowTotals(List<TableRowCount> tables) {
     }
 
     /** Whether the rows were copied to one table and deleted from another. */
-    boolean isMove() {
+    boolean isArchiveMove() {
         return tables.size() == 2
                 && tables.getFirst().action() == Action.INSERTED
                 && tables.getLast().action() == Action.DELETED
@@ -51,7 +51,7 @@ record RowTotals(List<TableRowCount> tables) {
             return withoutTables;
         }
         Action first = tables.getFirst().action();
-        return isMove()
+        return isArchiveMove()
                 ? "moved"
                 : tables.stream().allMatch(count -> count.action() == first) ? pastTenseVerb(first) : "changed";
     }
@@ -71,7 +71,7 @@ record RowTotals(List<TableRowCount> tables) {
         if (tables.size() <= 1) {
             return formatRows(totalRows()) + " " + auxiliary + pastTenseVerb(withoutTables);
         }
-        if (isMove()) {
+        if (isArchiveMove()) {
             return formatRows(tables.getLast().rows()) + " " + auxiliary + "moved from "
                     + tables.getLast().table() + " to " + tables.getFirst().table();
         }

@@ -50,7 +50,7 @@ final class RunMonitor implements AutoCloseable {
         var _ = timers.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    void stopAfter(Duration limit) {
+    void stopAfterTimeLimit(Duration limit) {
         var _ = timers.schedule(
                 () -> stop.requestStop(StopSwitch.StopCause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -64,8 +64,9 @@ final class RunMonitor implements AutoCloseable {
             if (view.isThrottled()) {
                 check.run();
             }
-            Answer refusal = view.refusedCheckIfWaitingFor(LONG_HOLD);
-            String advice = refusal == null || !canIgnoreReplicas ? "" : WaitReasons.suggestIgnoreFlag(refusal);
+            Answer refusal = view.lastRefusalIfThrottledLong(LONG_HOLD);
+            String advice =
+                    refusal == null || !canIgnoreReplicas ? "" : WaitReasons.suggestIgnoringLaggingReplica(refusal);
             if (!advice.isEmpty()) {
                 view.printLineOnce(advice);
             }
@@ -73,7 +74,7 @@ final class RunMonitor implements AutoCloseable {
     }
 
     /** Polls for new replicas every minute, and stops the run if one has appeared that the run does not watch. */
-    void stopOnNewReplica(Supplier<@Nullable String> findNewReplica) {
+    void stopIfUnmonitoredReplicaAppears(Supplier<@Nullable String> findNewReplica) {
         scheduleRepeating(POLL_REPLICAS, () -> {
             String message = findNewReplica.get();
             if (message != null) {
@@ -84,18 +85,18 @@ final class RunMonitor implements AutoCloseable {
     }
 
     /** Returns the error message about the unwatched replica that stopped the run; null if there is no such replica. */
-    @Nullable String newReplicaError() {
+    @Nullable String unmonitoredReplicaError() {
         return newReplica;
     }
 
     /** Prints a message if a commit waits for a synchronous PostgreSQL standby, which would look like a hanging job. */
-    void explainWaitingCommits(Database database) {
+    void reportSyncStandbyWaits(Database database) {
         scheduleRepeating(POLL_COMMIT, () -> {
             if (view.isThrottled() || !view.isStalled()) {
                 return;
             }
             try (Connection other = database.connect()) {
-                String wait = WaitReasons.describeWaitingCommit(other);
+                String wait = WaitReasons.describeSyncStandbyWait(other);
                 if (!wait.isEmpty() && !wait.equals(lastCommitWait)) {
                     view.printLine(wait);
                 }

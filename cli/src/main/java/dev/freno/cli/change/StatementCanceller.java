@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -16,7 +16,7 @@ final class WaitReasons {
     private WaitReasons() {}
 
     /** Returns a message if a commit of this account waits for a synchronous PostgreSQL standby; otherwise empty. */
-    static String describeWaitingCommit(Connection other) throws SQLException {
+    static String describeSyncStandbyWait(Connection other) throws SQLException {
         String standbys = Sql.queryString(other, WAITING_COMMIT_QUERY);
         return standbys.isEmpty()
                 ? ""
@@ -24,7 +24,7 @@ final class WaitReasons {
     }
 
     /** Returns the advice to use {@code --ignore} if a replica's lag caused the refused check; otherwise empty. */
-    static String suggestIgnoreFlag(Answer refusal) {
+    static String suggestIgnoringLaggingReplica(Answer refusal) {
         boolean isLag = refusal.reason().equals("THRESHOLD_EXCEEDED")
                 && !List.of("load", "busy", "slots", "archiver").contains(refusal.metric());
         return !isLag || refusal.host().isEmpty()
@@ -51,8 +51,7 @@ final class WaitReasons {
                 DisplayFormat.pluralize((int) Math.round(value), "session is", "sessions are") + " at work on " + host;
             case "busy" -> DisplayFormat.formatWithOneDecimal(value) + " sessions are at work on " + host;
             case "slots" ->
-                "the replication slot " + host + " keeps " + DisplayFormat.formatPercent(value)
-                        + " of its WAL limit";
+                "the replication slot " + host + " keeps " + DisplayFormat.formatPercent(value) + " of its WAL limit";
             case "archiver" -> DisplayFormat.valueWithUnit(value, "B") + " of WAL is waiting to be archived";
             default -> host + " is " + DisplayFormat.valueWithUnit(value, "s") + " behind";
         };

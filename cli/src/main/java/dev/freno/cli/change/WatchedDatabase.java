@@ -55,7 +55,7 @@ final class WatchedDatabase implements AutoCloseable {
                           --replica HOST      watches this one; name each of them
                           --ignore-replicas   watches none""");
             }
-            requirePositionPrivilege(database, replicas.addresses());
+            requireReplicationStatusPrivilege(database, replicas.addresses());
             print.accept(database.describeServer(connection));
             print.accept(
                     replicas.names().isEmpty()
@@ -72,7 +72,7 @@ final class WatchedDatabase implements AutoCloseable {
      * Fails early if the account may not read the replication position of a MySQL server, because the job would wait
      * forever.
      */
-    private static void requirePositionPrivilege(Database database, List<InstanceKey> replicas)
+    private static void requireReplicationStatusPrivilege(Database database, List<InstanceKey> replicas)
             throws IOException, SQLException {
         if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.DatabaseProduct.MYSQL) {
             return;
@@ -105,13 +105,13 @@ final class WatchedDatabase implements AutoCloseable {
         DatabaseUrl url = database.url();
         this.store = url.kind().storeType() + "/" + NAME;
         CompletableFuture<String> refusal = new CompletableFuture<>();
-        this.node = EmbeddedNode.start(List.of(defineStore(database, guard, replicas.addresses())), event -> {
-            if (event instanceof Event.HostFails fails && fails.failure().isLoginRefused()) {
+        this.node = EmbeddedNode.start(List.of(buildStoreConfig(database, guard, replicas.addresses())), event -> {
+            if (event instanceof Event.HostProbeFailed fails && fails.failure().isLoginRefused()) {
                 refusal.complete(fails.host()
                         + " refuses the login of the watcher in this process, but not that of the job: "
                         + fails.detail());
             }
-            warnAboutEvent(event, warnings);
+            warnAboutMonitoringEvent(event, warnings);
         });
         String refused = awaitFirstProbe(refusal, guard.app());
         if (!refused.isEmpty()) {
@@ -138,18 +138,19 @@ final class WatchedDatabase implements AutoCloseable {
      * Warns if the job stops waiting for a replication slot, because the primary's disk can fill up. Also passes on a
      * server's refusal of the account, because only the server's message names the missing privilege.
      */
-    static void warnAboutEvent(Event event, Consumer<String> warnings) {
-        if (event instanceof Event.ConsumerAbandoned abandoned) {
+    static void warnAboutMonitoringEvent(Event event, Consumer<String> warnings) {
+        if (event instanceof Event.ReplicationConsumerAbandoned abandoned) {
             warnings.accept(
                     "Warning: " + abandoned.host() + " " + abandoned.detail() + ". The job does not wait for it.");
-        } else if (event instanceof Event.HostFails refusal && refusal.failure().isLoginRefused()) {
+        } else if (event instanceof Event.HostProbeFailed refusal
+                && refusal.failure().isLoginRefused()) {
             warnings.accept(
                     "Warning: " + refusal.host() + ": " + refusal.failure().description() + " (" + refusal.detail()
                             + "). The job waits until that is fixed.");
         }
     }
 
-    private static StoreConfig defineStore(
+    private static StoreConfig buildStoreConfig(
             Database database, ChangeSettings.ThrottleOptions guard, List<InstanceKey> replicas) {
         boolean isMySql = database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
         // On MySQL, configure the primary with the key Primary, and do not list it among the probed hosts. The primary
@@ -199,7 +200,7 @@ final class WatchedDatabase implements AutoCloseable {
                 return Replicas.formatNames(added)
                         + " joined while the job was running, and only the next run watches it."
                         + " Run the same command again";
-            } else if (present.hasNewUnwatchableReplica(replicas)) {
+            } else if (present.hasNewUnmonitorableReplica(replicas)) {
                 return "a replica joined while the job was running, and cannot be watched: "
                         + database.url().server().host() + " " + present.problem();
             }
@@ -211,7 +212,7 @@ final class WatchedDatabase implements AutoCloseable {
 
     /** Returns a freno client that sends its checks to the in-process node. */
     Freno throttleClient() {
-        return Freno.in(target -> node.localChecks()
+        return Freno.in(target -> node.inProcessCheckApi()
                 .answerCheck(target)
                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())));
     }

@@ -52,7 +52,7 @@ public final class ConfigFileSupport {
     private ConfigFileSupport() {}
 
     /** Returns the configuration files to read: the given file, or the default files if it is null. */
-    public static ConfigSources sources(@Nullable Path file) {
+    public static ConfigSources configFilesToRead(@Nullable Path file) {
         ConfigSources files = file == null ? ConfigSources.DEFAULT : ConfigSources.singleFile(file);
         return files.withStateDirectory(stateDirectory(System.getenv(), System.getProperty("user.name", "")));
     }

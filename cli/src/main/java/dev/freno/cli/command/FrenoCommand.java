@@ -47,7 +47,7 @@ public abstract class FrenoCommand implements Callable<Integer> {
         try {
             return work.run();
         } catch (IOException e) {
-            return failWith(EXIT_FAILED, String.valueOf(e.getMessage()));
+            return failWithExitCode(EXIT_FAILED, String.valueOf(e.getMessage()));
         } finally {
             out().flush();
         }
@@ -69,20 +69,20 @@ public abstract class FrenoCommand implements Callable<Integer> {
 
     /** Prints one or more lines to standard error, so that they stay out of piped output. */
     protected final void printToStderr(String text) {
-        write(err(), text);
+        printLineAndFlush(err(), text);
     }
 
     /** Prints one or more lines to standard output. */
     protected final void printToStdout(String text) {
-        write(out(), text);
+        printLineAndFlush(out(), text);
     }
 
-    private static void write(PrintWriter to, String text) {
+    private static void printLineAndFlush(PrintWriter to, String text) {
         to.print(text + System.lineSeparator());
         to.flush();
     }
 
-    protected final int failWith(int code, String why) {
+    protected final int failWithExitCode(int code, String why) {
         printToStderr("error: " + why);
         return code;
     }

@@ -160,9 +160,8 @@ public final class ChangeCommand extends FrenoCommand {
             names = "--lock-timeout",
             paramLabel = "TIME",
             defaultValue = "500ms",
-            description =
-                    "Retry a chunk that waits longer for a lock (default: ${DEFAULT-VALUE}; MySQL"
-                            + " and MariaDB wait at least 1s).")
+            description = "Retry a chunk that waits longer for a lock (default: ${DEFAULT-VALUE}; MySQL"
+                    + " and MariaDB wait at least 1s).")
     private Duration lockTimeout = Duration.ofMillis(500);
 
     @Option(
@@ -177,8 +176,10 @@ public final class ChangeCommand extends FrenoCommand {
             description = "Ask this freno service instead of watching the replicas.")
     private @Nullable String service;
 
-    @Option(names = "--store", paramLabel = "STORE", description = "With --freno: the store to check,"
-            + " for example main1.")
+    @Option(
+            names = "--store",
+            paramLabel = "STORE",
+            description = "With --freno: the store to check," + " for example main1.")
     private @Nullable String store;
 
     @Option(
@@ -198,9 +199,9 @@ public final class ChangeCommand extends FrenoCommand {
         ChangeSettings change;
         DatabaseUrl url;
         try {
-            url = ReplicaFlag.addAccounts(database.url(), replicas);
+            url = ReplicaFlag.addReplicaLogins(database.url(), replicas);
             ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::printToStderr);
-            change = buildChange(url);
+            change = buildChangeSettings(url);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
@@ -252,7 +253,7 @@ public final class ChangeCommand extends FrenoCommand {
         return isInterrupted;
     }
 
-    private ChangeSettings buildChange(DatabaseUrl url) {
+    private ChangeSettings buildChangeSettings(DatabaseUrl url) {
         DatabaseUrl.DatabaseProduct kind = url.kind();
         ChangeTask task = buildTask();
         if (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {

@@ -30,7 +30,7 @@ public final class CheckCommand extends SingleRequestCommand {
     }
 
     @Override
-    protected boolean hasPrintableResult(NodeResponse answer) {
+    protected boolean responseContainsData(NodeResponse answer) {
         return CheckResponse.fromJson(answer.fields()).reason() != null;
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "126:the command cannot be run",
             "other:the exit code of the command"
         })
-public final class RunCommand extends WaitingCommand {
+public final class RunCommand extends ThrottleWaitingCommand {
     private static final int CANNOT_RUN = 126;
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration PAUSED_CHECK_WAIT = Duration.ofSeconds(1);
@@ -64,7 +64,7 @@ public final class RunCommand extends WaitingCommand {
             }
             return process.exitCode();
         } catch (IOException e) {
-            return failWith(CANNOT_RUN, String.valueOf(e.getMessage()));
+            return failWithExitCode(CANNOT_RUN, String.valueOf(e.getMessage()));
         }
     }
 

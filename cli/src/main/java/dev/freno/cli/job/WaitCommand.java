@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
             "2:wrong arguments, or a login is missing",
             "3:no node answers, so it must wait"
         })
-public final class WaitCommand extends WaitingCommand {
+public final class WaitCommand extends ThrottleWaitingCommand {
     @Option(
             names = "--for",
             paramLabel = "TIME",

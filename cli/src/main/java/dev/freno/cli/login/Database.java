@@ -96,7 +96,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Returns a copy of a store's configuration whose probes use this command's database user, password and TLS
      * settings.
      */
-    public StoreConfig applyLoginsToStore(StoreConfig store) {
+    public StoreConfig addCredentialsToStoreConfig(StoreConfig store) {
         return new StoreConfig(
                 store.spec(),
                 ServerSettings.of(store).withLogins(this),
@@ -135,7 +135,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
     }
 
     /** Returns a note for each part of this login that a configuration file cannot express, such as a Unix socket. */
-    public List<String> describeUnconfigurableSettings() {
+    public List<String> describeSettingsUnsupportedInConfig() {
         DatabaseUrl primary = url.forServer(url.server());
         List<String> gaps = new ArrayList<>();
         if (primary.socket() != null) {

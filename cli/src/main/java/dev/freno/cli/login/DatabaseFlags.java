@@ -29,7 +29,7 @@ public final class DatabaseFlags {
     /**
      * Whether the command line selects a database with a flag such as {@code --database}. Variables are not considered.
      */
-    public boolean isGiven() {
+    public boolean isDatabaseSpecified() {
         return database != null || defaultsFile != null || loginPath != null;
     }
 
@@ -44,7 +44,7 @@ public final class DatabaseFlags {
                     + " Write host, user and password under [client] into a file that only you can read, and pass"
                     + " that file with --defaults-file");
         }
-        LoginResolver login = LoginResolver.ofThisProcess();
+        LoginResolver login = LoginResolver.fromProcessEnvironment();
         return (defaultsFile == null ? login : login.withDefaultsFile(defaultsFile))
                 .resolveAddress(database == null ? "" : database);
     }
@@ -65,8 +65,8 @@ public final class DatabaseFlags {
      *
      * @param replicas the values of {@code --replica}, which can name accounts
      */
-    public Database logInToMonitor(List<String> replicas) throws IOException {
-        return logIn(ReplicaFlag.addAccounts(url().forMonitoring(), replicas));
+    public Database logInForMonitoring(List<String> replicas) throws IOException {
+        return logIn(ReplicaFlag.addReplicaLogins(url().forMonitoring(), replicas));
     }
 
     private static Database logIn(DatabaseUrl url) throws IOException {

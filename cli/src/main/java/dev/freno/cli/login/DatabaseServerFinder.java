@@ -40,22 +40,22 @@ final class DatabaseServerFinder {
      */
     static DatabaseUrl findServer(DatabaseUrl url) throws SQLException {
         DatabaseServerFinder search = new DatabaseServerFinder();
-        List<DatabaseUrl> servers = url.splitByServer();
+        List<DatabaseUrl> servers = url.splitIntoSingleHostUrls();
         DatabaseUrl replica = null;
         for (DatabaseUrl server : servers) {
-            DatabaseUrl reached = search.findWorkingTransport(server);
+            DatabaseUrl reached = search.trySocketAndTcpLogin(server);
             if (reached != null && (servers.size() == 1 || isPrimary(reached))) {
                 return reached;
             }
             replica = reached == null ? replica : reached;
         }
         if (replica == null) {
-            throw search.combinedFailure();
+            throw search.combineLoginFailures();
         }
         return replica;
     }
 
-    private SQLException combinedFailure() {
+    private SQLException combineLoginFailures() {
         List<SQLException> refusals =
                 failures.stream().filter(failure -> !isUnreachable(failure)).toList();
         List<SQLException> shown = refusals.isEmpty() ? failures : refusals;
@@ -75,13 +75,13 @@ final class DatabaseServerFinder {
      * Tries to log in by the routes that the address allows, socket or TCP. Returns the working address, or null if all
      * fail.
      */
-    private @Nullable DatabaseUrl findWorkingTransport(DatabaseUrl url) throws SQLException {
+    private @Nullable DatabaseUrl trySocketAndTcpLogin(DatabaseUrl url) throws SQLException {
         DatabaseUrl byTcp = url.withTransport(Transport.TCP);
         DatabaseUrl bySocket = url.withTransport(Transport.SOCKET);
         boolean hasSocket = Files.exists(Path.of(url.setting("socket")));
         return switch (url.transport()) {
             case TCP -> logIn(url) == null ? null : url;
-            case SOCKET -> withActualPort(url, logIn(url));
+            case SOCKET -> addTcpPortToSocketUrl(url, logIn(url));
             case TCP_THEN_SOCKET -> {
                 if (logIn(byTcp) != null) {
                     yield byTcp;
@@ -99,7 +99,7 @@ final class DatabaseServerFinder {
                     yield bySocket;
                 }
                 if (logIn(byTcp) == null) {
-                    yield withActualPort(bySocket, listener);
+                    yield addTcpPortToSocketUrl(bySocket, listener);
                 }
                 if (listener != null) {
                     throw new SQLException("the socket " + url.setting("socket") + " and port "
@@ -123,7 +123,7 @@ final class DatabaseServerFinder {
      * Adds the server's real TCP port to a Unix socket address, so that the server is not mistaken for a replica on the
      * default port.
      */
-    private static @Nullable DatabaseUrl withActualPort(DatabaseUrl bySocket, @Nullable ListeningPort listener) {
+    private static @Nullable DatabaseUrl addTcpPortToSocketUrl(DatabaseUrl bySocket, @Nullable ListeningPort listener) {
         return listener == null ? null : bySocket.withSetting("port", Integer.toString(listener.port));
     }
 
@@ -206,7 +206,7 @@ final class DatabaseServerFinder {
 
     /** Returns the Unix socket or the host that freno tries first for an address, for use in error messages. */
     static String describeEndpoint(DatabaseUrl url) {
-        Path socket = url.splitByServer().getFirst().socket();
+        Path socket = url.splitIntoSingleHostUrls().getFirst().socket();
         return socket == null ? url.server().toString() : socket.toString();
     }
 }

@@ -133,7 +133,7 @@ public record DatabaseUrl(
     }
 
     /** Returns the sessions' {@code application_name} on PostgreSQL, or their {@code program_name} on MySQL. */
-    String programName() {
+    String applicationName() {
         return isForMonitoring() ? "freno" : "freno change";
     }
 
@@ -180,7 +180,7 @@ public record DatabaseUrl(
                 throw new IllegalArgumentException("freno cannot connect to the abstract socket " + hosts[i]
                         + ": use a socket in a directory, or TCP");
             }
-            String port = elementOfListSetting("port", isOnePort ? 0 : i);
+            String port = commaSeparatedValueAt("port", isOnePort ? 0 : i);
             if (!port.matches("\\d{0,5}")) {
                 throw new IllegalArgumentException("the port of the database is not a number");
             }
@@ -192,7 +192,7 @@ public record DatabaseUrl(
     }
 
     /** Returns one element of a comma-separated setting, such as the second host; empty if the list is shorter. */
-    private String elementOfListSetting(String setting, int index) {
+    private String commaSeparatedValueAt(String setting, int index) {
         String[] elements = setting(setting).split(",", -1);
         return index < elements.length ? elements[index].strip() : "";
     }
@@ -201,13 +201,13 @@ public record DatabaseUrl(
      * Splits an address with several hosts into one address per server, each with its socket and {@code .pgpass}
      * password.
      */
-    List<DatabaseUrl> splitByServer() {
+    List<DatabaseUrl> splitIntoSingleHostUrls() {
         List<InstanceKey> servers = servers();
         List<DatabaseUrl> addresses = new ArrayList<>();
         for (int i = 0; i < servers.size(); i++) {
             InstanceKey server = servers.get(i);
-            DatabaseUrl address = withHostAndPort(server).withSetting("hostaddr", elementOfListSetting("hostaddr", i));
-            String host = elementOfListSetting("host", i);
+            DatabaseUrl address = withHostAndPort(server).withSetting("hostaddr", commaSeparatedValueAt("hostaddr", i));
+            String host = commaSeparatedValueAt("host", i);
             if (kind == DatabaseProduct.POSTGRESQL && host.startsWith("/")) {
                 address = address.withSetting(
                                 "socket", postgresSocket(host, server.port()).toString())
@@ -239,7 +239,7 @@ public record DatabaseUrl(
     /** Returns the address and login for one server. A replica gets the account for replicas, and is reached by TCP. */
     DatabaseUrl forServer(InstanceKey server) {
         if (server.equals(server())) {
-            return splitByServer().getFirst();
+            return splitIntoSingleHostUrls().getFirst();
         }
         Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
         login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));

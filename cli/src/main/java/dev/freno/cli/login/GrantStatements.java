@@ -93,7 +93,7 @@ final class GrantStatements {
      * Returns the {@code GRANT} statements that fix an error; none if the error does not show which privilege is
      * missing.
      */
-    List<String> forFailure(SQLException failure) throws SQLException {
+    List<String> grantsToFixError(SQLException failure) throws SQLException {
         String message = String.valueOf(failure.getMessage());
         return url.kind() == DatabaseProduct.MYSQL
                 ? forMySqlError(failure.getErrorCode(), message)

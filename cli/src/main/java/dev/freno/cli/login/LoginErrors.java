@@ -73,7 +73,8 @@ final class LoginErrors {
         if (needsPassword(failure)) {
             lines.add("The password comes from " + url.kind().describePasswordSources());
             if (url.kind() == DatabaseProduct.MYSQL) {
-                lines.addAll(describeIgnoredFiles(LoginResolver.ofThisProcess().home()));
+                lines.addAll(describeIgnoredOptionFiles(
+                        LoginResolver.fromProcessEnvironment().home()));
             }
         }
         if (url.kind() == DatabaseProduct.MYSQL
@@ -91,7 +92,7 @@ final class LoginErrors {
         return String.join("\n", lines);
     }
 
-    private static List<String> describeIgnoredFiles(Path home) {
+    private static List<String> describeIgnoredOptionFiles(Path home) {
         List<String> notes = new ArrayList<>();
         if (MySqlOptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
             notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
@@ -110,7 +111,7 @@ final class LoginErrors {
         for (String database : List.of(url.database(), url.kind() == DatabaseProduct.MYSQL ? "" : "postgres")) {
             try (Connection connection =
                     new Database(DatabaseServerFinder.findServer(url.withSetting("dbname", database))).connect()) {
-                return new GrantStatements(connection, url, statements).forFailure(failure);
+                return new GrantStatements(connection, url, statements).grantsToFixError(failure);
             } catch (SQLException refused) {
                 // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.
             }

@@ -61,7 +61,7 @@ public record LoginResolver(
      * Reads this process's environment and user. Like psql and mysql, prefers {@code $HOME} to the home in
      * {@code /etc/passwd}.
      */
-    static LoginResolver ofThisProcess() {
+    static LoginResolver fromProcessEnvironment() {
         String home = System.getenv().getOrDefault("HOME", "");
         return new LoginResolver(
                 System.getenv(),
@@ -142,7 +142,7 @@ public record LoginResolver(
      * Copies an environment variable such as {@code PGHOST} to its connection option, unless that option is set
      * already.
      */
-    void addOptionFromVariable(Map<String, String> settings, DatabaseProduct kind, String variable, String option) {
+    void addOptionFromEnvironment(Map<String, String> settings, DatabaseProduct kind, String variable, String option) {
         if (!environmentVariable(variable).isEmpty()) {
             DriverOptions.addOption(settings, kind, option, environmentVariable(variable), variable);
         }

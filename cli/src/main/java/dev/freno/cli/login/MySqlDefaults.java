@@ -56,8 +56,8 @@ final class MySqlDefaults {
         List<Option> options = MySqlOptionFiles.read(optionFiles());
         Map<String, String> settings = new HashMap<>(address.settings());
         addOptions(settings, options, this::isClientGroup);
-        VARIABLES.forEach(
-                (variable, option) -> login.addOptionFromVariable(settings, DatabaseProduct.MYSQL, variable, option));
+        VARIABLES.forEach((variable, option) ->
+                login.addOptionFromEnvironment(settings, DatabaseProduct.MYSQL, variable, option));
         Map<String, String> ofReplicas = new HashMap<>();
         addOptions(ofReplicas, options, REPLICA_GROUP::equals);
         ofReplicas.keySet().removeAll(Set.of("host", "port", "socket", "protocol", "dbname"));

@@ -2,7 +2,7 @@ package dev.freno.cli.login;
 
 import dev.freno.client.change.sql.Sql;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.net.DriverSockets;
+import dev.freno.server.net.ConnectedSocketFactory;
 import dev.freno.server.net.MySqlGreeting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,14 +60,14 @@ final class MySqlSessions {
         options.setProperty("password", url.password());
         options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toMillis()));
         options.setProperty("allowPublicKeyRetrieval", "true");
-        options.setProperty("connectionAttributes", "program_name:" + url.programName());
+        options.setProperty("connectionAttributes", "program_name:" + url.applicationName());
         // Keep the driver from adding STRICT_TRANS_TABLES to the session's sql_mode.
         options.setProperty("jdbcCompliantTruncation", "false");
         options.putAll(url.driverOptions());
         options.setProperty("socketFactory", DriverSocketFactory.class.getName());
         options.setProperty("tlsSocketType", TLS_PLUGIN);
         options.setProperty("sslMode", driverSslMode(url.tlsMode()));
-        RedirectedSocket.addTargetToOptions(options, url);
+        RedirectedSocket.addTargetToDriverOptions(options, url);
         TlsFiles.of(url).addToDriverOptions(options);
         String jdbcUrl = "jdbc:mariadb://" + url.server() + "/" + (url.isForMonitoring() ? "" : url.database());
         Connection connection;
@@ -76,7 +76,7 @@ final class MySqlSessions {
                     ? openWithTlsIfOffered(url, jdbcUrl, options)
                     : DriverManager.getConnection(jdbcUrl, options);
         } catch (SQLException refused) {
-            throw clarifyError(refused, url);
+            throw clarifyAuthPluginError(refused, url);
         }
         try {
             Sql.execute(connection, PREPARE_SESSION);
@@ -91,7 +91,7 @@ final class MySqlSessions {
      * Turns an error about an unavailable authentication plugin into "Access denied". To hide which accounts exist,
      * MySQL asks an unknown account for a random plugin, which the driver or the server may lack.
      */
-    private static SQLException clarifyError(SQLException refused, DatabaseUrl url) {
+    private static SQLException clarifyAuthPluginError(SQLException refused, DatabaseUrl url) {
         Matcher method = UNAVAILABLE_METHOD.matcher(String.valueOf(refused.getMessage()));
         if (!method.find()) {
             return refused;
@@ -144,7 +144,8 @@ final class MySqlSessions {
             }
             throw failure;
         }
-        return ScopedValue.where(DriverSockets.NEXT, socket).call(() -> DriverManager.getConnection(jdbcUrl, options));
+        return ScopedValue.where(ConnectedSocketFactory.NEXT, socket)
+                .call(() -> DriverManager.getConnection(jdbcUrl, options));
     }
 
     /**
@@ -182,7 +183,9 @@ final class MySqlSessions {
 
         @Override
         public Socket createSocket() {
-            return DriverSockets.NEXT.isBound() ? DriverSockets.NEXT.get() : new RedirectedSocket(options);
+            return ConnectedSocketFactory.NEXT.isBound()
+                    ? ConnectedSocketFactory.NEXT.get()
+                    : new RedirectedSocket(options);
         }
 
         @Override

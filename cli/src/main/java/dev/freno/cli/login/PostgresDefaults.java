@@ -40,7 +40,7 @@ final class PostgresDefaults {
         Map<String, String> settings = new HashMap<>(address.settings());
         addServiceFileSettings(settings, settings.getOrDefault("service", login.environmentVariable("PGSERVICE")));
         for (String option : OPTIONS_WITH_VARIABLE) {
-            login.addOptionFromVariable(
+            login.addOptionFromEnvironment(
                     settings, DatabaseProduct.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
         }
         addSessionVariables(settings);
@@ -51,15 +51,16 @@ final class PostgresDefaults {
             return url.withSetting("passfile", "");
         }
         url = url.withDefaultSetting("passfile", login.home().resolve(".pgpass").toString());
-        return url.withSetting("password", url.splitByServer().getFirst().password());
+        return url.withSetting(
+                "password", url.splitIntoSingleHostUrls().getFirst().password());
     }
 
     private void addServiceFileSettings(Map<String, String> settings, String service) {
         if (service.isEmpty()) {
             return;
         }
-        Path userFile = pathFromVariable("PGSERVICEFILE", login.home().resolve(".pg_service.conf"));
-        Path systemFile = pathFromVariable("PGSYSCONFDIR", login.system().postgresSettings())
+        Path userFile = pathFromEnvironment("PGSERVICEFILE", login.home().resolve(".pg_service.conf"));
+        Path systemFile = pathFromEnvironment("PGSYSCONFDIR", login.system().postgresSettings())
                 .resolve("pg_service.conf");
         Path file = Stream.of(userFile, systemFile)
                 .filter(candidate -> !readServiceDefinition(candidate, service).isEmpty())
@@ -71,7 +72,7 @@ final class PostgresDefaults {
                         settings, DatabaseProduct.POSTGRESQL, option, value, option + " in " + file));
     }
 
-    private Path pathFromVariable(String variable, Path byDefault) {
+    private Path pathFromEnvironment(String variable, Path byDefault) {
         return login.environmentVariable(variable).isEmpty() ? byDefault : Path.of(login.environmentVariable(variable));
     }
 

@@ -23,7 +23,7 @@ final class PostgresSessions {
         options.setProperty("user", url.user());
         options.setProperty("password", url.password());
         options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toSeconds()));
-        options.setProperty("ApplicationName", url.programName());
+        options.setProperty("ApplicationName", url.applicationName());
         // Use no named prepared statements, because behind a pooler the next transaction may get another backend.
         options.setProperty("prepareThreshold", "0");
         options.putAll(url.driverOptions());
@@ -31,7 +31,7 @@ final class PostgresSessions {
             options.setProperty("sslmode", "disable");
         }
         StartupParameterFilter.install(options);
-        RedirectedSocket.addTargetToOptions(options, url);
+        RedirectedSocket.addTargetToDriverOptions(options, url);
         TlsFiles.of(url).addToDriverOptions(options);
         String database = URLEncoder.encode(url.database(), StandardCharsets.UTF_8);
         try {

@@ -25,7 +25,7 @@ class RedirectedSocket extends DatabaseSocket {
     }
 
     /** Copies the Unix socket and the {@code hostaddr} of a server's address into the JDBC driver's options. */
-    static void addTargetToOptions(Properties options, DatabaseUrl url) {
+    static void addTargetToDriverOptions(Properties options, DatabaseUrl url) {
         Path socket = url.socket();
         options.setProperty(SOCKET, socket == null ? "" : socket.toString());
         options.setProperty(HOST_ADDRESS, url.setting("hostaddr"));
@@ -34,7 +34,7 @@ class RedirectedSocket extends DatabaseSocket {
     /** Returns the Unix socket or the {@code hostaddr} of a server's address; null to connect to its host and port. */
     static @Nullable SocketAddress targetAddress(DatabaseUrl url) {
         Properties options = new Properties();
-        addTargetToOptions(options, url);
+        addTargetToDriverOptions(options, url);
         return targetAddress(options, url.server().port());
     }
 

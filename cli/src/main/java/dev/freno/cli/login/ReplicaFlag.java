@@ -27,7 +27,7 @@ public final class ReplicaFlag {
      * Adds the accounts from values such as {@code --replica monitor@db2} to the primary's address, for use on those
      * replicas.
      */
-    public static DatabaseUrl addAccounts(DatabaseUrl primary, List<String> values) {
+    public static DatabaseUrl addReplicaLogins(DatabaseUrl primary, List<String> values) {
         DatabaseUrl url = primary;
         for (String value : values) {
             url = url.withReplicaLogin(parseServer(value, url.kind()).toString(), parseAccount(value));
@@ -47,7 +47,7 @@ public final class ReplicaFlag {
     }
 
     /** Returns advice on using another account on a replica that refused the login, without a final full stop. */
-    public static String suggestOtherAccount(InstanceKey replica, DatabaseProduct kind) {
+    public static String suggestSeparateReplicaLogin(InstanceKey replica, DatabaseProduct kind) {
         return "To use another account there, add --replica USER@" + replica + ", with the password in "
                 + passwordFileName(kind);
     }

@@ -1,6 +1,6 @@
 package dev.freno.cli.login;
 
-import dev.freno.server.net.DriverSockets;
+import dev.freno.server.net.ConnectedSocketFactory;
 import dev.freno.server.net.PostgresTls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -98,7 +98,7 @@ final class StartupParameterFilter {
     /**
      * The {@code socketFactory} for PostgreSQL's driver, which also calls it from other threads to cancel a statement.
      */
-    public static final class PlainSocketFactory extends DriverSockets {
+    public static final class PlainSocketFactory extends ConnectedSocketFactory {
         private final Properties options;
 
         public PlainSocketFactory(Properties options) {

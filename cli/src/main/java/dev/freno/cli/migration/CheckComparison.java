@@ -63,7 +63,7 @@ final class CheckComparison {
     record AnswerDifference(ComparedAnswer here, ComparedAnswer there, String why) {}
 
     /** Statistics of the periods during which two nodes answered a check differently. */
-    static final class DifferencePeriods {
+    static final class DisagreementStatistics {
         private int asked;
         private int different;
         private int inPeriod;
@@ -106,8 +106,8 @@ final class CheckComparison {
     final String store;
     private final boolean isAboutRules;
     private final boolean isPartlyThrottled;
-    private final DifferencePeriods all = new DifferencePeriods();
-    private final DifferencePeriods ofStatus = new DifferencePeriods();
+    private final DisagreementStatistics all = new DisagreementStatistics();
+    private final DisagreementStatistics ofStatus = new DisagreementStatistics();
 
     /** Whether either node ever reported the store as above its threshold (HTTP 429). */
     boolean wasBehind;
@@ -178,20 +178,20 @@ final class CheckComparison {
         return messageHere + (messageHere.isEmpty() || messageThere.isEmpty() ? "" : ", ") + messageThere;
     }
 
-    boolean wasChecked() {
+    boolean wasComparedAtLeastOnce() {
         return all.asked > 0;
     }
 
     /** Whether the nodes disagreed on every check, or for too long to be explained by the timing of their probes. */
-    boolean hasLastingDifference() {
+    boolean hasPersistentDisagreement() {
         return all.hasLasted || (all.different > 0 && all.different == all.asked);
     }
 
     /**
      * Returns the periods of disagreement to report. Short disagreements are reported only if the HTTP status differed.
      */
-    DifferencePeriods differences() {
-        return hasLastingDifference() ? all : ofStatus;
+    DisagreementStatistics differences() {
+        return hasPersistentDisagreement() ? all : ofStatus;
     }
 
     boolean hasDifferences() {

@@ -80,24 +80,24 @@ public final class CompareCommand extends NodeCommand {
 
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
-        NodeClient other = clientForOtherNode("--with", otherUrl);
+        NodeClient other = createClientForSecondNode("--with", otherUrl);
         ConsensusStatusResponse group = fetchConsensusStatus(other, "--with");
         boolean isOriginal = group.isFromOriginalFreno();
         if (isOriginal && !group.state().equals("Leader")) {
             String leader = group.leader();
-            return failWith(
+            return failWithExitCode(
                     EXIT_USAGE,
                     ConnectionFlags.removeCredentialsFromUrl(otherUrl)
                             + " does not lead its group, and refuses all checks for that. "
                             + (leader.isEmpty() ? "The group has no leader now" : leader + " leads it"));
         }
-        List<ListedRule> otherRules = ListedRule.fetchAll(other, isOriginal);
-        List<ListedRule> ownRules = ListedRule.fetchAll(node, false);
-        List<ListedRule> rules = new ArrayList<>(ownRules);
+        List<ThrottleOrSkipRule> otherRules = ThrottleOrSkipRule.fetchAll(other, isOriginal);
+        List<ThrottleOrSkipRule> ownRules = ThrottleOrSkipRule.fetchAll(node, false);
+        List<ThrottleOrSkipRule> rules = new ArrayList<>(ownRules);
         rules.addAll(otherRules);
         List<CheckComparison> comparisons = planComparisons(node, other, rules);
         if (comparisons.isEmpty()) {
-            return failWith(EXIT_FAILED, "neither of them has a store");
+            return failWithExitCode(EXIT_FAILED, "neither of them has a store");
         }
         int differentRules =
                 (int) new RuleImportPlan(isOriginal, false, Instant.now().toEpochMilli())
@@ -105,9 +105,10 @@ public final class CompareCommand extends NodeCommand {
                                 .filter(RuleImportPlan.ImportDecision::differsBetweenNodes)
                                 .count();
         Duration elapsed = runComparisons(node, other, comparisons);
-        List<CheckComparison> checked =
-                comparisons.stream().filter(CheckComparison::wasChecked).toList();
-        boolean isSame = differentRules == 0 && checked.stream().noneMatch(CheckComparison::hasLastingDifference);
+        List<CheckComparison> checked = comparisons.stream()
+                .filter(CheckComparison::wasComparedAtLeastOnce)
+                .toList();
+        boolean isSame = differentRules == 0 && checked.stream().noneMatch(CheckComparison::hasPersistentDisagreement);
         if (json) {
             unfilteredStdout().println(toJson(checked, elapsed, differentRules, isSame));
         } else {
@@ -125,7 +126,7 @@ public final class CompareCommand extends NodeCommand {
      * Returns one comparison for each pair of app and store. Without {@code --app}, each store is checked with a
      * neutral app name, and the first store also with each recent app of the other node, to reveal differing throttles.
      */
-    private List<CheckComparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
+    private List<CheckComparison> planComparisons(NodeClient node, NodeClient other, List<ThrottleOrSkipRule> rules)
             throws IOException {
         List<String> storesToCheck = stores;
         if (storesToCheck.isEmpty()) {
@@ -141,7 +142,7 @@ public final class CompareCommand extends NodeCommand {
         List<CheckComparison> comparisons = new ArrayList<>();
         for (String app : apps.isEmpty() ? List.of(ANY_APP) : apps) {
             for (String store : storesToCheck) {
-                comparisons.add(new CheckComparison(app, store, false, isPartlyThrottled(app, rules)));
+                comparisons.add(new CheckComparison(app, store, false, isThrottledByRatio(app, rules)));
             }
         }
         if (apps.isEmpty() && !storesToCheck.isEmpty()) {
@@ -149,7 +150,7 @@ public final class CompareCommand extends NodeCommand {
             other.fetchJson("/recent-apps/60").keySet().stream()
                     .map(key -> key.substring(0, Math.max(0, key.indexOf('/'))))
                     .filter(app -> !app.isEmpty() && !app.equals(ANY_APP))
-                    .filter(app -> !AppName.isInternal(app) && !isPartlyThrottled(app, rules))
+                    .filter(app -> !AppName.isInternal(app) && !isThrottledByRatio(app, rules))
                     .distinct()
                     .sorted()
                     .limit(MAX_APPS)
@@ -158,8 +159,8 @@ public final class CompareCommand extends NodeCommand {
         return comparisons;
     }
 
-    private static boolean isPartlyThrottled(String app, List<ListedRule> rules) {
-        return rules.stream().anyMatch(rule -> rule.throttlesShareOfChecks(app));
+    private static boolean isThrottledByRatio(String app, List<ThrottleOrSkipRule> rules) {
+        return rules.stream().anyMatch(rule -> rule.throttlesAppByRatio(app));
     }
 
     /**
@@ -199,10 +200,11 @@ public final class CompareCommand extends NodeCommand {
     }
 
     void printSummary(List<CheckComparison> checked, Duration elapsed, int differentRules) {
-        List<CheckComparison> lasting =
-                checked.stream().filter(CheckComparison::hasLastingDifference).toList();
+        List<CheckComparison> lasting = checked.stream()
+                .filter(CheckComparison::hasPersistentDisagreement)
+                .toList();
         List<CheckComparison> momentary = checked.stream()
-                .filter(comparison -> comparison.hasDifferences() && !comparison.hasLastingDifference())
+                .filter(comparison -> comparison.hasDifferences() && !comparison.hasPersistentDisagreement())
                 .toList();
         String answers = lasting.isEmpty()
                 ? "the same answers" + (momentary.isEmpty() ? "" : ", but for moments")
@@ -233,7 +235,7 @@ public final class CompareCommand extends NodeCommand {
     private void printDifferences(List<CheckComparison> comparisons, String length, String last) {
         Table table = new Table("STORE", "APP", "HERE", "THERE", length, last);
         for (CheckComparison comparison : comparisons) {
-            CheckComparison.DifferencePeriods differences = comparison.differences();
+            CheckComparison.DisagreementStatistics differences = comparison.differences();
             CheckComparison.AnswerDifference example = Objects.requireNonNull(differences.example);
             table.addRow(
                     comparison.store,
@@ -241,7 +243,7 @@ public final class CompareCommand extends NodeCommand {
                     formatAnswer(example.here()),
                     formatAnswer(example.there()),
                     DisplayFormat.formatWithOneDecimal(differences.longest.toMillis() / 1000.0) + " s",
-                    comparison.hasLastingDifference() ? example.why() : "" + differences.count);
+                    comparison.hasPersistentDisagreement() ? example.why() : "" + differences.count);
         }
         table.print(out());
     }
@@ -262,13 +264,13 @@ public final class CompareCommand extends NodeCommand {
                 .put("Checks", checked.size())
                 .openArray("Differences");
         for (CheckComparison comparison : checked) {
-            CheckComparison.DifferencePeriods differences = comparison.differences();
+            CheckComparison.DisagreementStatistics differences = comparison.differences();
             CheckComparison.AnswerDifference example = differences.example;
             if (example != null) {
                 json.openObject()
                         .put("Store", comparison.store)
                         .put("App", comparison.app)
-                        .put("Lasting", comparison.hasLastingDifference())
+                        .put("Lasting", comparison.hasPersistentDisagreement())
                         .put("LongestSeconds", differences.longest.toMillis() / 1000.0)
                         .put("Times", differences.count)
                         .put("Why", example.why());

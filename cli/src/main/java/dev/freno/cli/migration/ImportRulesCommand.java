@@ -38,12 +38,12 @@ public final class ImportRulesCommand extends NodeCommand {
 
     @Override
     protected int run(NodeClient node) throws IOException {
-        NodeClient other = clientForOtherNode("--from", from);
+        NodeClient other = createClientForSecondNode("--from", from);
         boolean isOriginal = fetchConsensusStatus(other, "--from").isFromOriginalFreno();
         RuleImportPlan plan =
                 new RuleImportPlan(isOriginal, replaces, Instant.now().toEpochMilli());
-        List<ImportDecision> steps =
-                plan.decideImports(ListedRule.fetchAll(other, isOriginal), ListedRule.fetchAll(node, false));
+        List<ImportDecision> steps = plan.decideImports(
+                ThrottleOrSkipRule.fetchAll(other, isOriginal), ThrottleOrSkipRule.fetchAll(node, false));
         for (ListIterator<ImportDecision> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
             ImportDecision step = each.next();
             if (step.outcome() == ImportOutcome.TAKEN) {
@@ -56,7 +56,7 @@ public final class ImportRulesCommand extends NodeCommand {
         if (json) {
             unfilteredStdout().println(toJson(steps));
         } else {
-            printSteps(steps);
+            printImportDecisions(steps);
         }
         return steps.stream().noneMatch(step -> step.outcome() == ImportOutcome.REFUSED) ? EXIT_OK : EXIT_FAILED;
     }
@@ -67,7 +67,7 @@ public final class ImportRulesCommand extends NodeCommand {
     }
 
     private String buildRequest(ImportDecision step) {
-        ListedRule rule = step.rule();
+        ThrottleOrSkipRule rule = step.rule();
         String reason = rule.reason().isEmpty()
                 ? "taken over from " + ConnectionFlags.removeCredentialsFromUrl(from)
                 : rule.reason();
@@ -79,7 +79,7 @@ public final class ImportRulesCommand extends NodeCommand {
                 .toString();
     }
 
-    private void printSteps(List<ImportDecision> steps) {
+    private void printImportDecisions(List<ImportDecision> steps) {
         long taken = steps.stream()
                 .filter(step -> step.outcome() == ImportOutcome.TAKEN)
                 .count();
@@ -91,7 +91,7 @@ public final class ImportRulesCommand extends NodeCommand {
         out().println();
         Table table = new Table("APP OR HOST", "STORE", "REFUSED", "UNTIL", "TAKEN OVER");
         for (ImportDecision step : steps) {
-            ListedRule rule = step.rule();
+            ThrottleOrSkipRule rule = step.rule();
             table.addRow(
                     rule.name(),
                     rule.isHost() ? "" : rule.store() == null ? "all" : rule.store(),
@@ -107,7 +107,7 @@ public final class ImportRulesCommand extends NodeCommand {
     private String toJson(List<ImportDecision> steps) {
         JsonWriter json = JsonWriter.startObject().put("DryRun", isDryRun).openArray("Rules");
         for (ImportDecision step : steps) {
-            ListedRule rule = step.rule();
+            ThrottleOrSkipRule rule = step.rule();
             json.openObject()
                     .put(rule.isHost() ? "Host" : "App", rule.name())
                     .putIfNotNull("Store", rule.store())

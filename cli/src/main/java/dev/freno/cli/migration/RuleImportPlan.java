@@ -44,8 +44,8 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
      * @param minutes the duration of the copy, 0 for no expiry; only for {@link ImportOutcome#TAKEN}
      * @param why the explanation for the user
      */
-    record ImportDecision(ListedRule rule, ImportOutcome outcome, long minutes, String why) {
-        ImportDecision(ListedRule rule, ImportOutcome outcome, String why) {
+    record ImportDecision(ThrottleOrSkipRule rule, ImportOutcome outcome, long minutes, String why) {
+        ImportDecision(ThrottleOrSkipRule rule, ImportOutcome outcome, String why) {
             this(rule, outcome, 0, why);
         }
 
@@ -76,23 +76,23 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
     /**
      * Returns the import decision for each rule of the source node, and for each rule that only the target node has.
      */
-    List<ImportDecision> decideImports(List<ListedRule> there, List<ListedRule> here) {
-        Map<String, ListedRule> left = new LinkedHashMap<>();
+    List<ImportDecision> decideImports(List<ThrottleOrSkipRule> there, List<ThrottleOrSkipRule> here) {
+        Map<String, ThrottleOrSkipRule> left = new LinkedHashMap<>();
         // Ignore throttles set by alerts: they coexist with operators' throttles, and only Alertmanager ends them.
         here.stream().filter(rule -> !rule.isFromAlert()).forEach(rule -> left.put(rule.identityKey(), rule));
-        Map<String, ListedRule> strictest = new HashMap<>();
+        Map<String, ThrottleOrSkipRule> strictest = new HashMap<>();
         there.stream()
                 .filter(rule -> !rule.isFromAlert())
                 .forEach(rule -> strictest.merge(rule.identityKey(), rule, this::pickStricterRule));
         List<ImportDecision> steps = new ArrayList<>();
-        for (ListedRule rule : there) {
+        for (ThrottleOrSkipRule rule : there) {
             if (rule.isFromAlert()) {
                 steps.add(new ImportDecision(
                         rule, ImportOutcome.LEFT_OUT, "no: set by an alert; point Alertmanager at this freno"));
                 continue;
             }
-            ListedRule twin = strictest.getOrDefault(rule.identityKey(), rule);
-            ListedRule existing = twin.equals(rule) ? left.remove(rule.identityKey()) : null;
+            ThrottleOrSkipRule twin = strictest.getOrDefault(rule.identityKey(), rule);
+            ThrottleOrSkipRule existing = twin.equals(rule) ? left.remove(rule.identityKey()) : null;
             String against = twin.equals(rule) ? reasonNotToImport(rule) : "is the same name here as " + twin.name();
             if (against != null) {
                 steps.add(new ImportDecision(rule, ImportOutcome.LEFT_OUT, "no: " + against));
@@ -119,29 +119,29 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
      * Picks the stricter of two rules whose names are different spellings of the same app or host. The import then
      * never releases an app that was throttled.
      */
-    private ListedRule pickStricterRule(ListedRule one, ListedRule other) {
-        Comparator<ListedRule> order = Comparator.<ListedRule, Boolean>comparing(
+    private ThrottleOrSkipRule pickStricterRule(ThrottleOrSkipRule one, ThrottleOrSkipRule other) {
+        Comparator<ThrottleOrSkipRule> order = Comparator.<ThrottleOrSkipRule, Boolean>comparing(
                         rule -> reasonNotToImport(rule) == null)
-                .thenComparingDouble(ListedRule::ratio)
+                .thenComparingDouble(ThrottleOrSkipRule::ratio)
                 .thenComparingLong(rule -> rule.isPermanent() ? Long.MAX_VALUE : rule.expiryMillis());
         return order.compare(other, one) > 0 ? other : one;
     }
 
-    private static boolean areRulesEquivalent(ListedRule rule, ListedRule existing) {
+    private static boolean areRulesEquivalent(ThrottleOrSkipRule rule, ThrottleOrSkipRule existing) {
         return rule.ratio() == existing.ratio()
                 && rule.isPermanent() == existing.isPermanent()
                 && Math.abs(rule.expiryMillis() - existing.expiryMillis()) <= SAME_END;
     }
 
     /** Returns the rule's remaining time, rounded down to whole minutes; 0 if the rule never expires. */
-    private long remainingMinutes(ListedRule rule) {
+    private long remainingMinutes(ThrottleOrSkipRule rule) {
         return rule.isPermanent() ? 0 : Math.min(MAX_MINUTES, (rule.expiryMillis() - now - SLACK) / MINUTE);
     }
 
     /** Returns the reason why a rule cannot be imported, or null if it can. */
-    private @Nullable String reasonNotToImport(ListedRule rule) {
+    private @Nullable String reasonNotToImport(ThrottleOrSkipRule rule) {
         String store = rule.store();
-        if (rule.expiryMillis() == ListedRule.UNPARSABLE_EXPIRY) {
+        if (rule.expiryMillis() == ThrottleOrSkipRule.UNPARSABLE_EXPIRY) {
             return "its expiry time cannot be parsed";
         } else if (!rule.isPermanent() && remainingMinutes(rule) < 1) {
             return "ends within a minute";

@@ -79,7 +79,7 @@ public final class AccessCommand extends CommandGroup {
          * configuration.
          */
         private ConfigSources configSources() {
-            return ConfigFileSupport.sources(file == null ? config : file);
+            return ConfigFileSupport.configFilesToRead(file == null ? config : file);
         }
 
         private Path accessFilePath() throws IOException {
@@ -99,7 +99,7 @@ public final class AccessCommand extends CommandGroup {
 
         /** Returns the logins in the access file, plus those in the node's configuration if it refers to that file. */
         private AccessSettings logins() throws IOException {
-            ConfigSources node = ConfigFileSupport.sources(config);
+            ConfigSources node = ConfigFileSupport.configFilesToRead(config);
             Path named = ConfigLoader.findAccessFile(node, ConfigFileSupport.environmentVariables());
             boolean isOfNode = file == null
                     || (named != null
@@ -144,7 +144,7 @@ public final class AccessCommand extends CommandGroup {
                 printToStderr(
                         "Written to " + path + ".\nA node with this AccessFile applies the change within seconds.");
                 if (isNew) {
-                    printToStderr(makeReadableForNode(path, flags));
+                    printToStderr(makeFileReadableByService(path, flags));
                 }
                 return EXIT_OK;
             } catch (FileSystemException e) {
@@ -160,9 +160,9 @@ public final class AccessCommand extends CommandGroup {
      * Makes a new access file readable for the node's Unix group, if root runs the command and the node's user is
      * known. Returns a message with the result, or with the shell commands that root must run.
      */
-    private static String makeReadableForNode(Path path, AccessFileFlags flags) {
+    private static String makeFileReadableByService(Path path, AccessFileFlags flags) {
         String only = "Only " + System.getProperty("user.name") + " can read it. ";
-        ConfigSources sources = ConfigFileSupport.sources(flags.config);
+        ConfigSources sources = ConfigFileSupport.configFilesToRead(flags.config);
         ServiceUser node = ServiceUser.of(
                 sources,
                 ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables())
@@ -261,7 +261,7 @@ public final class AccessCommand extends CommandGroup {
             throws InterruptedException {
         List<String> apps = only == null ? List.of() : only;
         if (apps.stream().anyMatch(String::isBlank)) {
-            return failWith(EXIT_USAGE, "--app is empty: nothing has changed");
+            return failWithExitCode(EXIT_USAGE, "--app is empty: nothing has changed");
         }
         String token = Credentials.newToken(new SecureRandom());
         int outcome = editAccessFile(name, flags, file -> {
@@ -283,7 +283,7 @@ public final class AccessCommand extends CommandGroup {
             @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         int outcome = editAccessFile(name, flags, file -> {
-            if (!file.remove(name)) {
+            if (!file.removeLogin(name)) {
                 throw new IOException("there is no '" + name + "' in that file");
             }
             return name + " is removed.";
@@ -296,7 +296,7 @@ public final class AccessCommand extends CommandGroup {
             return left.users().containsKey(name)
                             || left.tokens().containsKey(name)
                             || left.certificates().containsKey(name)
-                    ? failWith(
+                    ? failWithExitCode(
                             EXIT_FAILED,
                             "'" + name + "' is in the configuration, too, and can still log in: remove it there")
                     : EXIT_OK;

@@ -18,7 +18,7 @@ import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.FileStamp;
+import dev.freno.server.config.ConfigLoader.FileFingerprint;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.ConfigProblem;
 import dev.freno.server.config.MigrationNotes;
@@ -26,7 +26,7 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.DebugVarsResponse;
-import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.GroupMembersResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -96,8 +96,8 @@ public final class ConfigCommand extends CommandGroup {
         LogLevels.logErrorsOnly();
         ReplicaDiscoveryFlags.DiscoveredStore found = flags.discoverStore(line);
         try (DiscoveredDatabase store = found.store()) {
-            if (!store.describeUnwatchableReplicas().isEmpty()) {
-                throw new IOException(String.join("\n", store.describeUnwatchableReplicas())
+            if (!store.describeUnmonitorableReplicas().isEmpty()) {
+                throw new IOException(String.join("\n", store.describeUnmonitorableReplicas())
                         + "\nNothing was written, because the store would lack a replica.");
             }
             GeneratedConfiguration configuration = new GeneratedConfiguration(found.database(), store, System.getenv());
@@ -153,14 +153,13 @@ public final class ConfigCommand extends CommandGroup {
             @Mixin ConfigFileArgument config,
             @Option(
                             names = "--connect",
-                            description =
-                                    "Also log in to the servers of all stores, and run a node's probes. Takes"
-                                            + " up to 10 seconds.")
+                            description = "Also log in to the servers of all stores, and run a node's probes. Takes"
+                                    + " up to 10 seconds.")
                     boolean connect,
             @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         Path file = config.path();
-        ConfigSources sources = ConfigFileSupport.sources(file);
+        ConfigSources sources = ConfigFileSupport.configFilesToRead(file);
         ConfigResult result = ConfigFileSupport.load(sources, FlagOverrides.NONE);
         NodeConfig checked = ConfigFileSupport.printProblemsAndGetConfig(result, out());
         List<ConfigProblem> originalNotes = MigrationNotes.of(sources, Features.PLUGINS);
@@ -192,7 +191,7 @@ public final class ConfigCommand extends CommandGroup {
             out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
                     + " port 9777 unless FRENO_URL names another");
         }
-        String open = checked.openAccessWarning();
+        String open = checked.anonymousAccessWarning();
         if (open != null) {
             out().println("note: " + open);
         }
@@ -211,31 +210,31 @@ public final class ConfigCommand extends CommandGroup {
             return "";
         }
         try {
-            ConfigReloadStatus running = GroupResponse.fromJson(
-                            node.client(null).get("/group").fields())
+            ConfigReloadStatus running = GroupMembersResponse.fromJson(
+                            node.createClient(null).get("/group").fields())
                     .configuration();
             List<String> read = running.files();
             if (sources.files().stream()
                     .noneMatch(file -> read.contains(file.toAbsolutePath().toString()))) {
                 return "";
             }
-            long newest = FileStamp.of(sources.files()).values().stream()
-                    .mapToLong(FileStamp::modifiedMillis)
+            long newest = FileFingerprint.of(sources.files()).values().stream()
+                    .mapToLong(FileFingerprint::modifiedMillis)
                     .max()
                     .orElse(0);
             return ReloadMessages.describeUnappliedConfig(running, newest)
-                    + describeChangedVariables(node)
-                    + describeStoreHints(node);
+                    + describeEnvironmentChanges(node)
+                    + fetchStoreConfigHints(node);
         } catch (NoAnswerException e) {
             return "";
         }
     }
 
     /** Returns the running node's hints about its stores as "note:" lines, each preceded by a line break. */
-    private static String describeStoreHints(LocalNodeAddress node) {
+    private static String fetchStoreConfigHints(LocalNodeAddress node) {
         NodeStatus now = new NodeStatus();
         try {
-            now.applyStatusUpdate(node.client(null).get("/now").fields());
+            now.applyStatusUpdate(node.createClient(null).get("/now").fields());
         } catch (NoAnswerException e) {
             return "";
         }
@@ -249,10 +248,10 @@ public final class ConfigCommand extends CommandGroup {
      * Returns a line break and a sentence that names the service's environment variables whose change needs a restart.
      * Empty if there are none, or if the node's environment cannot be read.
      */
-    private static String describeChangedVariables(LocalNodeAddress node) {
+    private static String describeEnvironmentChanges(LocalNodeAddress node) {
         try {
             long process = DebugVarsResponse.fromJson(
-                            node.client(null).get("/debug/vars").fields())
+                            node.createClient(null).get("/debug/vars").fields())
                     .processId();
             String outdated = ConfigFileSupport.variablesChangedSinceStart(process);
             return outdated.isEmpty() ? "" : "\n" + outdated;
@@ -293,18 +292,19 @@ public final class ConfigCommand extends CommandGroup {
             throws InterruptedException {
         Path file = config.path();
         return call(() -> {
-            ConfigSources sources = ConfigFileSupport.sources(file);
+            ConfigSources sources = ConfigFileSupport.configFilesToRead(file);
             LocalNodeAddress own = LocalNodeAddress.of(sources);
             String token = System.getenv(ConnectionFlags.TOKEN);
             String login = token == null || token.isBlank() ? null : "Bearer " + token.strip();
-            NodeClient client = (httpPort == null ? own : own.withPort(httpPort)).client(login);
+            NodeClient client = (httpPort == null ? own : own.withPort(httpPort)).createClient(login);
 
             boolean isNamed = httpPort != null || pid != null;
-            String readError = isNamed ? null : findReadError(sources);
+            String readError = isNamed ? null : findConfigFileError(sources);
             ConfigReloadStatus running = null;
             String unknown = "the node does not report it";
             try {
-                running = GroupResponse.fromJson(fetchReport(client, "/group")).configuration();
+                running = GroupMembersResponse.fromJson(fetchJsonFromNode(client, "/group"))
+                        .configuration();
             } catch (IOException e) {
                 if (pid == null) {
                     throw readError == null ? e : new IOException(readError, e);
@@ -328,15 +328,14 @@ public final class ConfigCommand extends CommandGroup {
                         ConfigFileSupport.printProblemsAndGetConfig(ConfigFileSupport.load(sources, flags), err());
                 return read == null
                         ? EXIT_FAILED
-                        : failWith(
+                        : failWithExitCode(
                                 EXIT_FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
             }
             ConfigReloadStatus after = awaitReload(client, before);
             List<String> refused = after.refused();
             if (!refused.isEmpty()) {
-                throw new IOException(
-                        "the node has refused the configuration, and keeps the previous"
-                                + " one:\n  " + String.join("\n  ", refused));
+                throw new IOException("the node has refused the configuration, and keeps the previous one:\n  "
+                        + String.join("\n  ", refused));
             }
             out().println("reloaded by process " + process + ", whose log tells what has changed");
             String later = ReloadMessages.describePendingRestart(after);
@@ -355,7 +354,7 @@ public final class ConfigCommand extends CommandGroup {
      * Returns the error in a configuration file that keeps freno from reading the node's address. Returns null if there
      * is no error, or if this user only lacks permission to read the file.
      */
-    private static @Nullable String findReadError(ConfigSources sources) {
+    private static @Nullable String findConfigFileError(ConfigSources sources) {
         ConfigProblem found = ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables())
                 .unreadable();
         return found == null || found.isPermissionDenied() ? null : found.toString();
@@ -383,8 +382,8 @@ public final class ConfigCommand extends CommandGroup {
         long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
         while (System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            ConfigReloadStatus now =
-                    GroupResponse.fromJson(fetchReport(client, "/group")).configuration();
+            ConfigReloadStatus now = GroupMembersResponse.fromJson(fetchJsonFromNode(client, "/group"))
+                    .configuration();
             if (now.readAtMillis() != null && now.readAtMillis() != before) {
                 return now;
             }
@@ -399,7 +398,8 @@ public final class ConfigCommand extends CommandGroup {
      * container. Another user's process is accepted, because its command is not visible.
      */
     private static long fetchProcessId(NodeClient client) throws IOException {
-        long id = DebugVarsResponse.fromJson(fetchReport(client, "/debug/vars")).processId();
+        long id = DebugVarsResponse.fromJson(fetchJsonFromNode(client, "/debug/vars"))
+                .processId();
         if (ProcessHandle.of(id)
                 .filter(process -> process.info().command().orElse("java").endsWith("java"))
                 .isEmpty()) {
@@ -410,7 +410,7 @@ public final class ConfigCommand extends CommandGroup {
         return id;
     }
 
-    private static JsonFields fetchReport(NodeClient client, String target) throws IOException {
+    private static JsonFields fetchJsonFromNode(NodeClient client, String target) throws IOException {
         NodeResponse answer;
         try {
             answer = client.get(target);
@@ -420,9 +420,8 @@ public final class ConfigCommand extends CommandGroup {
         return switch (answer.httpStatus()) {
             case 200 -> answer.fields();
             case 401, 403 ->
-                throw new IOException(
-                        "the node requires a login: run this as root or as the node's user, or set $"
-                                + ConnectionFlags.TOKEN + " to a token that may observe");
+                throw new IOException("the node requires a login: run this as root or as the node's user, or set $"
+                        + ConnectionFlags.TOKEN + " to a token that may observe");
             default -> throw new IOException("the node answers: " + answer.message());
         };
     }

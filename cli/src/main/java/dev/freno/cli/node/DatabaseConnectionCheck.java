@@ -5,7 +5,7 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -51,8 +51,9 @@ final class DatabaseConnectionCheck {
         Map<String, String> failures = new TreeMap<>();
         for (HostReading host : store.hosts().stream().flatMap(List::stream).toList()) {
             if (host.reading() instanceof Failure failure) {
-                RefusalAdvice advice =
-                        failure.cause() == null ? RefusalAdvice.of(failure.kind()) : RefusalAdvice.of(failure.cause());
+                RefusalCauseAndRemedy advice = failure.cause() == null
+                        ? RefusalCauseAndRemedy.of(failure.kind())
+                        : RefusalCauseAndRemedy.of(failure.cause());
                 failures.putIfAbsent(
                         host.host().toString(),
                         failure.kind().description() + " (" + failure.detail() + "). " + advice.remedyAsPlainText());

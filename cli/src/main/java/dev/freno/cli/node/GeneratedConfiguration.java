@@ -34,9 +34,9 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
      * variable.
      */
     List<String> remainingSetupSteps() {
-        List<String> notes = new ArrayList<>(database.describeUnconfigurableSettings());
+        List<String> notes = new ArrayList<>(database.describeSettingsUnsupportedInConfig());
         if (!database.url().password().isEmpty()) {
-            notes.add("The file takes the password from the variable " + passwordVariable()
+            notes.add("The file takes the password from the variable " + passwordEnvironmentVariable()
                     + ". For the installed service, set it in /etc/default/freno.");
         }
         return notes;
@@ -50,7 +50,7 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
         Map<String, Object> keys = new LinkedHashMap<>();
         keys.put("User", database.url().user());
         if (!database.url().password().isEmpty()) {
-            keys.put("Password", "${" + passwordVariable() + "}");
+            keys.put("Password", "${" + passwordEnvironmentVariable() + "}");
         }
         TlsSettings tls = database.detectTlsSettings();
         if (tls.mode() != TlsSettings.Mode.DISABLED) {
@@ -68,7 +68,7 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
      * Returns the environment variable for the password: {@code MYSQL_PWD} or {@code PGPASSWORD} if that already holds
      * it, so that the generated file works in the same shell, or else {@code FRENO_DB_PASSWORD}.
      */
-    private String passwordVariable() {
+    private String passwordEnvironmentVariable() {
         String usual = isMySql() ? "MYSQL_PWD" : "PGPASSWORD";
         return database.url().password().equals(environment.get(usual)) ? usual : OWN_VARIABLE;
     }

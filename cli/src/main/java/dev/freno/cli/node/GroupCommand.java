@@ -8,16 +8,16 @@ import dev.freno.cli.request.LocalNodeAddress;
 import dev.freno.server.FrenoServer.SystemTimeSource;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.RaftPeerState;
-import dev.freno.server.group.mysql.BackendInspection;
-import dev.freno.server.group.mysql.BackendReport;
+import dev.freno.server.group.mysql.MySqlBackendInspector;
+import dev.freno.server.group.mysql.MySqlBackendStatus;
 import dev.freno.server.group.raft.GroupChangeException;
 import dev.freno.server.group.raft.RaftAdmin;
-import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.GroupMembersResponse;
 import java.io.IOException;
 import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class GroupCommand extends CommandGroup {
 
     /** An operation on a raft group, which returns whether it succeeded. */
     private interface RaftOperation {
-        boolean applyTo(GroupSettings.Raft group) throws GroupChangeException, GroupStartException;
+        boolean applyTo(NodeGroupSettings.Raft group) throws GroupChangeException, GroupStartException;
     }
 
     @Command(
@@ -43,9 +43,10 @@ public final class GroupCommand extends CommandGroup {
             })
     int status(@Mixin NodeFlags node, @Mixin HelpFlag helpFlag) {
         return run(node, this::printBackendStatus, group -> {
-            GroupResponse response = fetchFromLocalNode(node);
-            RaftGroupReport reportOfNode =
-                    response == null ? null : GroupStatusPrinter.toReport(response, RaftAdmin.configuredMembers(group));
+            GroupMembersResponse response = fetchFromLocalNode(node);
+            RaftGroupReport reportOfNode = response == null
+                    ? null
+                    : GroupStatusPrinter.toRaftGroupReport(response, RaftAdmin.configuredMembers(group));
             RaftGroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
             if (!node.hasConfiguration()
                     && report.nodes().values().stream().allMatch(RaftPeerState.Unreachable.class::isInstance)) {
@@ -62,26 +63,28 @@ public final class GroupCommand extends CommandGroup {
      * Fetches the group's status through the local node, which reaches the other members much faster than a new JVM
      * can. Returns null if that node does not answer, or if the raft flags name another group.
      */
-    static @Nullable GroupResponse fetchFromLocalNode(NodeFlags node) {
+    static @Nullable GroupMembersResponse fetchFromLocalNode(NodeFlags node) {
         if (node.raftBind != null || node.raftNodes != null) {
             return null;
         }
         try {
             LocalNodeAddress own = LocalNodeAddress.of(node.configSources());
-            return own.hasLocalToken() ? GroupResponse.fromJson(own.client(null).fetchJson("/group?look=true")) : null;
+            return own.hasLocalToken()
+                    ? GroupMembersResponse.fromJson(own.createClient(null).fetchJson("/group?look=true"))
+                    : null;
         } catch (IOException unreachable) {
             return null;
         }
     }
 
-    private int printBackendStatus(NodeConfig config, GroupSettings.MySqlBackend backend) {
+    private int printBackendStatus(NodeConfig config, NodeGroupSettings.MySqlBackend backend) {
         try {
             NodeConfig.NodeIdentity identity = config.identity();
-            BackendReport report = BackendInspection.inspect(
+            MySqlBackendStatus report = MySqlBackendInspector.inspect(
                     backend, identity.domain(), identity.shareDomain(), new SystemTimeSource());
             return GroupStatusPrinter.print(report, out(), err()) ? EXIT_OK : EXIT_FAILED;
         } catch (IllegalArgumentException e) {
-            return failWith(EXIT_FAILED, "the MySQL backend cannot be used: " + e.getMessage());
+            return failWithExitCode(EXIT_FAILED, "the MySQL backend cannot be used: " + e.getMessage());
         }
     }
 
@@ -95,7 +98,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, description = "Raft address of the node.") String address,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::rejectForMySqlBackend, group -> {
+        return run(node, this::failAsUnsupportedWithMySqlBackend, group -> {
             RaftAdmin.of(group).addMember(address, this::printProgress);
             return true;
         });
@@ -112,7 +115,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, description = "Raft address of the member.") String address,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::rejectForMySqlBackend, group -> {
+        return run(node, this::failAsUnsupportedWithMySqlBackend, group -> {
             RaftAdmin.of(group).removeMember(address, this::printProgress);
             return true;
         });
@@ -127,7 +130,7 @@ public final class GroupCommand extends CommandGroup {
             @Parameters(paramLabel = LABEL, arity = "0..1", description = "The next leader (default: any).") @Nullable String target,
             @Mixin NodeFlags node,
             @Mixin HelpFlag helpFlag) {
-        return run(node, this::rejectForMySqlBackend, group -> {
+        return run(node, this::failAsUnsupportedWithMySqlBackend, group -> {
             RaftAdmin.of(group).transferLeadership(target, this::printProgress);
             return true;
         });
@@ -143,8 +146,8 @@ public final class GroupCommand extends CommandGroup {
         return EXIT_OK;
     }
 
-    private int rejectForMySqlBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
-        return failWith(
+    private int failAsUnsupportedWithMySqlBackend(NodeConfig config, NodeGroupSettings.MySqlBackend backend) {
+        return failWithExitCode(
                 EXIT_FAILED,
                 "with a MySQL backend there are no members to change: a node takes part as soon as it is configured with"
                         + " BackendMySQLHost " + backend.host() + " and started, and leaves when it is stopped");
@@ -152,7 +155,7 @@ public final class GroupCommand extends CommandGroup {
 
     private int run(
             NodeFlags node,
-            ToIntBiFunction<NodeConfig, GroupSettings.MySqlBackend> withBackend,
+            ToIntBiFunction<NodeConfig, NodeGroupSettings.MySqlBackend> withBackend,
             RaftOperation withRaft) {
         LogLevels.logErrorsOnly();
         FlagOverrides overrides = new FlagOverrides(null, null, node.raftBind, node.raftNodes, false);
@@ -163,12 +166,12 @@ public final class GroupCommand extends CommandGroup {
         }
         try {
             return switch (config.group()) {
-                case GroupSettings.Raft raft -> withRaft.applyTo(raft) ? EXIT_OK : EXIT_FAILED;
-                case GroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
-                case GroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
+                case NodeGroupSettings.Raft raft -> withRaft.applyTo(raft) ? EXIT_OK : EXIT_FAILED;
+                case NodeGroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
+                case NodeGroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
             };
         } catch (GroupStartException | GroupChangeException e) {
-            return failWith(EXIT_FAILED, String.valueOf(e.getMessage()));
+            return failWithExitCode(EXIT_FAILED, String.valueOf(e.getMessage()));
         }
     }
 

@@ -5,10 +5,10 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.RaftPeerState;
-import dev.freno.server.group.mysql.BackendReport;
-import dev.freno.server.responses.GroupResponse;
-import dev.freno.server.responses.GroupResponse.RaftPeerEntry;
-import dev.freno.server.responses.GroupResponse.RaftState;
+import dev.freno.server.group.mysql.MySqlBackendStatus;
+import dev.freno.server.responses.GroupMembersResponse;
+import dev.freno.server.responses.GroupMembersResponse.RaftPeerEntry;
+import dev.freno.server.responses.GroupMembersResponse.RaftState;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class GroupStatusPrinter {
     /**
      * Converts a node's {@code /group} response. Returns null if the response has no raft states, as from an old node.
      */
-    static @Nullable RaftGroupReport toReport(GroupResponse response, List<InstanceKey> configured) {
+    static @Nullable RaftGroupReport toRaftGroupReport(GroupMembersResponse response, List<InstanceKey> configured) {
         if (response.raftPeers() == null) {
             return null;
         }
@@ -145,9 +145,9 @@ public final class GroupStatusPrinter {
         return nodes.stream().map(InstanceKey::toString).collect(Collectors.joining(", ", "[", "]"));
     }
 
-    public static boolean print(BackendReport report, PrintWriter out, PrintWriter err) {
+    public static boolean print(MySqlBackendStatus report, PrintWriter out, PrintWriter err) {
         Table table = new Table("DOMAIN", "NODE", "STATE", "SEEN");
-        for (BackendReport.Lease lease : report.leases()) {
+        for (MySqlBackendStatus.Lease lease : report.leases()) {
             if (lease.holder().isEmpty()) {
                 table.addRow(lease.domain(), "-", "no leader", "-");
             } else {
@@ -155,7 +155,7 @@ public final class GroupStatusPrinter {
                 table.addRow(lease.domain(), lease.holder(), state, lease.ageSeconds() + " s ago");
             }
         }
-        for (BackendReport.NodeHeartbeat service : report.services()) {
+        for (MySqlBackendStatus.NodeHeartbeat service : report.services()) {
             boolean isHolder = report.leases().stream()
                     .anyMatch(lease -> lease.domain().equals(service.domain())
                             && lease.holder().equals(service.serviceId()));

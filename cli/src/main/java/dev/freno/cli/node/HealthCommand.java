@@ -4,7 +4,7 @@ import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.status.ReloadMessages;
-import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.GroupMembersResponse;
 import picocli.CommandLine.Command;
 
 /** {@code freno health}: a liveness probe for machines without curl or another HTTP client, such as containers. */
@@ -16,11 +16,12 @@ public final class HealthCommand extends NodeCommand {
     protected int run(NodeClient node) throws NoAnswerException {
         int status = node.status("/lb-check");
         if (status != 200) {
-            return failWith(EXIT_FAILED, "/lb-check is answered with " + status);
+            return failWithExitCode(EXIT_FAILED, "/lb-check is answered with " + status);
         }
         String notInForce = "";
         try {
-            GroupResponse group = GroupResponse.fromJson(node.get("/group").fields());
+            GroupMembersResponse group =
+                    GroupMembersResponse.fromJson(node.get("/group").fields());
             group.warnings().forEach(warning -> out().println(warning + "."));
             notInForce = ReloadMessages.summaryLine(group.configuration());
         } catch (NoAnswerException unsupported) {

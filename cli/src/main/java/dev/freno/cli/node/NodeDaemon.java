@@ -6,8 +6,8 @@ import dev.freno.server.BuildInfo;
 import dev.freno.server.ConfigReloader;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.FrenoServer.StartException;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
@@ -48,7 +48,7 @@ final class NodeDaemon {
     /** Runs the node like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
     int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReloader> onStart) {
         LOG.info("starting {}", BuildInfo.read());
-        if (config.group() instanceof GroupSettings.Raft raft) {
+        if (config.group() instanceof NodeGroupSettings.Raft raft) {
             LOG.info("the rules are kept in {}", raft.dataDir());
         }
         HeapTrimmer.start();

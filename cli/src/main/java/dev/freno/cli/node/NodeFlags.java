@@ -44,6 +44,6 @@ final class NodeFlags {
     }
 
     ConfigSources configSources() {
-        return ConfigFileSupport.sources(config);
+        return ConfigFileSupport.configFilesToRead(config);
     }
 }

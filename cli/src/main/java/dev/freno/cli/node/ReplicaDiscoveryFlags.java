@@ -62,13 +62,13 @@ final class ReplicaDiscoveryFlags {
      * @throws ParameterException if a flag that needs {@code --database} is given without it
      */
     boolean hasDatabaseFlag(CommandLine line, String... dependent) {
-        if (!address.isGiven()) {
+        if (!address.isDatabaseSpecified()) {
             rejectFlags(
                     line,
                     Stream.concat(Stream.of("--max-lag", "--replica", "--ignore"), Stream.of(dependent)),
                     "only with --database; otherwise the configuration decides that");
         }
-        return address.isGiven();
+        return address.isDatabaseSpecified();
     }
 
     /** Rejects the command line with this reason if it contains any of these flags. */
@@ -97,7 +97,7 @@ final class ReplicaDiscoveryFlags {
                     .map(host -> ReplicaFlag.parseServer(host, kind))
                     .toList();
             ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
-            Database database = address.logInToMonitor(replicas);
+            Database database = address.logInForMonitoring(replicas);
             DiscoveredDatabase store = DiscoveredDatabase.discover(database, new Options(maxLag, named, ignored));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();

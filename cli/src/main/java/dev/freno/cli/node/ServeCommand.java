@@ -53,10 +53,10 @@ public final class ServeCommand extends FrenoCommand {
     @Override
     protected int run() throws IOException {
         CommandLine line = spec.commandLine();
-        return database.hasDatabaseFlag(line, "--http-host") ? serveDatabase(line) : flags.serve(line);
+        return database.hasDatabaseFlag(line, "--http-host") ? serveSingleDatabase(line) : flags.serve(line);
     }
 
-    private int serveDatabase(CommandLine line) throws IOException {
+    private int serveSingleDatabase(CommandLine line) throws IOException {
         ReplicaDiscoveryFlags.rejectFlags(
                 line,
                 Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
@@ -152,7 +152,8 @@ public final class ServeCommand extends FrenoCommand {
             if (configuration == null) {
                 return EXIT_FAILED;
             }
-            String refusal = ServiceUser.checkDataOwner(configuration.group(), System.getProperty("user.name", ""));
+            String refusal =
+                    ServiceUser.checkDataDirectoryOwner(configuration.group(), System.getProperty("user.name", ""));
             if (refusal != null) {
                 line.getErr().println("error: " + refusal);
                 return EXIT_FAILED;

@@ -2,9 +2,9 @@ package dev.freno.cli.node;
 
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.StoreConfig;
 import java.io.File;
 import java.io.IOException;
@@ -118,8 +118,8 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     /**
      * Returns an error message if root is about to run a node on another user's raft data directory; otherwise null.
      */
-    static @Nullable String checkDataOwner(GroupSettings group, String user) {
-        if (!user.equals(ROOT) || !(group instanceof GroupSettings.Raft raft)) {
+    static @Nullable String checkDataDirectoryOwner(NodeGroupSettings group, String user) {
+        if (!user.equals(ROOT) || !(group instanceof NodeGroupSettings.Raft raft)) {
             return null;
         }
         Path lock = raft.dataDir().resolve("freno.lock");
@@ -156,19 +156,19 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         if (web != null) {
             read.addAll(Arrays.asList(web.certificate(), web.key(), web.clientCa()));
         }
-        if (config.group() instanceof GroupSettings.Raft raft && raft.tls() != null) {
+        if (config.group() instanceof NodeGroupSettings.Raft raft && raft.tls() != null) {
             read.addAll(List.of(
                     raft.tls().certificate(), raft.tls().key(), raft.tls().ca()));
         }
-        if (config.group() instanceof GroupSettings.MySqlBackend backend) {
+        if (config.group() instanceof NodeGroupSettings.MySqlBackend backend) {
             read.add(backend.tls().trustedCaFile());
         }
         for (StoreConfig store : config.stores()) {
-            read.addAll(store.kind().files());
-            read.addAll(store.source().files());
+            read.addAll(store.kind().referencedFiles());
+            read.addAll(store.source().referencedFiles());
         }
         List<Path> written = config.features().stream()
-                .flatMap(feature -> feature.writtenFiles().stream())
+                .flatMap(feature -> feature.outputFiles().stream())
                 .toList();
         try {
             List<String> problems =

@@ -50,7 +50,8 @@ public record SingleDatabaseNode(NodeConfig node, DiscoveredDatabase database, C
                 database.storeKey()));
         database.warnings().forEach(print);
         database.startTrackingReplicas(
-                host -> server.rules().isHostSkipped(host, database.storeKey().name(), System.currentTimeMillis()),
+                host -> server.activeThrottleRules()
+                        .isHostSkipped(host, database.storeKey().name(), System.currentTimeMillis()),
                 reload::reloadNow,
                 print);
     }

@@ -125,9 +125,9 @@ public final class ConnectionFlags {
         if (config != null && !Files.isReadable(config)) {
             throw new IllegalArgumentException("--config: cannot read " + config);
         }
-        LocalNodeAddress own = LocalNodeAddress.of(ConfigFileSupport.sources(config));
+        LocalNodeAddress own = LocalNodeAddress.of(ConfigFileSupport.configFilesToRead(config));
         String login = authorization(null);
-        return authorities == null ? own.client(login) : own.client(login, tlsConfigurer());
+        return authorities == null ? own.createClient(login) : own.createClient(login, tlsConfigurer());
     }
 
     private URI parseUrl(String text) {

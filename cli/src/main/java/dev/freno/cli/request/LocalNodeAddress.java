@@ -1,10 +1,10 @@
 package dev.freno.cli.request;
 
 import dev.freno.cli.command.ConfigFileSupport;
-import dev.freno.server.access.LocalAccessFile;
+import dev.freno.server.access.LocalLoginFile;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.LocalSettings;
+import dev.freno.server.config.ConfigLoader.LocalNodeSettings;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.PemFiles;
@@ -47,9 +47,9 @@ public record LocalNodeAddress(
     private static final String STATE_DIRECTORY_IN_HOME = ".local/state/freno";
 
     public static LocalNodeAddress of(ConfigSources sources) {
-        LocalSettings settings = ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables());
+        LocalNodeSettings settings = ConfigLoader.loadLocalSettings(sources, ConfigFileSupport.environmentVariables());
         Path directory = settings.dataDirectory();
-        LocalAccessFile access = directory == null ? null : readLocalAccess(directory);
+        LocalLoginFile access = directory == null ? null : readLocalAccessFile(directory);
         if (access != null && isLocalUrl(access.url())) {
             return new LocalNodeAddress(
                     List.of(access.url()), ", where it has last listened", access.token(), settings.web());
@@ -66,9 +66,9 @@ public record LocalNodeAddress(
                 : atDefaultPorts(settings.file() + " names " + url + ", which is not on this machine");
     }
 
-    private static @Nullable LocalAccessFile readLocalAccess(Path directory) {
-        LocalAccessFile access = LocalAccessFile.read(directory);
-        return access == null ? LocalAccessFile.read(directory.resolve(STATE_DIRECTORY_IN_HOME)) : access;
+    private static @Nullable LocalLoginFile readLocalAccessFile(Path directory) {
+        LocalLoginFile access = LocalLoginFile.read(directory);
+        return access == null ? LocalLoginFile.read(directory.resolve(STATE_DIRECTORY_IN_HOME)) : access;
     }
 
     private static LocalNodeAddress atDefaultPorts(String why) {
@@ -107,12 +107,12 @@ public record LocalNodeAddress(
      *
      * @param authorization the {@code Authorization} header; null to use the node's local token, if there is one
      */
-    public NodeClient client(@Nullable String authorization) {
-        return client(authorization, trustOwnCertificate(web.tls()));
+    public NodeClient createClient(@Nullable String authorization) {
+        return createClient(authorization, trustOwnCertificate(web.tls()));
     }
 
     /** Creates a client for the local node with custom TLS settings, such as those of {@code --ca-file}. */
-    NodeClient client(@Nullable String authorization, Consumer<HttpsURLConnection> tls) {
+    NodeClient createClient(@Nullable String authorization, Consumer<HttpsURLConnection> tls) {
         String own = token == null ? null : "Bearer " + token;
         return new NodeClient(urls, authorization == null ? own : authorization, tls, origin);
     }

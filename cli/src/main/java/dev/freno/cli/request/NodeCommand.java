@@ -31,11 +31,11 @@ public abstract class NodeCommand extends FrenoCommand {
         try {
             return run(server.createClient(spec.commandLine()));
         } catch (NoAnswerException e) {
-            return failWith(EXIT_NO_ANSWER, e.getMessage() + adviceIfUnreachable());
+            return failWithExitCode(EXIT_NO_ANSWER, e.getMessage() + adviceIfUnreachable());
         } catch (RefusedException e) {
-            return failWith(exitCodeFor(e.answer()), describeRefusal(e.answer()));
+            return failWithExitCode(exitCodeFor(e.answer()), describeRefusal(e.answer()));
         } catch (NodeRequest.InvalidNameException e) {
-            return failWith(EXIT_USAGE, String.valueOf(e.getMessage()));
+            return failWithExitCode(EXIT_USAGE, String.valueOf(e.getMessage()));
         }
     }
 
@@ -47,7 +47,7 @@ public abstract class NodeCommand extends FrenoCommand {
     }
 
     /** Returns a client for a second node, whose URL comes from a flag such as {@code --with} or {@code --from}. */
-    protected final NodeClient clientForOtherNode(String flag, String url) {
+    protected final NodeClient createClientForSecondNode(String flag, String url) {
         return server.createClientForUrl(spec.commandLine(), flag, url);
     }
 
@@ -113,7 +113,7 @@ public abstract class NodeCommand extends FrenoCommand {
         protected void printExtraOutput(NodeClient node, PrintWriter out) throws NoAnswerException {}
 
         /** Whether the node's answer contains the requested data, and not just an error message. */
-        protected boolean hasPrintableResult(NodeResponse answer) {
+        protected boolean responseContainsData(NodeResponse answer) {
             return answer.httpStatus() == 200;
         }
 
@@ -123,7 +123,7 @@ public abstract class NodeCommand extends FrenoCommand {
             NodeResponse answer = node.sendRequest(target.method, target.toString(), Duration.ZERO);
             if (json) {
                 unfilteredStdout().print(answer.body());
-            } else if (hasPrintableResult(answer)) {
+            } else if (responseContainsData(answer)) {
                 printAnswer(answer.fields(), out());
                 printExtraOutput(node, out());
             } else {

@@ -27,10 +27,10 @@ public final class ListRulesCommand extends SingleRequestCommand {
             String refused = ratio == null ? "" : DisplayFormat.formatPercent(ratio);
             apps.addRow(
                     rule.name(),
-                    storeOf(rule),
+                    storeNameOfRule(rule),
                     refused,
                     formatExpiry(rule),
-                    authorOf(rule),
+                    authorOfRule(rule),
                     DisplayFormat.nullToEmpty(rule.reason()));
         }
         apps.print(out, "No app is throttled.");
@@ -38,16 +38,16 @@ public final class ListRulesCommand extends SingleRequestCommand {
         Table hosts = new Table("SKIPPED HOST", "UNTIL", "BY", "REASON");
         rules.skippedHosts()
                 .forEach(rule -> hosts.addRow(
-                        rule.name(), formatExpiry(rule), authorOf(rule), DisplayFormat.nullToEmpty(rule.reason())));
+                        rule.name(), formatExpiry(rule), authorOfRule(rule), DisplayFormat.nullToEmpty(rule.reason())));
         hosts.print(out, "No host is skipped.");
         out.println();
         Table exempt = new Table("EXEMPT APP", "STORE", "UNTIL", "BY", "REASON");
         rules.exemptions()
                 .forEach(rule -> exempt.addRow(
                         rule.name(),
-                        storeOf(rule),
+                        storeNameOfRule(rule),
                         formatExpiry(rule),
-                        authorOf(rule),
+                        authorOfRule(rule),
                         DisplayFormat.nullToEmpty(rule.reason())));
         exempt.print(out, "No app is exempt.");
     }
@@ -59,11 +59,11 @@ public final class ListRulesCommand extends SingleRequestCommand {
                 : DisplayFormat.localTime(DisplayFormat.parseEpochMillis(end));
     }
 
-    private static String authorOf(RuleEntry rule) {
+    private static String authorOfRule(RuleEntry rule) {
         return rule.by() == null ? DisplayFormat.nullToEmpty(rule.from()) : rule.by();
     }
 
-    private static String storeOf(RuleEntry rule) {
+    private static String storeNameOfRule(RuleEntry rule) {
         return rule.store() == null ? "all" : rule.store();
     }
 }

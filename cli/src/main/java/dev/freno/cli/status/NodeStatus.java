@@ -6,11 +6,11 @@ import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ActiveRuleEntry;
 import dev.freno.server.responses.ConfigReloadStatus;
-import dev.freno.server.responses.EventLine;
-import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.EventJson;
+import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
 import dev.freno.server.responses.StoreStatus;
-import dev.freno.server.responses.StoreStatus.HostRow;
+import dev.freno.server.responses.StoreStatus.HostStatusRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
 public final class NodeStatus {
     private static final int MAX_EVENTS = 50;
 
-    private final NavigableMap<String, DisplayedStore> stores = new TreeMap<>();
+    private final NavigableMap<String, StoreStatusView> stores = new TreeMap<>();
     private long nowMillis;
     private NodeSummary node = NodeSummary.UNKNOWN;
     private List<ActiveRuleEntry> throttles = List.of();
     private List<ActiveRuleEntry> exemptions = List.of();
     private List<ActiveRuleEntry> skippedHosts = List.of();
-    private List<EventLine> events = List.of();
+    private List<EventJson> events = List.of();
 
     /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link TextSanitizer}. */
     public void applyStatusUpdate(JsonFields message) {
-        LiveUpdate update = LiveUpdate.fromJson(message.sanitize());
+        LiveStatusUpdate update = LiveStatusUpdate.fromJson(message.sanitize());
         if (update.isFullSnapshot()) {
             stores.clear();
             events = List.of();
@@ -50,16 +50,16 @@ public final class NodeStatus {
         skippedHosts = Objects.requireNonNullElse(update.skippedHosts(), skippedHosts);
         update.removedStores().forEach(stores::remove);
         update.stores()
-                .forEach(store -> stores.merge(store.name(), DisplayedStore.of(store), DisplayedStore::mergeUpdate));
+                .forEach(store -> stores.merge(store.name(), StoreStatusView.of(store), StoreStatusView::mergeUpdate));
         events = Stream.concat(update.events().stream(), events.stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
 
     /** Returns the stores sorted by name, with those that refuse writes first. */
-    public List<DisplayedStore> stores() {
-        List<DisplayedStore> all = new ArrayList<>(stores.values());
-        all.sort(Comparator.comparing(DisplayedStore::acceptsWrites));
+    public List<StoreStatusView> stores() {
+        List<StoreStatusView> all = new ArrayList<>(stores.values());
+        all.sort(Comparator.comparing(StoreStatusView::acceptsWrites));
         return all;
     }
 
@@ -71,7 +71,7 @@ public final class NodeStatus {
      * Returns the WRITES column: whether the store accepts writes, or for how long it has refused them. Without a
      * leader, no store accepts writes.
      */
-    String describeWriteAvailability(DisplayedStore store) {
+    String describeWriteAvailability(StoreStatusView store) {
         if (store.acceptsWrites()) {
             return hasLeader() ? "takes" : "no leader";
         }
@@ -80,7 +80,7 @@ public final class NodeStatus {
     }
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
-    String headline() {
+    String summaryLine() {
         long refusing =
                 stores.values().stream().filter(store -> !store.acceptsWrites()).count();
         int count = stores.size();
@@ -101,7 +101,7 @@ public final class NodeStatus {
     }
 
     /** Returns the node's report on whether its configuration files are applied, for {@link ReloadMessages}. */
-    ConfigReloadStatus reloadReport() {
+    ConfigReloadStatus configReloadStatus() {
         return node.configuration();
     }
 
@@ -110,7 +110,7 @@ public final class NodeStatus {
     }
 
     /** Formats an event as one line with its time, text, author and reason. */
-    static String formatEvent(EventLine event) {
+    static String formatEvent(EventJson event) {
         String text = DisplayFormat.nullToEmpty(event.text());
         String author = event.by() == null ? DisplayFormat.nullToEmpty(event.from()) : event.by();
         return DisplayFormat.localTime(DisplayFormat.parseEpochMillis(event.at())) + "  "
@@ -148,7 +148,7 @@ public final class NodeStatus {
     }
 
     /** Returns the node's recent events, newest first. */
-    List<EventLine> events() {
+    List<EventJson> events() {
         return events;
     }
 
@@ -164,32 +164,32 @@ public final class NodeStatus {
      * @param loadHistory the highest load in each 5-second step, by the step's end in epoch milliseconds; null if a
      *     value was missing
      */
-    public record DisplayedStore(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
+    public record StoreStatusView(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
         private static final long STEP_MILLIS = 5_000;
         private static final int MAX_HISTORY_STEPS = 180;
         private static final int MAX_LISTED_APPS = 3;
         private static final String CHART_BARS = "▁▂▃▄▅▆";
 
-        static DisplayedStore of(StoreStatus status) {
+        static StoreStatusView of(StoreStatus status) {
             NavigableMap<Long, @Nullable Double> loadHistory = new TreeMap<>();
             List<@Nullable Double> loads = status.recentLoads().loads();
             Long end = status.recentLoads().endMillis();
             for (int i = 0; i < loads.size() && end != null; i++) {
                 loadHistory.put(end - (loads.size() - 1 - i) * STEP_MILLIS, loads.get(i));
             }
-            return new DisplayedStore(status, loadHistory);
+            return new StoreStatusView(status, loadHistory);
         }
 
         /**
          * Merges a newer report of the store into this one. An update carries only the new part of the load history.
          */
-        DisplayedStore mergeUpdate(DisplayedStore newer) {
+        StoreStatusView mergeUpdate(StoreStatusView newer) {
             NavigableMap<Long, @Nullable Double> all = new TreeMap<>(loadHistory);
             all.putAll(newer.loadHistory);
             while (all.size() > MAX_HISTORY_STEPS) {
                 all.pollFirstEntry();
             }
-            return new DisplayedStore(newer.status, all);
+            return new StoreStatusView(newer.status, all);
         }
 
         public String name() {
@@ -223,13 +223,13 @@ public final class NodeStatus {
             long end = loadHistory.isEmpty() ? 0 : loadHistory.lastKey();
             long span = MAX_HISTORY_STEPS * STEP_MILLIS / columns;
             for (long from = end - columns * span; from < end; from += span) {
-                chart.append(chartSymbol(
+                chart.append(sparklineCharacter(
                         loadHistory.subMap(from, false, from + span, true).values()));
             }
             return chart.toString();
         }
 
-        private static char chartSymbol(Collection<@Nullable Double> loads) {
+        private static char sparklineCharacter(Collection<@Nullable Double> loads) {
             double worst = 0;
             for (Double load : loads) {
                 if (load == null) {
@@ -269,7 +269,7 @@ public final class NodeStatus {
             String detail = status.hosts().stream()
                     .filter(row -> row.name().equals(host))
                     .findFirst()
-                    .map(HostRow::detail)
+                    .map(HostStatusRow::detail)
                     .orElse("");
             return cause.isEmpty() ? status.message() : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
         }

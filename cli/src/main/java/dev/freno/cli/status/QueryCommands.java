@@ -8,16 +8,16 @@ import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.responses.EventLine;
+import dev.freno.server.responses.EventJson;
 import dev.freno.server.responses.EventsResponse;
-import dev.freno.server.responses.ExplainResponse;
+import dev.freno.server.responses.ExplainCheckResponse;
 import dev.freno.server.responses.LastAppCheck;
 import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.responses.StoreStatus;
-import dev.freno.server.responses.StoreStatus.HostRow;
-import dev.freno.server.responses.StoreStatus.OtherHostRow;
-import dev.freno.server.responses.WaitingAppsResponse;
-import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
+import dev.freno.server.responses.StoreStatus.HostStatusRow;
+import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
+import dev.freno.server.responses.ThrottledAppsHistoryResponse;
+import dev.freno.server.responses.ThrottledAppsHistoryResponse.ThrottledAppEntry;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class QueryCommands {
 
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
-            ExplainResponse explanation = ExplainResponse.fromJson(answer);
+            ExplainCheckResponse explanation = ExplainCheckResponse.fromJson(answer);
             out.println(DisplayFormat.localizeTimestamps(explanation.text()));
             if (explanation.advice() != null) {
                 out.println("What to do: " + explanation.advice());
@@ -87,8 +87,8 @@ public final class QueryCommands {
         protected void printAnswer(JsonFields answer, PrintWriter out) {
             NodeStatus nodeStatus = new NodeStatus();
             nodeStatus.applyStatusUpdate(answer);
-            out.println(nodeStatus.headline() + ".");
-            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.reloadReport());
+            out.println(nodeStatus.summaryLine() + ".");
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
             if (!reloadWarning.isEmpty()) {
                 out.println(reloadWarning + ".");
             }
@@ -104,7 +104,7 @@ public final class QueryCommands {
                 return;
             }
             Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
-            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
+            for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
                 table.addRow(
                         store.name(),
                         nodeStatus.describeWriteAvailability(store),
@@ -116,7 +116,7 @@ public final class QueryCommands {
             }
             out.println();
             table.print(out);
-            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
+            for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
                 String hint = DisplayFormat.nullToEmpty(store.status().hint());
                 if (!hint.isEmpty()) {
                     out.println(store.name() + ": " + hint + ".");
@@ -134,19 +134,19 @@ public final class QueryCommands {
          */
         @Override
         protected void printExtraOutput(NodeClient node, PrintWriter out) {
-            WaitingAppsResponse lastHour;
+            ThrottledAppsHistoryResponse lastHour;
             try {
-                lastHour = WaitingAppsResponse.fromJson(
+                lastHour = ThrottledAppsHistoryResponse.fromJson(
                         node.get("/history/apps?from=-1h").fields());
             } catch (NoAnswerException unsupported) {
                 return;
             }
-            List<WaitingApp> waitingApps = lastHour.apps();
+            List<ThrottledAppEntry> waitingApps = lastHour.apps();
             if (waitingApps.isEmpty()) {
                 return;
             }
             Table table = new Table("HELD IN THE LAST HOUR", "STORE", "SHARE", "TIME", "AT A STRETCH", "CAUSE");
-            for (WaitingApp app : waitingApps.subList(0, Math.min(MAX_LISTED_APPS, waitingApps.size()))) {
+            for (ThrottledAppEntry app : waitingApps.subList(0, Math.min(MAX_LISTED_APPS, waitingApps.size()))) {
                 table.addRow(
                         app.app(),
                         CheckFlags.displayName(app.store()),
@@ -167,18 +167,18 @@ public final class QueryCommands {
                     .filter(missing -> !missing.why().equals(MissingTimeRange.NOT_RECORDED))
                     .map(missing -> missing.node() + " " + missing.why())
                     .distinct()
-                    .forEach(gap -> err().println("warning: " + gap + ": the times for which apps were held"
-                            + " may be too high"));
+                    .forEach(gap ->
+                            err().println("warning: " + gap + ": the times for which apps were held may be too high"));
         }
 
-        private static void printHosts(List<NodeStatus.DisplayedStore> stores, PrintWriter out) {
+        private static void printHosts(List<NodeStatus.StoreStatusView> stores, PrintWriter out) {
             Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
-            for (NodeStatus.DisplayedStore store : stores) {
+            for (NodeStatus.StoreStatusView store : stores) {
                 StoreStatus status = store.status();
                 status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
                 if (status.otherHosts() != null) {
                     // Replication slots and other consumers of the primary have their own metrics and units.
-                    for (OtherHostRow other : status.otherHosts()) {
+                    for (SecondaryMetricHostRow other : status.otherHosts()) {
                         addHostRow(table, store, other.host(), other.unit());
                     }
                 }
@@ -187,7 +187,7 @@ public final class QueryCommands {
         }
 
         private static void addHostRow(
-                Table table, NodeStatus.DisplayedStore store, HostRow host, @Nullable String unit) {
+                Table table, NodeStatus.StoreStatusView store, HostStatusRow host, @Nullable String unit) {
             String failure = DisplayFormat.nullToEmpty(host.failure());
             String exclusion = DisplayFormat.nullToEmpty(host.exclusion())
                     .toLowerCase(Locale.ROOT)
@@ -238,7 +238,7 @@ public final class QueryCommands {
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
             EventsResponse response = EventsResponse.fromJson(answer);
-            List<EventLine> events = response.events().reversed();
+            List<EventJson> events = response.events().reversed();
             events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
             if (events.isEmpty()) {
                 out.println("Nothing happened within " + DisplayFormat.formatDuration(since.toMillis()) + ".");
@@ -266,11 +266,11 @@ public final class QueryCommands {
         @Override
         protected void printAnswer(JsonFields answer, PrintWriter out) {
             List<String> names = new ArrayList<>(answer.keySet());
-            names.sort(Comparator.comparingLong(name -> -lastCheckSeconds(answer, name)));
+            names.sort(Comparator.comparingLong(name -> -lastCheckEpochSeconds(answer, name)));
             Table table = new Table("APP", "FROM", "LAST ASKED");
             for (String name : names) {
                 int slash = name.lastIndexOf('/');
-                String time = DisplayFormat.localTime(lastCheckSeconds(answer, name) * 1_000);
+                String time = DisplayFormat.localTime(lastCheckEpochSeconds(answer, name) * 1_000);
                 table.addRow(name.substring(0, slash), name.substring(slash + 1), time);
             }
             table.print(out, "No app is known to have asked.");
@@ -296,7 +296,7 @@ public final class QueryCommands {
             }
         }
 
-        private static long lastCheckSeconds(JsonFields answer, String name) {
+        private static long lastCheckEpochSeconds(JsonFields answer, String name) {
             return LastAppCheck.fromJson(answer.getObject(name)).checkedAtEpoch();
         }
     }

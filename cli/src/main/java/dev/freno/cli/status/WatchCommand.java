@@ -112,7 +112,7 @@ public final class WatchCommand extends NodeCommand {
                 terminal.redraw(renderScreen(nodeStatus, staleNotice));
             } else if (disconnectReason == null && nodeStatus.hasLeader()) {
                 lastPrinted.remove("");
-                for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
+                for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
                     String waiting = store.describeWaitingApps().isEmpty()
                             ? ""
                             : " Waiting: " + store.describeWaitingApps() + ".";
@@ -123,7 +123,7 @@ public final class WatchCommand extends NodeCommand {
                     }
                 }
             } else {
-                String why = disconnectReason == null ? nodeStatus.headline() : staleNotice;
+                String why = disconnectReason == null ? nodeStatus.summaryLine() : staleNotice;
                 if (!why.equals(lastPrinted.get(""))) {
                     terminal.printLine(
                             disconnectReason == null
@@ -145,10 +145,10 @@ public final class WatchCommand extends NodeCommand {
             List<String> lines = new ArrayList<>();
             lines.add(
                     staleNotice.isEmpty()
-                            ? terminal.colourize(Colour.BOLD, nodeStatus.headline()) + "  "
+                            ? terminal.colourize(Colour.BOLD, nodeStatus.summaryLine()) + "  "
                                     + terminal.colourize(Colour.GREY, DisplayFormat.localTime(nodeStatus.nowMillis()))
                             : terminal.colourize(Colour.YELLOW, staleNotice));
-            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.reloadReport());
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
             if (!reloadWarning.isEmpty()) {
                 lines.add(terminal.colourize(Colour.YELLOW, reloadWarning));
             }
@@ -157,11 +157,11 @@ public final class WatchCommand extends NodeCommand {
             List<String> rules = nodeStatus.describeRules();
             int ruleLines = Math.min(rules.size(), Math.max(1, availableRows / 4));
             int storeLines = Math.max(2, availableRows - (ruleLines == 0 ? 0 : ruleLines + 1));
-            addTruncatedLines(
+            addLinesUpToLimit(
                     lines, renderStores(nodeStatus, window.columns() >= MIN_COLUMNS_FOR_CAUSE), storeLines, "stores");
             if (!rules.isEmpty()) {
                 lines.add("");
-                addTruncatedLines(lines, rules, ruleLines, "rules");
+                addLinesUpToLimit(lines, rules, ruleLines, "rules");
             }
             int remainingRows = window.rows() - lines.size() - 2;
             if (remainingRows > 0 && !nodeStatus.events().isEmpty()) {
@@ -173,7 +173,7 @@ public final class WatchCommand extends NodeCommand {
             return lines;
         }
 
-        private static void addTruncatedLines(List<String> lines, List<String> all, int maxLines, String itemsName) {
+        private static void addLinesUpToLimit(List<String> lines, List<String> all, int maxLines, String itemsName) {
             if (all.size() <= maxLines) {
                 lines.addAll(all);
             } else {
@@ -185,7 +185,7 @@ public final class WatchCommand extends NodeCommand {
         private List<String> renderStores(NodeStatus nodeStatus, boolean showsCause) {
             Table table =
                     new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", showsCause ? "BECAUSE OF" : "");
-            for (NodeStatus.DisplayedStore store : nodeStatus.stores()) {
+            for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
                 table.addRow(
                         Terminal.truncateWithEllipsis(store.name(), NAME_COLUMNS),
                         nodeStatus.describeWriteAvailability(store),

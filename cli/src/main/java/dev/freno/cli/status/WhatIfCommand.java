@@ -9,8 +9,8 @@ import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingTimeRange;
-import dev.freno.server.responses.WhatIfResponse;
-import dev.freno.server.responses.WhatIfResponse.SimulatedApp;
+import dev.freno.server.responses.ThresholdSimulationResponse;
+import dev.freno.server.responses.ThresholdSimulationResponse.SimulatedApp;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
@@ -133,7 +133,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
 
     @Override
     protected void printAnswer(JsonFields answer, PrintWriter out) {
-        WhatIfResponse result = WhatIfResponse.fromJson(answer);
+        ThresholdSimulationResponse result = ThresholdSimulationResponse.fromJson(answer);
         long fromMillis = DisplayFormat.parseEpochMillis(result.from());
         String unit = DisplayFormat.nullToEmpty(result.unit());
         Double recordedThreshold = result.recordedThreshold();
@@ -149,7 +149,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
         if (result.apps().isEmpty()) {
             out.println(result.text());
         } else {
-            printApps(result.apps(), out);
+            printSimulatedWaitsPerApp(result.apps(), out);
             out.println();
             out.println(result.boundText());
         }
@@ -166,7 +166,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
         }
     }
 
-    private static void printApps(List<SimulatedApp> apps, PrintWriter out) {
+    private static void printSimulatedWaitsPerApp(List<SimulatedApp> apps, PrintWriter out) {
         Table table = new Table("APP", "HELD FOR", "INSTEAD OF", "AT A STRETCH", "CAUSE");
         for (SimulatedApp app : apps.subList(0, Math.min(MAX_LISTED_APPS, apps.size()))) {
             table.addRow(

@@ -71,7 +71,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
         this.tracker = isMySql() && options.replicas().isEmpty() ? new ReplicaTracker(database, options) : null;
         this.atStart = tracker == null
                 ? Replicas.of(database, primary, options)
-                : Replicas.ofWatchableReplicas(List.of(), List.of());
+                : Replicas.ofMonitorableReplicas(List.of(), List.of());
         this.found = tracker == null
                 ? new DiscoveredReplicas(
                         atStart.addresses(),
@@ -155,7 +155,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
     public String toJson(Map<String, Object> login, String indent) {
         StoreHosts hosts = served;
         return (hosts.lonePrimary() != null
-                        ? defineStoreWithoutReplicas(hosts.lonePrimary()).withLoadInsteadOfLag()
+                        ? defineStoreWithoutReplicas(hosts.lonePrimary()).withThreadsRunningInsteadOfLag()
                         : defineStoreWithReplicas(hosts.found()))
                 .toJson(login, indent);
     }
@@ -196,7 +196,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
             return "Watching " + Replicas.formatNames(names) + ", limit "
                     + DisplayFormat.formatNumber(options.maxLagSeconds()) + " s of lag";
         }
-        if (!describeUnwatchableReplicas().isEmpty()) {
+        if (!describeUnmonitorableReplicas().isEmpty()) {
             return "Watching no replicas yet";
         }
         return "No replicas to watch"
@@ -204,7 +204,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
     }
 
     /** Returns an error message with a remedy for the replicas that cannot be watched; empty if all can be watched. */
-    public List<String> describeUnwatchableReplicas() {
+    public List<String> describeUnmonitorableReplicas() {
         return atStart.problem().isEmpty()
                 ? List.copyOf(found.unwatchable().values())
                 : List.of(database.url().server() + " " + atStart.problem());
@@ -216,7 +216,7 @@ public final class DiscoveredDatabase implements AutoCloseable {
                 ? found.unwatchable().entrySet().stream()
                         .map(DiscoveredDatabase::formatWarning)
                         .toList()
-                : List.of("Warning: " + describeUnwatchableReplicas().getFirst()
+                : List.of("Warning: " + describeUnmonitorableReplicas().getFirst()
                         + "\n  Checks are refused until that is fixed.");
     }
 

@@ -53,11 +53,11 @@ record ReplicaListing(ListingOutcome outcome, List<ListedReplica> replicas, Stri
          * Returns a name for a replica whose address is unknown, for use with {@code --ignore} and
          * {@code freno skip-host}.
          */
-        String placeholderName() {
-            return placeholderName(serverId);
+        String nameFromServerId() {
+            return nameFromServerId(serverId);
         }
 
-        static String placeholderName(String serverId) {
+        static String nameFromServerId(String serverId) {
             return "server-id-" + serverId;
         }
 
@@ -164,14 +164,14 @@ record ReplicaListing(ListingOutcome outcome, List<ListedReplica> replicas, Stri
                         ? ". Create the account on that replica, and run there: "
                                 + database.grantStatement(source, Privilege.READ_POSITION)
                                 + ". "
-                                + ReplicaFlag.suggestOtherAccount(
+                                + ReplicaFlag.suggestSeparateReplicaLogin(
                                         address, database.url().kind())
                         : "")
                 + ")";
     }
 
     /** Returns advice for a replica whose address freno cannot find, such as setting {@code report_host}. */
-    static String adviseOnAddresses(Database database, Connection source) throws SQLException {
+    static String adviceForUnknownReplicaAddress(Database database, Connection source) throws SQLException {
         return "set report_host and report_port on each replica, name them with --replica, or let freno see their"
                 + " connections: " + database.grantStatement(source, Privilege.SEE_SESSIONS);
     }

@@ -38,7 +38,7 @@ final class ReplicaTracker implements AutoCloseable {
     private final Map<InstanceKey, TrackedServer> servers = new LinkedHashMap<>();
 
     /** The replicas that {@code SHOW REPLICAS} lists but that freno cannot watch, by {@code server_id}. */
-    private final Map<String, UnwatchableReplica> unwatchable = new TreeMap<>();
+    private final Map<String, UnmonitorableReplica> unwatchable = new TreeMap<>();
 
     /**
      * The backoff timers of the searches for replicas that are unreachable at all known addresses, by {@code
@@ -68,7 +68,7 @@ final class ReplicaTracker implements AutoCloseable {
             Set<InstanceKey> promoted,
             boolean isPrimaryRecognizable) {}
 
-    private record UnwatchableReplica(InstanceKey name, String reason) {}
+    private record UnmonitorableReplica(InstanceKey name, String reason) {}
 
     ReplicaTracker(Database database, ReplicaWatchOptions options) {
         this.database = database;
@@ -83,7 +83,7 @@ final class ReplicaTracker implements AutoCloseable {
      * @throws SQLException if the primary cannot be asked
      */
     DiscoveredReplicas start() throws SQLException {
-        locateUnreachedReplicas(primary, listReplicas(primary), new HashSet<>(Set.of(primary.serverId())));
+        findAddressesOfUnreachedReplicas(primary, listReplicas(primary), new HashSet<>(Set.of(primary.serverId())));
         DiscoveredReplicas before;
         DiscoveredReplicas latest = snapshot();
         do {
@@ -113,7 +113,7 @@ final class ReplicaTracker implements AutoCloseable {
         searches.keySet().removeAll(answeringIds);
         listings.forEach((server, listing) -> {
             try {
-                locateUnreachedReplicas(server, listing, answeringIds);
+                findAddressesOfUnreachedReplicas(server, listing, answeringIds);
             } catch (SQLException failed) {
                 server.reconnectLater();
             }
@@ -152,8 +152,9 @@ final class ReplicaTracker implements AutoCloseable {
             // replication status can be granted later. Once true, the result stays true, so that the node keeps
             // following failovers after the old primary has become a replica.
             isPrimaryRecognizable = isPrimaryRecognizable
-                    || (server.isNewSession() && ServerRoles.isRecognizableAsPrimary(connection, options));
-        } else if (ServerRoles.isWritableWithoutSource(connection)) {
+                    || (server.hasReconnectedSinceLastPoll()
+                            && ServerRoles.isRecognizableAsPrimary(connection, options));
+        } else if (ServerRoles.isWritableAndNotReplica(connection)) {
             promoted.add(server.address());
         } else {
             promoted.remove(server.address());
@@ -176,22 +177,22 @@ final class ReplicaTracker implements AutoCloseable {
      * Searches for the address of each replica that {@code SHOW REPLICAS} lists but that freno has not reached in this
      * poll.
      */
-    private void locateUnreachedReplicas(TrackedServer source, ReplicaListing listing, Set<String> answeringIds)
-            throws SQLException {
+    private void findAddressesOfUnreachedReplicas(
+            TrackedServer source, ReplicaListing listing, Set<String> answeringIds) throws SQLException {
         List<ListedReplica> unanswered = listing.replicas().stream()
                 .filter(replica -> !answeringIds.contains(replica.serverId()))
-                .filter(replica -> !options.ignored().contains(replica.placeholderName()))
+                .filter(replica -> !options.ignored().contains(replica.nameFromServerId()))
                 .toList();
         if (unanswered.stream().noneMatch(replica -> retryTimerFor(replica).isDue())) {
             return;
         }
-        Map<ListedReplica, UnwatchableReplica> notFound = new LinkedHashMap<>();
+        Map<ListedReplica, UnmonitorableReplica> notFound = new LinkedHashMap<>();
         Set<InstanceKey> ignoredAddresses = new HashSet<>();
         List<ListedReplica> perhapsIgnored = new ArrayList<>();
         for (ListedReplica replica : unanswered) {
             retryTimerFor(replica).postpone();
             List<InstanceKey> candidates = replica.candidateAddresses(source.connection());
-            UnwatchableReplica failure = locateReplica(replica, candidates, source.connection());
+            UnmonitorableReplica failure = locateReplica(replica, candidates, source.connection());
             if (failure == null) {
                 answeringIds.add(replica.serverId());
                 unwatchable.remove(replica.serverId());
@@ -216,7 +217,7 @@ final class ReplicaTracker implements AutoCloseable {
         notFound.forEach((replica, failure) -> unwatchable.merge(
                 replica.serverId(),
                 failure,
-                (earlier, latest) -> new UnwatchableReplica(earlier.name(), latest.reason())));
+                (earlier, latest) -> new UnmonitorableReplica(earlier.name(), latest.reason())));
         if (!notFound.isEmpty()) {
             // Open a new connection for the next search for replicas, because a global GRANT only affects new sessions.
             source.close();
@@ -231,7 +232,7 @@ final class ReplicaTracker implements AutoCloseable {
      * Logs in to each possible address of a replica, and tracks the address that has the replica's {@code server_id}.
      * Returns null on success, or else the reason why the replica cannot be watched.
      */
-    private @Nullable UnwatchableReplica locateReplica(
+    private @Nullable UnmonitorableReplica locateReplica(
             ListedReplica replica, List<InstanceKey> candidates, Connection source) throws SQLException {
         List<InstanceKey> untried = candidates.stream()
                 .filter(address -> !servers.containsKey(address) && !options.ignoresServer(address))
@@ -247,7 +248,7 @@ final class ReplicaTracker implements AutoCloseable {
                 continue;
             }
             if (!database.canReadReplicationPosition(address)) {
-                return new UnwatchableReplica(
+                return new UnmonitorableReplica(
                         address,
                         "the account may not read the replication status of " + address + ": "
                                 + database.grantStatement(source, Privilege.READ_POSITION));
@@ -255,13 +256,13 @@ final class ReplicaTracker implements AutoCloseable {
             trackReplica(address, replica.serverId());
             return null;
         }
-        return new UnwatchableReplica(
+        return new UnmonitorableReplica(
                 untried.size() == 1 && !failures.isEmpty()
                         ? untried.getFirst()
-                        : placeholderAddress(replica.placeholderName()),
+                        : placeholderAddress(replica.nameFromServerId()),
                 failures.isEmpty()
                         ? "freno finds no address of the replica with server_id " + replica.serverId() + ": "
-                                + ReplicaListing.adviseOnAddresses(database, source)
+                                + ReplicaListing.adviceForUnknownReplicaAddress(database, source)
                         : "freno cannot log in to the replica with server_id " + replica.serverId() + " at "
                                 + String.join(" or ", failures));
     }
@@ -294,7 +295,7 @@ final class ReplicaTracker implements AutoCloseable {
             // address, the name is built from the server_id instead.
             boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
             reasons.put(
-                    isTaken ? placeholderAddress(ListedReplica.placeholderName(serverId)) : replica.name(),
+                    isTaken ? placeholderAddress(ListedReplica.nameFromServerId(serverId)) : replica.name(),
                     replica.reason());
         });
         if (!listingProblems.isEmpty() && !options.ignored().contains(UNLISTED)) {

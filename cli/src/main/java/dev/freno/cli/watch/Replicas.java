@@ -36,12 +36,12 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             """;
 
     /** Creates a list of replicas all of which freno can watch. */
-    public static Replicas ofWatchableReplicas(List<String> names, List<InstanceKey> addresses) {
+    public static Replicas ofMonitorableReplicas(List<String> names, List<InstanceKey> addresses) {
         return new Replicas(Set.of(), names, addresses, "");
     }
 
     /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
-    public static Replicas ofListingFailure(String why) {
+    public static Replicas emptyBecauseListingFailed(String why) {
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
 
@@ -52,10 +52,11 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
     public static Replicas of(Database database, Connection primary, ReplicaWatchOptions options) throws SQLException {
         List<InstanceKey> named = options.replicas();
         if (options.ignoresReplicas()) {
-            return ofWatchableReplicas(List.of(), List.of());
+            return ofMonitorableReplicas(List.of(), List.of());
         }
         Replicas all = !named.isEmpty()
-                ? ofWatchableReplicas(named.stream().map(InstanceKey::toString).toList(), named)
+                ? ofMonitorableReplicas(
+                        named.stream().map(InstanceKey::toString).toList(), named)
                 : database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
                         ? findStandbys(primary)
                         : findMySqlReplicas(database, primary, options);
@@ -87,7 +88,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
     }
 
     /** Whether a new replica has connected since the earlier listing, and freno cannot watch all connected replicas. */
-    public boolean hasNewUnwatchableReplica(Replicas before) {
+    public boolean hasNewUnmonitorableReplica(Replicas before) {
         return !problem.isEmpty() && !before.connected.containsAll(connected);
     }
 
@@ -97,9 +98,9 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         String role = Sql.queryString(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
-                ? ofListingFailure("has " + formatCount(standbys.size()) + ", and '" + role
+                ? emptyBecauseListingFailed("has " + formatCount(standbys.size()) + ", and '" + role
                         + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
-                : ofWatchableReplicas(
+                : ofMonitorableReplicas(
                         standbys.stream().map(Replicas::standbyName).toList(), List.of());
     }
 
@@ -118,12 +119,12 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             throws SQLException {
         ReplicaListing listing = ReplicaListing.read(database, primary);
         if (!listing.problem().isEmpty()) {
-            return ofListingFailure(listing.problem());
+            return emptyBecauseListingFailed(listing.problem());
         }
         Set<String> listedIds = new LinkedHashSet<>();
         Set<InstanceKey> addresses = new LinkedHashSet<>();
         for (ReplicaListing.ListedReplica replica : listing.replicas()) {
-            if (!options.ignored().contains(replica.placeholderName())) {
+            if (!options.ignored().contains(replica.nameFromServerId())) {
                 listedIds.add(replica.serverId());
                 addresses.addAll(replica.candidateAddresses(primary));
             }
@@ -146,7 +147,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                         found.connected,
                         found.names,
                         found.addresses,
-                        found.problem + ": " + ReplicaListing.adviseOnAddresses(database, primary));
+                        found.problem + ": " + ReplicaListing.adviceForUnknownReplicaAddress(database, primary));
     }
 
     /**

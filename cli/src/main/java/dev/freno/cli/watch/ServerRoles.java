@@ -76,7 +76,7 @@ public final class ServerRoles {
     }
 
     /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
-    static boolean isWritableWithoutSource(Connection connection) throws SQLException {
+    static boolean isWritableAndNotReplica(Connection connection) throws SQLException {
         return Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")
                 && List.of().equals(readReplicationSources(connection));
     }
@@ -114,8 +114,7 @@ public final class ServerRoles {
                     + database.url().user() + "' lacks the privilege to see which server that is");
         }
         if (!Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")) {
-            throw new IOException(
-                    server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
+            throw new IOException(server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
         }
     }
 
@@ -140,7 +139,7 @@ public final class ServerRoles {
                     "--replica " + replica + ": " + SqlFailure.of(refused).message()
                             + (Database.isLoginRefused(refused)
                                     ? "\n"
-                                            + ReplicaFlag.suggestOtherAccount(
+                                            + ReplicaFlag.suggestSeparateReplicaLogin(
                                                     replica, database.url().kind())
                                     : ""),
                     refused);
@@ -187,11 +186,12 @@ public final class ServerRoles {
                     : Database.queryWithLegacyFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
             return channels.stream()
                     .filter(channel -> !channel.getOrDefault("channel_name", "").startsWith("group_replication_")
-                            && !sourceColumn(channel, "host").isEmpty())
+                            && !sourceOrMasterColumnValue(channel, "host").isEmpty())
                     .map(channel -> new ReplicationSource(
                             new InstanceKey(
-                                    sourceColumn(channel, "host"), Integer.parseInt(sourceColumn(channel, "port"))),
-                            sourceColumn(channel, "server_id")))
+                                    sourceOrMasterColumnValue(channel, "host"),
+                                    Integer.parseInt(sourceOrMasterColumnValue(channel, "port"))),
+                            sourceOrMasterColumnValue(channel, "server_id")))
                     .toList();
         } catch (SQLException refused) {
             if (refused.getErrorCode() != Database.MISSING_RIGHT_IN_MYSQL) {
@@ -201,7 +201,7 @@ public final class ServerRoles {
         }
     }
 
-    private static String sourceColumn(Map<String, String> channel, String name) {
+    private static String sourceOrMasterColumnValue(Map<String, String> channel, String name) {
         return channel.getOrDefault("source_" + name, channel.getOrDefault("master_" + name, ""));
     }
 

@@ -83,7 +83,7 @@ public final class StoreDefinition {
     }
 
     /** Makes {@code Threads_running} the store's only metric, for a MySQL server without replicas. */
-    StoreDefinition withLoadInsteadOfLag() {
+    StoreDefinition withThreadsRunningInsteadOfLag() {
         cluster.put("MetricQuery", "threads-running");
         cluster.put("ThrottleThreshold", MAX_THREADS_RUNNING);
         return this;
@@ -96,7 +96,7 @@ public final class StoreDefinition {
      */
     public StoreConfig toStore() {
         String stores = toJson(Map.of("User", database.url().user()), "");
-        return database.applyLoginsToStore(
+        return database.addCredentialsToStoreConfig(
                 ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS).getFirst());
     }
 
@@ -114,7 +114,9 @@ public final class StoreDefinition {
         if (!options.ignored().isEmpty()) {
             keys.put(
                     "IgnoreHosts",
-                    options.ignored().stream().flatMap(this::toIgnorePatterns).toList());
+                    options.ignored().stream()
+                            .flatMap(this::toIgnoreHostsPatterns)
+                            .toList());
         }
         keys.put(
                 "StaticHostsSettings",
@@ -128,7 +130,7 @@ public final class StoreDefinition {
      * Returns the {@code IgnoreHosts} patterns for a value of {@code --ignore}. On PostgreSQL, {@code --ignore cdc}
      * also matches the replication slot and the standby of that name.
      */
-    private Stream<String> toIgnorePatterns(String ignored) {
+    private Stream<String> toIgnoreHostsPatterns(String ignored) {
         return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
                 ? Stream.of("=" + ignored, "=slot." + ignored, "=standby." + ignored)
                 : Stream.of("=" + ignored);

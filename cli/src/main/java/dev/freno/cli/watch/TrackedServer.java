@@ -57,7 +57,7 @@ final class TrackedServer implements AutoCloseable {
     /**
      * Whether the connection was opened after the last successful poll, so that the account may have new privileges.
      */
-    boolean isNewSession() {
+    boolean hasReconnectedSinceLastPoll() {
         return isNewSession;
     }
 

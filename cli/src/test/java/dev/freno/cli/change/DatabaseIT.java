@@ -8,7 +8,7 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.ChildProcess;
@@ -103,7 +103,7 @@ class DatabaseIT {
             try (Connection session = database.connect()) {
                 session.setAutoCommit(false);
                 new JobSessions(database, ServerRolesIT.PACE, warning -> {})
-                        .prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+                        .prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
                 assertThat(Sql.queryString(session, LIMITS)).isEqualTo("500ms 1500ms 10s");
                 session.commit();
                 try (Connection other = database.connect()) {
@@ -125,7 +125,7 @@ class DatabaseIT {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             try (Connection session = sessions.open()) {
                 session.setAutoCommit(false);
-                sessions.prepareTransaction(session, SessionSource.TransactionPurpose.SEARCH);
+                sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.SEARCH);
                 sessions.statementCanceller().startCancelling(Duration.ZERO);
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(() -> Sql.queryString(session, "SELECT pg_sleep(600)"))
@@ -238,7 +238,7 @@ class DatabaseIT {
                         + lab.certificates().orElseThrow().authority());
         database.connect().close();
         List<String> warnings = new CopyOnWriteArrayList<>();
-        new WatchedDatabase(database, watching(), Replicas.ofWatchableReplicas(List.of(), List.of()), warnings::add)
+        new WatchedDatabase(database, watching(), Replicas.ofMonitorableReplicas(List.of(), List.of()), warnings::add)
                 .close();
         assertThat(warnings).isEmpty();
     }
@@ -277,7 +277,7 @@ class DatabaseIT {
         Database database = job(lab.primary().address(), "");
         try (Connection other = database.connect();
                 Connection session = database.connect()) {
-            assertThat(WaitReasons.describeWaitingCommit(other)).isEmpty();
+            assertThat(WaitReasons.describeSyncStandbyWait(other)).isEmpty();
             lab.primary().alterSystemSetting("synchronous_standby_names", "missing");
             // The server takes a moment to know of the setting, in which commits do not wait yet.
             AtomicBoolean isOver = new AtomicBoolean();
@@ -305,7 +305,7 @@ class DatabaseIT {
 
     private static String reason(Connection other) {
         try {
-            return WaitReasons.describeWaitingCommit(other);
+            return WaitReasons.describeSyncStandbyWait(other);
         } catch (SQLException lost) {
             throw new IllegalStateException(lost);
         }

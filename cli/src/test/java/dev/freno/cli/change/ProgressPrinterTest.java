@@ -43,8 +43,8 @@ class ProgressPrinterTest {
         return List.of(new TableRowCount("orders", Action.DELETED, rows));
     }
 
-    private static StepResult.Ready ready(String key, String since, long seen, long changed, boolean isDone) {
-        return new StepResult.Ready(
+    private static StepResult.JobReady ready(String key, String since, long seen, long changed, boolean isDone) {
+        return new StepResult.JobReady(
                 key, since, seen, changed, false, isDone, deleted(changed), StepResult.RestartBehavior.RESUMES);
     }
 
@@ -258,7 +258,7 @@ class ProgressPrinterTest {
         view.onJobStarted(
                 "orders",
                 "changed",
-                new StepResult.Ready("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
+                new StepResult.JobReady("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
         view.onChunkCommitted(chunk(
                 432,
                 432,
@@ -279,7 +279,7 @@ class ProgressPrinterTest {
         view.onJobStarted(
                 "users",
                 "changed",
-                new StepResult.Ready("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
+                new StepResult.JobReady("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
         view.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true));
         view.printFinishedSummary();
         assertThat(said()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
@@ -323,8 +323,10 @@ class ProgressPrinterTest {
         view.printStoppedSummary("");
         assertThat(said())
                 .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
-        assertThat(WaitReasons.suggestIgnoreFlag(answer("db3:3306", "lag"))).contains("--ignore db3 ");
-        assertThat(WaitReasons.suggestIgnoreFlag(answer("db1:3306", "busy"))).isEmpty();
+        assertThat(WaitReasons.suggestIgnoringLaggingReplica(answer("db3:3306", "lag")))
+                .contains("--ignore db3 ");
+        assertThat(WaitReasons.suggestIgnoringLaggingReplica(answer("db1:3306", "busy")))
+                .isEmpty();
     }
 
     /** In 80 columns, the line ended with "is 6.0 s behi…". */

@@ -33,13 +33,14 @@ class ReplicasTest {
     void hasUnwatchedSince_isTrueOnlyForANewReplica() {
         Replicas joined = Replicas.matchByServerId(
                 Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
-        assertThat(joined.hasNewUnwatchableReplica(before)).isTrue();
-        Replicas unlisted = Replicas.ofListingFailure("has a replica, and 'job' lacks the privilege to list replicas");
-        assertThat(unlisted.hasNewUnwatchableReplica(Replicas.ofWatchableReplicas(List.of(), List.of())))
+        assertThat(joined.hasNewUnmonitorableReplica(before)).isTrue();
+        Replicas unlisted =
+                Replicas.emptyBecauseListingFailed("has a replica, and 'job' lacks the privilege to list replicas");
+        assertThat(unlisted.hasNewUnmonitorableReplica(Replicas.ofMonitorableReplicas(List.of(), List.of())))
                 .isTrue();
         Replicas down = Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));
-        assertThat(down.hasNewUnwatchableReplica(before)).isFalse();
-        assertThat(before.hasNewUnwatchableReplica(before)).isFalse();
+        assertThat(down.hasNewUnmonitorableReplica(before)).isFalse();
+        assertThat(before.hasNewUnmonitorableReplica(before)).isFalse();
     }
 
     /** The job showed 2001:db8::1, and --ignore with this name changed nothing. */
@@ -58,8 +59,9 @@ class ReplicasTest {
     void warn_whenTheJobNoLongerWaitsForASlot_saysSo() {
         List<String> warnings = new ArrayList<>();
         InstanceKey slot = new InstanceKey("slot.cdc", InstanceKey.NO_PORT);
-        WatchedDatabase.warnAboutEvent(
-                new Event.ConsumerAbandoned(new StoreKey("postgresql", "main"), slot, "keeps 5 GB"), warnings::add);
+        WatchedDatabase.warnAboutMonitoringEvent(
+                new Event.ReplicationConsumerAbandoned(new StoreKey("postgresql", "main"), slot, "keeps 5 GB"),
+                warnings::add);
         assertThat(warnings).containsExactly("Warning: slot.cdc keeps 5 GB. The job does not wait for it.");
     }
 
@@ -69,11 +71,11 @@ class ReplicasTest {
         List<String> warnings = new ArrayList<>();
         StoreKey store = new StoreKey("postgresql", "main");
         InstanceKey server = new InstanceKey("db1", 5432);
-        WatchedDatabase.warnAboutEvent(
-                new Event.HostFails(store, server, "busy", ProbeFailureKind.AUTH, "grant pg_monitor to it"),
+        WatchedDatabase.warnAboutMonitoringEvent(
+                new Event.HostProbeFailed(store, server, "busy", ProbeFailureKind.AUTH, "grant pg_monitor to it"),
                 warnings::add);
-        WatchedDatabase.warnAboutEvent(
-                new Event.HostFails(store, server, "busy", ProbeFailureKind.TIMEOUT, "after 1 s"), warnings::add);
+        WatchedDatabase.warnAboutMonitoringEvent(
+                new Event.HostProbeFailed(store, server, "busy", ProbeFailureKind.TIMEOUT, "after 1 s"), warnings::add);
         assertThat(warnings)
                 .containsExactly(
                         "Warning: db1:5432: access denied (grant pg_monitor to it). The job waits until that is fixed.");

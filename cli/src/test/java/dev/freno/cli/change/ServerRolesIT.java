@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
@@ -108,13 +108,13 @@ class ServerRolesIT {
         try (Connection session = job.connect();
                 JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
             session.setAutoCommit(false);
-            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("2.000000");
             Sql.execute(session, "SET max_statement_time = 7");
-            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("7.000000");
             sessions.onChunkFailed(SqlFailure.of(new SQLException("too slow", "70100")));
-            sessions.prepareTransaction(session, SessionSource.TransactionPurpose.CHANGE);
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("3.000000");
         }
     }

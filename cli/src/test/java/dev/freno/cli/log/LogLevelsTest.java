@@ -22,8 +22,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** How much a node logs, by the flags it is started with. */
 @Isolated("all tests share the levels")
 class LogLevelsTest {
-    private static final Logger OURS = RealLogger.of("dev.freno");
-    private static final Logger ROOT = RealLogger.of(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    private static final Logger OURS = LogbackLoggers.of("dev.freno");
+    private static final Logger ROOT = LogbackLoggers.of(org.slf4j.Logger.ROOT_LOGGER_NAME);
 
     @TempDir
     private Path directory;

@@ -208,7 +208,8 @@ class LoginResolverTest {
     void postgres_takesEachServersPasswordFromTheFile() throws IOException {
         Files.writeString(
                 home.resolve(".pgpass"), "localhost:*:*:job:first\ndb2:*:*:job:second\ndb3:*:*:watcher:third");
-        DatabaseUrl url = ReplicaFlag.addAccounts(complete("user=job dbname=shop", Map.of()), List.of("watcher@db3"));
+        DatabaseUrl url =
+                ReplicaFlag.addReplicaLogins(complete("user=job dbname=shop", Map.of()), List.of("watcher@db3"));
         assertThat(url.password()).isEqualTo("first");
         assertThat(accountAt(url, "db2")).isEqualTo("job/second");
         assertThat(accountAt(url, "db3")).isEqualTo("watcher/third");
@@ -223,7 +224,7 @@ class LoginResolverTest {
 
     @Test
     void mySql_takesTheAccountForReplicasFromTheirGroupAndTheFlag() throws IOException {
-        DatabaseUrl url = ReplicaFlag.addAccounts(
+        DatabaseUrl url = ReplicaFlag.addReplicaLogins(
                 withOptions("mysql://db1/shop", "user=job password=a [freno-replica] user=watcher password=b"),
                 List.of("other:p%40ss@db3"));
         assertThat(accountAt(url, "db1")).isEqualTo("job/a");

@@ -38,7 +38,7 @@ class CheckComparisonTest {
     @Test
     void difference_whereOneSeesItBeforeTheOther_isOfMoments() {
         CheckComparison comparison = compare(ofAny(false), FINE, i -> i == 3 || i == 10 || i == 11 ? BEHIND : FINE);
-        assertThat(comparison.hasLastingDifference()).isFalse();
+        assertThat(comparison.hasPersistentDisagreement()).isFalse();
         assertThat(comparison.differences().count).isEqualTo(2);
         assertThat(comparison.differences().longest).isEqualTo(Duration.ofSeconds(1));
     }
@@ -46,7 +46,7 @@ class CheckComparisonTest {
     @Test
     void difference_thatStaysForSeconds_isLasting() {
         CheckComparison comparison = compare(ofAny(false), FINE, i -> i >= 5 && i < 12 ? BEHIND : FINE);
-        assertThat(comparison.hasLastingDifference()).isTrue();
+        assertThat(comparison.hasPersistentDisagreement()).isTrue();
         assertThat(comparison.differences().longest).isEqualTo(Duration.ofMillis(3500));
     }
 
@@ -55,21 +55,21 @@ class CheckComparisonTest {
         assertThat(compare(ofAny(false), FINE, i -> i == 3 ? measured(200, 0.1) : FINE)
                         .hasDifferences())
                 .isFalse();
-        assertThat(compare(ofAny(false), FINE, i -> measured(200, 0.1)).hasLastingDifference())
+        assertThat(compare(ofAny(false), FINE, i -> measured(200, 0.1)).hasPersistentDisagreement())
                 .isTrue();
     }
 
     @Test
     void refusal_byARuleThatRefusesAShare_isNoDifference() {
         assertThat(compare(ofAny(true), FINE, i -> DENIED).hasDifferences()).isFalse();
-        assertThat(compare(ofAny(false), FINE, i -> DENIED).hasLastingDifference())
+        assertThat(compare(ofAny(false), FINE, i -> DENIED).hasPersistentDisagreement())
                 .isTrue();
     }
 
     @Test
     void question_aboutRules_doesNotMindTheStore() {
         assertThat(compare(aboutRules(), FINE, i -> BEHIND).hasDifferences()).isFalse();
-        assertThat(compare(aboutRules(), FINE, i -> DENIED).hasLastingDifference())
+        assertThat(compare(aboutRules(), FINE, i -> DENIED).hasPersistentDisagreement())
                 .isTrue();
     }
 

@@ -3,7 +3,7 @@ package dev.freno.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode;
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.cli.FakeFreno;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 class CompareCommandTest {
     private static final String STORES = "{\"mysql/main1\":\"0.030000\",\"mysql/main2\":\"0.250000\"}";
 
-    private final FakeFreno original = FakeFreno.original();
-    private final FakeFreno ours = FakeFreno.ours();
+    private final FakeFreno original = FakeFreno.ofOriginalGoFreno();
+    private final FakeFreno ours = FakeFreno.ofThisImplementation();
 
     @BeforeEach
     void agree() {
         for (FakeFreno node : new FakeFreno[] {original, ours}) {
-            node.says("/aggregated-metrics", STORES)
-                    .checks("freno-compare", "mysql/main1", 200, 0.03, 1, "")
-                    .checks("freno-compare", "mysql/main2", 429, 2.5, 1, "Threshold exceeded");
+            node.respondWith("/aggregated-metrics", STORES)
+                    .respondToCheck("freno-compare", "mysql/main1", 200, 0.03, 1, "")
+                    .respondToCheck("freno-compare", "mysql/main2", 429, 2.5, 1, "Threshold exceeded");
         }
     }
 
@@ -30,7 +30,7 @@ class CompareCommandTest {
         ours.close();
     }
 
-    private Outcome compare(String... more) {
+    private ExitCodeAndOutput compare(String... more) {
         String[] arguments = new String[7 + more.length];
         System.arraycopy(
                 new String[] {"compare", "--server", ours.url(), "--with", original.url(), "--for", "0"},
@@ -44,7 +44,7 @@ class CompareCommandTest {
 
     @Test
     void compare_ofNodesThatAgree_saysSo() {
-        Outcome outcome = compare();
+        ExitCodeAndOutput outcome = compare();
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.out()).matches("2 checks for \\d+ s: the same answers\\.\n");
         assertThat(outcome.exitCode()).isZero();
@@ -57,8 +57,8 @@ class CompareCommandTest {
 
     @Test
     void compare_ofOtherThresholds_showsBoth() {
-        ours.checks("freno-compare", "mysql/main1", 200, 0.03, 0.5, "");
-        Outcome outcome = compare();
+        ours.respondToCheck("freno-compare", "mysql/main1", 200, 0.03, 0.5, "");
+        ExitCodeAndOutput outcome = compare();
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.out().lines())
                 .anyMatch(line -> line.matches(
@@ -67,15 +67,15 @@ class CompareCommandTest {
 
     @Test
     void compare_ofAStoreThatOneLacks_saysWhich() {
-        ours.says("/aggregated-metrics", "{\"mysql/main1\":\"0.030000\",\"mysql/main3\":\"0.030000\"}")
-                .checks("freno-compare", "mysql/main3", 200, 0.03, 1, "");
+        ours.respondWith("/aggregated-metrics", "{\"mysql/main1\":\"0.030000\",\"mysql/main3\":\"0.030000\"}")
+                .respondToCheck("freno-compare", "mysql/main3", 200, 0.03, 1, "");
         assertThat(compare().out()).containsPattern("mysql/main3 .* there: No such metric");
     }
 
     /** The further metrics of a store, as each PostgreSQL store has them, were asked about as stores: exit code 2. */
     @Test
     void compare_ofAStoreWithSeveralMetrics_asksAboutTheStoreOnce() {
-        ours.says(
+        ours.respondWith(
                 "/aggregated-metrics",
                 "{\"mysql/main1\":\"0.030000\",\"mysql/main1/slots\":\"0\",\"mysql/main2\":\"0.250000\"}");
         assertThat(compare().out()).startsWith("2 checks for ").contains("the same answers");
@@ -83,13 +83,13 @@ class CompareCommandTest {
 
     @Test
     void compare_whereAnAppIsThrottledByOneOnly_saysWhichAndHowToMendIt() {
-        original.says("/recent-apps/60", """
+        original.respondWith("/recent-apps/60", """
                         {"freno/local":{"CheckedAtEpoch":1797715905,"MinutesSinceChecked":0},
                          "report/10.1.2.3":{"CheckedAtEpoch":1797715904,"MinutesSinceChecked":0}}""")
-                .says("/throttled-apps", "{\"report\":{\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"Ratio\":1}}")
-                .checks("report", "mysql/main1", 417, 0, 0, "App denied");
-        ours.checks("report", "mysql/main1", 200, 0.03, 1, "");
-        Outcome outcome = compare();
+                .respondWith("/throttled-apps", "{\"report\":{\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"Ratio\":1}}")
+                .respondToCheck("report", "mysql/main1", 417, 0, 0, "App denied");
+        ours.respondToCheck("report", "mysql/main1", 200, 0.03, 1, "");
+        ExitCodeAndOutput outcome = compare();
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.out())
                 .containsPattern("mysql/main1 +report +200 .* 417 .* throttled only there")
@@ -99,15 +99,16 @@ class CompareCommandTest {
 
     @Test
     void compare_withAnOriginalThatDoesNotLead_saysWhoDoes() {
-        original.says("/consensus/status", "{\"IsLeader\":false,\"Leader\":\"10.1.0.2:10008\",\"State\":\"Follower\"}");
-        Outcome outcome = compare();
+        original.respondWith(
+                "/consensus/status", "{\"IsLeader\":false,\"Leader\":\"10.1.0.2:10008\",\"State\":\"Follower\"}");
+        ExitCodeAndOutput outcome = compare();
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("does not lead its group", "10.1.0.2:10008 leads it");
     }
 
     @Test
     void compare_forPrograms_isJson() {
-        ours.checks("freno-compare", "mysql/main2", 200, 0.5, 1, "");
+        ours.respondToCheck("freno-compare", "mysql/main2", 200, 0.5, 1, "");
         assertThat(compare("--json").out())
                 .startsWith("{\"Same\":false,")
                 .contains("\"Here\":{\"StatusCode\":200,\"Value\":0.5,\"Threshold\":1,\"Message\":\"\"}");

@@ -13,7 +13,7 @@ import picocli.CommandLine;
 public final class ComparisonSample {
     private ComparisonSample() {}
 
-    private static ComparedAnswer measured(int status, double value) {
+    private static ComparedAnswer answerWithMetric(int status, double value) {
         return new ComparedAnswer(status, new MetricValue(value, 1), "", "");
     }
 
@@ -21,16 +21,19 @@ public final class ComparisonSample {
      * Returns the output for a minute in which only the other node throttles one app, and in which the lag rises six
      * times, each time noticed first by the other node.
      */
-    public static String print(String otherUrl) {
+    public static String renderSampleOutput(String otherUrl) {
         CheckComparison any = new CheckComparison("freno-compare", "mysql/orders", false, false);
         CheckComparison other = new CheckComparison("freno-compare", "mysql/users", false, false);
         CheckComparison report = new CheckComparison("report", "mysql/orders", true, false);
         for (int i = 0; i < 120; i++) {
             Duration at = Duration.ofMillis(500L * i);
             boolean isSeenThere = i % 20 == 10;
-            any.recordAnswers(at, measured(200, 0.735), isSeenThere ? measured(429, 6.134) : measured(200, 0.735));
-            other.recordAnswers(at, measured(429, 1.5), measured(429, 1.5));
-            report.recordAnswers(at, measured(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
+            any.recordAnswers(
+                    at,
+                    answerWithMetric(200, 0.735),
+                    isSeenThere ? answerWithMetric(429, 6.134) : answerWithMetric(200, 0.735));
+            other.recordAnswers(at, answerWithMetric(429, 1.5), answerWithMetric(429, 1.5));
+            report.recordAnswers(at, answerWithMetric(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
         }
         StringWriter out = new StringWriter();
         CommandLine line = Freno.commandLine();

@@ -3,7 +3,7 @@ package dev.freno.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode;
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.cli.FakeFreno;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class ImportRulesCommandTest {
     private static final String NEVER = "0001-01-01T00:00:00Z";
 
-    private final FakeFreno original = FakeFreno.original();
-    private final FakeFreno ours = FakeFreno.ours();
+    private final FakeFreno original = FakeFreno.ofOriginalGoFreno();
+    private final FakeFreno ours = FakeFreno.ofThisImplementation();
 
     @AfterEach
     void close() {
@@ -25,7 +25,7 @@ class ImportRulesCommandTest {
         ours.close();
     }
 
-    private Outcome run(String... more) {
+    private ExitCodeAndOutput run(String... more) {
         String[] arguments = new String[5 + more.length];
         System.arraycopy(
                 new String[] {"import-rules", "--server", ours.url(), "--from", original.url()}, 0, arguments, 0, 5);
@@ -40,18 +40,18 @@ class ImportRulesCommandTest {
     }
 
     private void throttlesAndSkips() {
-        original.says("/throttled-apps", """
+        original.respondWith("/throttled-apps", """
                 {"archiver":{"ExpireAt":"%s","Ratio":0.25},"batch/main1":{"ExpireAt":"%s","Ratio":1},
                  "all":{"ExpireAt":"%s","Ratio":1}}""".formatted(inMinutes(30.5), NEVER, NEVER));
-        original.says("/skipped-hosts", "{\"db9\":\"" + inMinutes(90.5) + "\"}");
+        original.respondWith("/skipped-hosts", "{\"db9\":\"" + inMinutes(90.5) + "\"}");
     }
 
     @Test
     void import_ofRules_keepsRatioStoreAndEnd() {
         throttlesAndSkips();
-        Outcome outcome = run();
+        ExitCodeAndOutput outcome = run();
         String reason = "&reason=taken%20over%20from%20" + URLEncoder.encode(original.url(), StandardCharsets.UTF_8);
-        assertThat(ours.commands())
+        assertThat(ours.receivedWriteRequests())
                 .containsExactly(
                         "POST /throttle-app/archiver?ttlMinutes=30&ratio=0.25" + reason,
                         "POST /throttle-app/batch?ttlMinutes=0&ratio=1.0&store_name=main1" + reason,
@@ -59,9 +59,8 @@ class ImportRulesCommandTest {
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.out().lines())
                 .startsWith("3 rules taken over from " + original.url() + ".")
-                .anyMatch(
-                        line -> line.matches("all .* no: in the original this name is one app, here it"
-                                + " would mean all apps"));
+                .anyMatch(line -> line.matches(
+                        "all .* no: in the original this name is one app, here it" + " would mean all apps"));
     }
 
     /** The alert's rule was taken over for good, and hid that of the operator. */
@@ -69,14 +68,14 @@ class ImportRulesCommandTest {
     void import_fromOneOfOurs_leavesOutWhatAlertsHold() {
         String held = """
                 {"App":"archiver","Alert":"1f","Ratio":1,"ExpireAt":"%s","Reason":"alert A"}""".formatted(inMinutes(9.5));
-        ours.says("/rules", "{\"Throttles\":[" + held + "]}");
-        try (FakeFreno other = FakeFreno.ours()) {
-            other.says("/rules", """
+        ours.respondWith("/rules", "{\"Throttles\":[" + held + "]}");
+        try (FakeFreno other = FakeFreno.ofThisImplementation()) {
+            other.respondWith("/rules", """
                     {"Throttles":[%s,{"App":"archiver","Ratio":0.4,"ExpireAt":"%s","Reason":"index"}],
                      "SkippedHosts":[{"Host":"db9","ExpireAt":"%s","Reason":"rebuilt"}]}""".formatted(held, NEVER, inMinutes(90.5)));
-            Outcome outcome =
+            ExitCodeAndOutput outcome =
                     CommandNode.runWithoutServer("import-rules", "--server", ours.url(), "--from", other.url());
-            assertThat(ours.commands())
+            assertThat(ours.receivedWriteRequests())
                     .containsExactly(
                             "POST /throttle-app/archiver?ttlMinutes=0&ratio=0.4&reason=index",
                             "POST /skip-host/db9?ttlMinutes=90&reason=rebuilt");
@@ -89,22 +88,22 @@ class ImportRulesCommandTest {
         throttlesAndSkips();
         assertThat(run("--dry-run").out()).startsWith("3 rules would be taken over");
         assertThat(run("--dry-run", "--json").out()).startsWith("{\"DryRun\":true,\"Rules\":[{\"App\":\"all\"");
-        assertThat(ours.commands()).isEmpty();
+        assertThat(ours.receivedWriteRequests()).isEmpty();
     }
 
     @Test
     void import_whenTheNodeRefusesARule_saysWhyAndTakesTheOthers() {
         throttlesAndSkips();
-        ours.refuses("archiver", "too many rules");
-        Outcome outcome = run();
+        ours.rejectThrottleRequests("archiver", "too many rules");
+        ExitCodeAndOutput outcome = run();
         assertThat(outcome.exitCode()).isEqualTo(1);
         assertThat(outcome.out()).startsWith("2 rules taken over").contains("no: too many rules");
-        assertThat(ours.commands()).hasSize(3);
+        assertThat(ours.receivedWriteRequests()).hasSize(3);
     }
 
     @Test
     void import_fromWhereNobodyAnswers_namesTheAddress() {
-        Outcome outcome =
+        ExitCodeAndOutput outcome =
                 CommandNode.runWithoutServer("import-rules", "--server", ours.url(), "--from", "http://127.0.0.1:1");
         assertThat(outcome.exitCode()).isEqualTo(3);
         assertThat(outcome.err()).contains("http://127.0.0.1:1 (nothing listens there)", "--from");
@@ -113,8 +112,8 @@ class ImportRulesCommandTest {
     /** The error recommended flags that give a login to the other node only. */
     @Test
     void import_fromANodeThatWantsALogin_saysWhereToPutIt() {
-        original.wantsLogin("/consensus/status");
-        Outcome outcome = run();
+        original.respondUnauthorized("/consensus/status");
+        ExitCodeAndOutput outcome = run();
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
                 .startsWith("--from: log in as somebody who may observe. ")
@@ -124,7 +123,7 @@ class ImportRulesCommandTest {
 
     @Test
     void import_fromWhatIsNoAddress_isRefused() {
-        Outcome outcome = CommandNode.runWithoutServer("import-rules", "--from", "old:8087");
+        ExitCodeAndOutput outcome = CommandNode.runWithoutServer("import-rules", "--from", "old:8087");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).startsWith("--from: 'old:8087' is no address");
     }

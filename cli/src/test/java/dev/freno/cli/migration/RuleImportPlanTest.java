@@ -11,15 +11,16 @@ class RuleImportPlanTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final long MINUTE = 60_000;
 
-    private static ListedRule throttle(String app, double ratio, long end) {
-        return new ListedRule(false, app, null, ratio, end, "", false);
+    private static ThrottleOrSkipRule throttle(String app, double ratio, long end) {
+        return new ThrottleOrSkipRule(false, app, null, ratio, end, "", false);
     }
 
-    private static List<ImportDecision> plan(boolean replaces, List<ListedRule> there, List<ListedRule> here) {
+    private static List<ImportDecision> plan(
+            boolean replaces, List<ThrottleOrSkipRule> there, List<ThrottleOrSkipRule> here) {
         return new RuleImportPlan(true, replaces, NOW).decideImports(there, here);
     }
 
-    private static ImportDecision only(ListedRule there) {
+    private static ImportDecision only(ThrottleOrSkipRule there) {
         return plan(false, List.of(there), List.of()).getFirst();
     }
 
@@ -29,7 +30,8 @@ class RuleImportPlanTest {
             ImportDecision step = only(throttle("a", 1, NOW + left));
             assertThat(step.minutes() * MINUTE).isBetween(left - 2 * MINUTE, left - 1);
         }
-        assertThat(only(throttle("a", 1, ListedRule.PERMANENT)).minutes()).isZero();
+        assertThat(only(throttle("a", 1, ThrottleOrSkipRule.PERMANENT)).minutes())
+                .isZero();
     }
 
     /** An app that was stopped there went on here, because the rule for another spelling of its name came first. */
@@ -64,8 +66,9 @@ class RuleImportPlanTest {
                         only(throttle("abusing-app", 1, 0)),
                         only(throttle("a", -1, 0)),
                         only(throttle("freno", 1, 0)),
-                        only(new ListedRule(false, "a", "mysql/main1", 1, 0, "", false)),
-                        only(new ListedRule(true, "db1", null, 1, ListedRule.UNPARSABLE_EXPIRY, "", false))))
+                        only(new ThrottleOrSkipRule(false, "a", "mysql/main1", 1, 0, "", false)),
+                        only(new ThrottleOrSkipRule(
+                                true, "db1", null, 1, ThrottleOrSkipRule.UNPARSABLE_EXPIRY, "", false))))
                 .allMatch(step ->
                         step.outcome() == ImportOutcome.LEFT_OUT && !step.why().isEmpty());
         assertThat(new RuleImportPlan(false, false, NOW)
@@ -78,7 +81,7 @@ class RuleImportPlanTest {
 
     @Test
     void rule_thatWasTakenOverBefore_isThereAlready() {
-        ListedRule there = throttle("Billing", 0.5, NOW + 10 * MINUTE);
+        ThrottleOrSkipRule there = throttle("Billing", 0.5, NOW + 10 * MINUTE);
         assertThat(plan(false, List.of(there), List.of(throttle("billing", 0.5, NOW + 9 * MINUTE))))
                 .singleElement()
                 .matches(step -> step.outcome() == ImportOutcome.SAME);
@@ -86,8 +89,8 @@ class RuleImportPlanTest {
 
     @Test
     void rule_thatIsAnotherOneHere_staysUnlessItShallBeReplaced() {
-        List<ListedRule> there = List.of(throttle("a", 1, 0));
-        List<ListedRule> here = List.of(throttle("a", 0.5, 0), throttle("b", 1, 0));
+        List<ThrottleOrSkipRule> there = List.of(throttle("a", 1, 0));
+        List<ThrottleOrSkipRule> here = List.of(throttle("a", 0.5, 0), throttle("b", 1, 0));
         assertThat(plan(false, there, here))
                 .extracting(ImportDecision::outcome)
                 .containsExactly(ImportOutcome.DIFFERENT, ImportOutcome.ONLY_HERE);

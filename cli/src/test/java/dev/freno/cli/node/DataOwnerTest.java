@@ -2,7 +2,7 @@ package dev.freno.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +14,8 @@ final class DataOwnerTest {
     @TempDir
     private Path directory;
 
-    private GroupSettings group(boolean forced) {
-        return new GroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), directory, forced);
+    private NodeGroupSettings group(boolean forced) {
+        return new NodeGroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), directory, forced);
     }
 
     /** Of whoever runs this test, or of another one if that is root. */
@@ -32,15 +32,16 @@ final class DataOwnerTest {
     void refusal_ofRootWithTheDataOfAnother_namesTheCommand() throws IOException {
         String owner = makeData();
 
-        assertThat(ServiceUser.checkDataOwner(group(false), "root"))
+        assertThat(ServiceUser.checkDataDirectoryOwner(group(false), "root"))
                 .contains(directory + " belongs to " + owner)
                 .contains("sudo -u " + owner + " ");
-        assertThat(ServiceUser.checkDataOwner(group(true), "root")).contains("\"ForceLeadership\": true");
+        assertThat(ServiceUser.checkDataDirectoryOwner(group(true), "root")).contains("\"ForceLeadership\": true");
     }
 
     @Test
     void refusal_ofAnotherUserOrWithoutData_isNone() throws IOException {
-        assertThat(ServiceUser.checkDataOwner(group(false), "root")).isNull();
-        assertThat(ServiceUser.checkDataOwner(group(false), makeData())).isNull();
+        assertThat(ServiceUser.checkDataDirectoryOwner(group(false), "root")).isNull();
+        assertThat(ServiceUser.checkDataDirectoryOwner(group(false), makeData()))
+                .isNull();
     }
 }

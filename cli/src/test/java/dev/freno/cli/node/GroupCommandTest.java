@@ -3,8 +3,8 @@ package dev.freno.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.FakeFreno;
-import dev.freno.server.access.LocalAccessFile;
-import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.access.LocalLoginFile;
+import dev.freno.server.responses.GroupMembersResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -21,8 +21,9 @@ class GroupCommandTest {
         String config = Files.writeString(
                         directory.resolve("freno.json"), "{\"RaftDataDir\": \"%s\"}".formatted(directory))
                 .toString();
-        try (FakeFreno node = FakeFreno.ours().says("/group", "{\"Nodes\": [{\"Name\": \"n1:10008\"}]}");
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                        .respondWith("/group", "{\"Nodes\": [{\"Name\": \"n1:10008\"}]}");
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             assertThat(nodes("--config", config)).isEqualTo(1);
             assertThat(nodes("--config", config, "--raft-bind", "n2:10008")).isZero();
@@ -32,7 +33,8 @@ class GroupCommandTest {
     }
 
     private static int nodes(String... flags) {
-        GroupResponse response = GroupCommand.fetchFromLocalNode(CommandLine.populateCommand(new NodeFlags(), flags));
+        GroupMembersResponse response =
+                GroupCommand.fetchFromLocalNode(CommandLine.populateCommand(new NodeFlags(), flags));
         return response == null || response.raftPeers() == null
                 ? 0
                 : response.raftPeers().size();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.cli.FakeFreno;
 import dev.freno.cli.Freno;
 import dev.freno.lab.LabCertificates;
-import dev.freno.server.access.LocalAccessFile;
+import dev.freno.server.access.LocalLoginFile;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,8 +75,8 @@ class LocalNodeAddressTest {
     /** After a change of ListenPort the node still listens on the old one. */
     @Test
     void urls_whereTheNodeHasWrittenThemDown_areThose() throws Exception {
-        try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation();
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             assertThat(of(config).urls()).containsExactly(node.url());
             assertThat(of(config).hasLocalToken()).isTrue();
@@ -87,11 +87,11 @@ class LocalNodeAddressTest {
     @Test
     void node_withOtherAuthorities_stillKnowsRoot() throws Exception {
         String authorities = LabCertificates.create(directory).authority().toString();
-        try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation();
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             run(0, "throttled", "--config", config.toString(), "--ca-file", authorities);
-            assertThat(node.logins()).containsExactly("Bearer secret");
+            assertThat(node.receivedAuthorizationHeaders()).containsExactly("Bearer secret");
         }
     }
 
@@ -99,7 +99,7 @@ class LocalNodeAddressTest {
     @Test
     void node_whoseStateIsInTheHomeOfItsUser_isKnownToRoot() throws Exception {
         Path state = Files.createDirectories(directory.resolve(".local/state/freno"));
-        try (AutoCloseable written = new LocalAccessFile("http://localhost:2", "secret").write(state)) {
+        try (AutoCloseable written = new LocalLoginFile("http://localhost:2", "secret").write(state)) {
             assertThat(written).isNotNull();
             assertThat(of(config).hasLocalToken()).isTrue();
         }
@@ -108,14 +108,14 @@ class LocalNodeAddressTest {
     /** All of them looked fine while nothing of the changed file was in force. */
     @Test
     void commands_whereTheNodeHasRefusedItsFile_sayWhy() throws Exception {
-        try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation();
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
             String refused = """
                     "Configuration": {"Files": ["%1$s"], "ReadAt": 4000000000000, "Since": 1766224985000,
                       "Refused": ["%1$s:18: no ${PW}", "another"], "AfterRestart": []}""".formatted(config);
-            node.says("/now", "{\"You\": {}, \"Leader\": \"n1\", " + refused + "}");
-            node.says("/group", "{" + refused + "}").says("/lb-check", "{}");
+            node.respondWith("/now", "{\"You\": {}, \"Leader\": \"n1\", " + refused + "}");
+            node.respondWith("/group", "{" + refused + "}").respondWith("/lb-check", "{}");
             assertThat(run(0, "stores", "--config", config.toString()))
                     .startsWith("There are no stores.\nThe node has refused its configuration at ")
                     .endsWith(config + ":18: no ${PW}, and 1 reason more.\n");
@@ -123,9 +123,9 @@ class LocalNodeAddressTest {
             assertThat(run(0, "config", "check", config.toString()))
                     .contains("fine, 0 stores. But the running node has refused it at ", "\n  another\n");
 
-            node.says("/group", "{" + refused.replace(config.toString(), "/elsewhere") + "}");
+            node.respondWith("/group", "{" + refused.replace(config.toString(), "/elsewhere") + "}");
             assertThat(run(0, "config", "check", config.toString())).endsWith("fine, 0 stores\n");
-            node.says("/group", "{" + refused.replace("4000000000000", "1000") + "}");
+            node.respondWith("/group", "{" + refused.replace("4000000000000", "1000") + "}");
             assertThat(run(0, "config", "check", config.toString())).contains("has not read it yet");
         }
     }
@@ -133,11 +133,11 @@ class LocalNodeAddressTest {
     /** The node saw standbys that the configuration lacks, and {@code config check} did not say so. */
     @Test
     void check_ofWhatTheNodeRuns_hasTheHintsOfItsStores() throws Exception {
-        try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation();
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
-            node.says("/group", "{\"Configuration\": {\"Files\": [\"%s\"], \"Refused\": []}}".formatted(config))
-                    .says("/now", """
+            node.respondWith("/group", "{\"Configuration\": {\"Files\": [\"%s\"], \"Refused\": []}}".formatted(config))
+                    .respondWith("/now", """
                             {"You": {}, "Stores": [{"Name": "orders", "Hint": "db1:5432 feeds 2 standbys"}, {"Name": "main"}]}""");
             assertThat(run(0, "config", "check", config.toString()))
                     .contains("\nnote: orders: db1:5432 feeds 2 standbys\n")
@@ -148,7 +148,7 @@ class LocalNodeAddressTest {
     /** {@code systemctl reload} succeeded although the node had refused its file. */
     @Test
     void reload_ofANodeThatDoesNotShowTheResult_fails() throws Exception {
-        try (FakeFreno node = FakeFreno.ours()) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()) {
             String port = Integer.toString(URI.create(node.url()).getPort());
             for (String text : List.of("{\"Stores\": ", Files.readString(config))) {
                 Files.writeString(config, text);
@@ -175,10 +175,10 @@ class LocalNodeAddressTest {
 
     @Test
     void commands_whereKeysWaitForARestart_nameThem() throws Exception {
-        try (FakeFreno node = FakeFreno.ours();
-                AutoCloseable written = new LocalAccessFile(node.url(), "secret").write(directory)) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation();
+                AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
-            node.says("/lb-check", "{}").says("/group", """
+            node.respondWith("/lb-check", "{}").respondWith("/group", """
                     {"Configuration": {"Files": ["%s"], "ReadAt": 0, "Since": 5, "Refused": [], "AfterRestart": ["ListenPort", "Hosts"]}}
                     """.formatted(config));
             String later = "Changed on the disk, in force after a restart: ListenPort, Hosts";

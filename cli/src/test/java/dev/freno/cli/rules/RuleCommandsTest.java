@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 class RuleCommandsTest {
     private static String sent(String... command) {
-        try (FakeFreno node = FakeFreno.ours()) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()) {
             String[] words = new String[command.length + 2];
             System.arraycopy(command, 0, words, 0, command.length);
             words[command.length] = "--server";
             words[command.length + 1] = node.url();
             assertThat(CommandNode.runWithoutServer(words).exitCode()).isZero();
-            return String.join("\n", node.commands());
+            return String.join("\n", node.receivedWriteRequests());
         }
     }
 

@@ -3,7 +3,7 @@ package dev.freno.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode;
-import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.cli.FakeFreno;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -18,9 +18,9 @@ class PastCommandsTest {
     @Test
     void events_whenTheNodeHasMore_saysSo() {
         String event = "{\"At\": \"2026-01-02T03:04:05Z\", \"Text\": \"main1 refuses writes\"}";
-        try (FakeFreno node =
-                FakeFreno.ours().says("/events", "{\"Events\": [" + event + "], \"More\": true, \"Missing\": []}")) {
-            Outcome outcome = CommandNode.runWithoutServer("events", "--server", node.url());
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/events", "{\"Events\": [" + event + "], \"More\": true, \"Missing\": []}")) {
+            ExitCodeAndOutput outcome = CommandNode.runWithoutServer("events", "--server", node.url());
 
             assertThat(outcome.out()).contains("main1 refuses writes").doesNotContain("older");
             assertThat(outcome.err()).contains("older events are not shown", "--limit");
@@ -31,13 +31,15 @@ class PastCommandsTest {
     @Test
     void whoWaited_andWhoAsked_whileANodeIsSilent_warns() {
         String missing = "\"Missing\": [{\"Node\": \"n3:10008\", \"Why\": \"does not answer the group\"}]";
-        try (FakeFreno node = FakeFreno.ours()
-                .says("/now", "{\"Now\": 1767323045000, \"Leader\": \"a\", \"Stores\": [{\"Name\": \"mysql/main1\"}]}")
-                .says(
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith(
+                        "/now",
+                        "{\"Now\": 1767323045000, \"Leader\": \"a\", \"Stores\": [{\"Name\": \"mysql/main1\"}]}")
+                .respondWith(
                         "/history/apps",
                         "{\"Held\": [{\"App\": \"archiver\", \"Store\": \"mysql/main1\"}], " + missing + "}")
-                .says("/recent-apps", "{\"archiver/10.0.0.1\": {\"CheckedAtEpoch\": 1767323045}}")
-                .says("/events", "{\"Events\": [], " + missing + "}")) {
+                .respondWith("/recent-apps", "{\"archiver/10.0.0.1\": {\"CheckedAtEpoch\": 1767323045}}")
+                .respondWith("/events", "{\"Events\": [], " + missing + "}")) {
             assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
                             .err())
                     .contains("n3:10008 does not answer the group: the times for which apps were held may be too high");
@@ -50,13 +52,14 @@ class PastCommandsTest {
     /** Of 87 seconds each, only the highest value was looked at: with short peaks the threshold was far too high. */
     @Test
     void suggestion_ofADay_isMadeOfTheStepsThatAreRecorded() {
-        try (FakeFreno node =
-                FakeFreno.ours().says("/history/stores/mysql/main1", """
-                        {"Metrics": [{"Name": "lag", "Values": [0, null, 0.31, 0.2]}, {"Name": "busy", "Values": [40]}]}""").says("/what-if/mysql/main1", "{}")) {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/history/stores/mysql/main1", """
+                        {"Metrics": [{"Name": "lag", "Values": [0, null, 0.31, 0.2]}, {"Name": "busy", "Values": [40]}]}""")
+                .respondWith("/what-if/mysql/main1", "{}")) {
             CommandNode.runWithoutServer("what-if", "--store", "main1", "--suggest", "--json", "--server", node.url());
 
-            assertThat(node.questions().getLast()).startsWith("/what-if/mysql/main1?threshold=0.31&");
-            List<MatchResult> pieces = node.questions().stream()
+            assertThat(node.receivedReadRequests().getLast()).startsWith("/what-if/mysql/main1?threshold=0.31&");
+            List<MatchResult> pieces = node.receivedReadRequests().stream()
                     .flatMap(question -> PIECE.matcher(question).results())
                     .toList();
             long end = Long.parseLong(pieces.getFirst().group(2));

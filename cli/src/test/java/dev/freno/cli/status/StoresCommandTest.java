@@ -10,7 +10,7 @@ class StoresCommandTest {
     /** Below "No app may write just now" there stood "main1 takes". */
     @Test
     void stores_whileNobodyLeads_takeNoWrites() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": null, "NoLeaderSince": 1767323040000,
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.1,
                              "Load": 0.1, "Waiting": []}]}""")) {
@@ -27,7 +27,7 @@ class StoresCommandTest {
     /** "main1 takes writes", and nobody waited, while a rule held all jobs. */
     @Test
     void stores_whileARuleHoldsAllApps_beginWithIt() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Rules": [{"App": "all", "Store": "main1", "Ratio": 1, "Until": null, "By": "alice", "Reason": "locks"}],
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.1,
@@ -42,7 +42,7 @@ class StoresCommandTest {
     /** "No hosts found" alone does not say whom to ask. */
     @Test
     void stores_ofAStoreWithoutHosts_saysWhyItsSourceGivesNone() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "NO_HOSTS",
                              "Message": "No hosts found", "Failure": "it has no hosts yet: no pool main1_ro", "Waiting": []}]}""")) {
@@ -55,10 +55,11 @@ class StoresCommandTest {
     /** During a failover, an app seemed to be held by a replica for minutes: only the leader that was down knew when it was let through. */
     @Test
     void stores_whileTheRecordsOfANodeAreMissing_warnThatAppsMayHaveBeenHeldForLess() {
-        try (FakeFreno node = FakeFreno.ours().says("/now", """
+        try (FakeFreno node =
+                FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.1,
-                             "Load": 0.1, "Waiting": []}]}""").says("/history/apps", """
+                             "Load": 0.1, "Waiting": []}]}""").respondWith("/history/apps", """
                 {"Held": [{"App": "archiver", "Store": "mysql/main1", "HeldMillis": 80000, "LongestMillis": 80000, "Cause": "by r:1"}],
                  "Missing": [{"Node": "b:1", "From": "x", "To": "y", "Why": "cannot be asked"},
                              {"Node": "b:1", "From": "z", "To": "z", "Why": "cannot be asked"}]}""")) {

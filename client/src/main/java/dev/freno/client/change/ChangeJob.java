@@ -5,15 +5,15 @@ import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.checkpoint.CheckpointCleanup;
 import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.client.change.checkpoint.JobPosition;
-import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.chunk.ChunkSize;
 import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -80,14 +80,14 @@ public final class ChangeJob implements AutoCloseable {
 
     private final ChangeTask task;
     private final Options options;
-    private final SessionSource sessions;
+    private final JobConnectionFactory sessions;
     private final Consumer<String> notices;
     private final TransactionRunner transactions;
     private final ChunkSize size;
 
     // The job's plan and checkpoint storage are null until the first step has prepared the job.
     private @Nullable ChangePlan plan;
-    private @Nullable CheckpointStorage storage;
+    private @Nullable CheckpointSetup storage;
 
     /** Detects that the table was truncated and reloaded between two runs; null if the job needs no such check. */
     private @Nullable TableReloadDetector detector;
@@ -96,7 +96,7 @@ public final class ChangeJob implements AutoCloseable {
     private @Nullable Checkpoint earlierCheckpoint;
 
     /** Executes the job's chunks; null until this run has found its start position. */
-    private @Nullable ChunkSequence chunks;
+    private @Nullable ChunkExecutor chunks;
 
     private boolean needsCleanup;
     private @Nullable CheckpointCleanup cleanup;
@@ -107,7 +107,7 @@ public final class ChangeJob implements AutoCloseable {
      *
      * @param notices receives messages for the user, such as the warning that a table cannot roll back
      */
-    public ChangeJob(ChangeTask task, Options options, SessionSource sessions, Consumer<String> notices) {
+    public ChangeJob(ChangeTask task, Options options, JobConnectionFactory sessions, Consumer<String> notices) {
         this.task = task;
         this.options = options;
         this.sessions = sessions;
@@ -131,7 +131,7 @@ public final class ChangeJob implements AutoCloseable {
             if (!transactions.hasOpenConnection()) {
                 reconnect();
             }
-            return chunks == null ? startChunks() : continueJob(chunks);
+            return chunks == null ? startChunkExecution() : runNextChunkOrCleanup(chunks);
         } catch (SQLException failed) {
             size.halveAfterFailure();
             SqlFailure failure = classifyFailure(failed);
@@ -143,37 +143,39 @@ public final class ChangeJob implements AutoCloseable {
         }
     }
 
-    private StepResult.Ready prepare() throws SQLException {
+    private StepResult.JobReady prepare() throws SQLException {
         ChangePlan planned = connectAndPlan();
         Connection connection = transactions.connection();
         serverIdentity = transactions.dialect().serverIdentity(connection);
-        CheckpointStorage opened = CheckpointStorage.open(transactions, task, planned, options, notices);
+        CheckpointSetup opened = CheckpointSetup.open(transactions, task, planned, options, notices);
         if (!planned.isIdempotent()) {
             plan = transactions.runReadOnly(
                     TransactionPurpose.CHANGE,
-                    open -> ResumeCheck.withCheckpointKey(
+                    open -> ResumeCheck.planWithKeyFromCheckpoint(
                             open, planned, opened.store().read(open)));
         }
         // Detect whether the table was truncated and reloaded between two runs. A job that can safely restart from the
         // first row, such as a DELETE, needs no such detection.
-        if (options.name() != null && !planned.canStartOver() && plan().key().isUnique()) {
+        if (options.name() != null
+                && !planned.canRestartFromFirstRow()
+                && plan().key().isUnique()) {
             connection.setAutoCommit(true);
             detector = new TableReloadDetector(connection, transactions.dialect(), plan());
         }
         SavedCheckpoint saved = readCheckpoint(opened);
-        if (earlierCheckpoint != null && ResumeCheck.shouldRestartUnusedJob(earlierCheckpoint, plan())) {
+        if (earlierCheckpoint != null && ResumeCheck.shouldRestartFromFirstRow(earlierCheckpoint, plan())) {
             earlierCheckpoint = null;
         }
         boolean isDone = earlierCheckpoint != null && isNothingLeftToDo(earlierCheckpoint, opened);
         storage = opened;
         List<TableRowCount> tables = planned.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
-            return new StepResult.Ready(
-                    "", "", 0, 0, !planned.keyListReason().isEmpty(), false, tables, opened.afterStop());
+            return new StepResult.JobReady(
+                    "", "", 0, 0, !planned.reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
         }
         JobPosition position = earlierCheckpoint.position();
-        return new StepResult.Ready(
-                ChunkSequence.lastKeyText(earlierCheckpoint),
+        return new StepResult.JobReady(
+                ChunkExecutor.lastKeyText(earlierCheckpoint),
                 saved.savedAt(),
                 position.seen(),
                 position.changed(),
@@ -184,7 +186,7 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /** Returns whether an earlier run has finished the job without kept rows, and has removed the job's key list. */
-    private boolean isNothingLeftToDo(Checkpoint checkpoint, CheckpointStorage from) throws SQLException {
+    private boolean isNothingLeftToDo(Checkpoint checkpoint, CheckpointSetup from) throws SQLException {
         JobPosition position = checkpoint.position();
         return position.finished()
                 && position.kept() == 0
@@ -198,7 +200,7 @@ public final class ChangeJob implements AutoCloseable {
         if (plan == null) {
             ChangePlan planned = ChangePlan.of(transactions.connection(), transactions.dialect(), task);
             if (options.childrenFirst()) {
-                planned = planned.withChildrenFirst(transactions.connection(), transactions.dialect());
+                planned = planned.withChildRowsDeletedFirst(transactions.connection(), transactions.dialect());
             }
             for (String table : planned.tables()) {
                 String engine = transactions.dialect().findNonTransactionalEngine(transactions.connection(), table);
@@ -207,17 +209,17 @@ public final class ChangeJob implements AutoCloseable {
                             + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
                 }
             }
-            reportCascades(planned);
+            warnAboutCascadingDeletes(planned);
             plan = planned;
         }
         return plan;
     }
 
-    private void reportCascades(ChangePlan planned) throws SQLException {
-        ChangePlan.MatchingChange matching = planned.matching();
+    private void warnAboutCascadingDeletes(ChangePlan planned) throws SQLException {
+        ChangePlan.ChangeWithWhereClause matching = planned.matching();
         if (matching == null
                 && planned.isDelete()
-                && planned.changesOnlyTheChunk(planned.statements().size() - 1)) {
+                && planned.changesOnlyRowsInChunk(planned.statements().size() - 1)) {
             new CascadeReport(transactions, planned.key().table(), false)
                     .describeCascades(null)
                     .forEach(notices);
@@ -229,7 +231,7 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /** Reads the saved checkpoint, and sets the field {@link #earlierCheckpoint} to the checkpoint to resume, if any. */
-    private @Nullable SavedCheckpoint readCheckpoint(CheckpointStorage from) throws SQLException {
+    private @Nullable SavedCheckpoint readCheckpoint(CheckpointSetup from) throws SQLException {
         return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
             SavedCheckpoint saved = from.store().read(connection);
             earlierCheckpoint = ResumeCheck.checkpointToResume(
@@ -245,7 +247,7 @@ public final class ChangeJob implements AutoCloseable {
     private void reconnect() throws SQLException {
         transactions.connect();
         String currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
-        ChunkSequence started = chunks;
+        ChunkExecutor started = chunks;
         if (!checkpointStorage().store().isDurable()) {
             if (started != null && !serverIdentity.equals(currentServerIdentity)) {
                 notices.accept("there was a failover. If the new primary lacked the last chunks,"
@@ -270,26 +272,26 @@ public final class ChangeJob implements AutoCloseable {
         serverIdentity = currentServerIdentity;
     }
 
-    private StepResult startChunks() throws SQLException {
+    private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
-        ChunkSequence started =
-                ChunkSequence.start(transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint);
+        ChunkExecutor started =
+                ChunkExecutor.start(transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint);
         chunks = started;
-        if (!started.chunkerNotice().isEmpty()) {
-            notices.accept(started.chunkerNotice());
+        if (!started.chunkingStrategyMessage().isEmpty()) {
+            notices.accept(started.chunkingStrategyMessage());
         }
         needsCleanup = checkpointStorage().store().isDurable();
         Long rows = started.matchingRowCount();
         return rows == null
                 ? buildProgressResult(started, startNanos)
-                : new StepResult.RowsFound(rows, plan().keyListReason());
+                : new StepResult.MatchingRowsFound(rows, plan().reasonToCollectKeysFirst());
     }
 
-    private StepResult continueJob(ChunkSequence started) throws SQLException {
+    private StepResult runNextChunkOrCleanup(ChunkExecutor started) throws SQLException {
         long startNanos = System.nanoTime();
         if (started.checkpoint().state() == State.LISTING) {
-            started.writeKeyListPart();
-            return new StepResult.Housekeeping();
+            started.saveNextKeyListPart();
+            return new StepResult.HousekeepingDone();
         }
         if (needsCleanup) {
             cleanup = cleanup == null
@@ -297,14 +299,14 @@ public final class ChangeJob implements AutoCloseable {
                             transactions, checkpointStorage().name())
                     : cleanup;
             if (!cleanup.isDone()) {
-                cleanup.removeNextRow();
-                return new StepResult.Housekeeping();
+                cleanup.removeNextObsoleteRow();
+                return new StepResult.HousekeepingDone();
             }
             cleanup = null;
             needsCleanup = false;
         }
         if (!started.checkpoint().position().finished()) {
-            started.changeChunk();
+            started.executeNextChunk();
             Checkpoint after = started.checkpoint();
             needsCleanup = after.position().finished()
                     && after.list() != null
@@ -313,7 +315,7 @@ public final class ChangeJob implements AutoCloseable {
         return buildProgressResult(started, startNanos);
     }
 
-    private StepResult.ChunkDone buildProgressResult(ChunkSequence started, long startNanos) {
+    private StepResult.ChunkDone buildProgressResult(ChunkExecutor started, long startNanos) {
         JobPosition position = started.checkpoint().position();
         return new StepResult.ChunkDone(
                 position.chunks(),
@@ -333,7 +335,7 @@ public final class ChangeJob implements AutoCloseable {
      */
     private SqlFailure classifyFailure(SQLException cause) {
         SqlFailure failure = SqlFailure.of(cause);
-        ChunkSequence started = chunks;
+        ChunkExecutor started = chunks;
         if (started == null
                 || !transactions.isCommitInDoubt()
                 || failure.kind() == SqlFailure.Kind.FINAL
@@ -369,8 +371,8 @@ public final class ChangeJob implements AutoCloseable {
      * @return null if the job has no single {@code WHERE} condition, works from a key list, or is finished
      */
     public @Nullable MatchingRowCounter startRowCount() throws SQLException {
-        ChangePlan.MatchingChange matching = plan().matching();
-        ChunkSequence started = chunks;
+        ChangePlan.ChangeWithWhereClause matching = plan().matching();
+        ChunkExecutor started = chunks;
         if (matching == null || (started != null && started.checkpoint().list() != null)) {
             return null;
         }
@@ -385,25 +387,25 @@ public final class ChangeJob implements AutoCloseable {
      * still match. Empty if no rows were skipped for that reason; rows that a trigger or a row security policy
      * protected are not included.
      */
-    public String skippedRowsSql() throws SQLException {
-        KeyList list = chunks == null ? null : chunks.checkpoint().list();
-        ChangePlan.MatchingChange matching = plan().matching();
+    public String sqlToChangeSkippedRows() throws SQLException {
+        KeyListMetadata list = chunks == null ? null : chunks.checkpoint().list();
+        ChangePlan.ChangeWithWhereClause matching = plan().matching();
         if (list == null || matching == null) {
             return "";
         }
-        return writeAndDisconnect(connection -> KeptRowsSql.buildStatements(
+        return runFinalTransaction(connection -> SkippedRowsSqlBuilder.buildStatements(
                 connection, plan(), matching, checkpointStorage().store(), list));
     }
 
     /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */
-    public void markResultReported() throws SQLException {
+    public void markResultShownToUser() throws SQLException {
         if (storage != null && storage.store() instanceof TableCheckpointStore table) {
-            writeAndDisconnect(table::markResultReported);
+            runFinalTransaction(table::markResultShownToUser);
         }
     }
 
     /** Runs one transaction after the job's end, reconnecting if necessary, and then closes the connection. */
-    private <T> T writeAndDisconnect(TransactionRunner.TransactionBody<T> work) throws SQLException {
+    private <T> T runFinalTransaction(TransactionRunner.TransactionBody<T> work) throws SQLException {
         try {
             if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
                 close();
@@ -419,7 +421,7 @@ public final class ChangeJob implements AutoCloseable {
         return Objects.requireNonNull(plan, "the first step has succeeded");
     }
 
-    private CheckpointStorage checkpointStorage() {
+    private CheckpointSetup checkpointStorage() {
         return Objects.requireNonNull(storage, "the first step has succeeded");
     }
 

@@ -2,7 +2,7 @@ package dev.freno.client.change;
 
 import dev.freno.client.change.checkpoint.InMemoryCheckpointStore;
 import dev.freno.client.change.checkpoint.JobPosition;
-import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.chunk.ChunkStrategy;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
@@ -12,8 +12,8 @@ import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableRowCount;
@@ -86,7 +86,7 @@ final class DryRun {
         }
         List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
-        boolean hasList = strategy.needsKeyList();
+        boolean hasList = strategy.mustCollectKeysFirst();
         Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
         ChunkWriter writer = strategy.writer(hasList, "");
         JobPosition first = chunker.startPosition();
@@ -96,12 +96,12 @@ final class DryRun {
                 warnings.addAll(
                         transactions.runReadOnly(TransactionPurpose.CHANGE, open -> queryPlanWarnings(open, first)));
             }
-            JobPosition tried = tryChunks(chunker, writer, first);
+            JobPosition tried = runTrialChunks(chunker, writer, first);
             if (tables.stream().allMatch(count -> count.rows() == 0)
                     && isAlongKey
                     && key.isSingleIntegerColumn()
                     && !tried.finished()) {
-                tryChunks(
+                runTrialChunks(
                         chunker,
                         writer,
                         transactions.runReadOnly(
@@ -121,24 +121,24 @@ final class DryRun {
             store.writeKeyListPart(
                     transactions.connection(), "", part, search.parts().get(part));
         }
-        return new KeyListChunker(transactions, store, new KeyList("", parts, parts, 0, null), search.rows());
+        return new KeyListChunker(transactions, store, new KeyListMetadata("", parts, parts, 0, null), search.rows());
     }
 
     private JobPosition positionInMiddleOfTable(Connection connection, JobPosition first) throws SQLException {
         BigInteger end = new BigInteger(first.end());
         RowKey lowest = key.queryKeyAtOffset(connection, null, RowKey.decode(first.end()), 1);
         BigInteger begin = lowest == null ? end : new BigInteger(lowest.parts().get(0));
-        return first.withRange(begin.add(end).shiftRight(1).toString(), first.end());
+        return first.withRemainingKeyRange(begin.add(end).shiftRight(1).toString(), first.end());
     }
 
-    private JobPosition tryChunks(Chunker chunker, ChunkWriter writer, JobPosition before) throws SQLException {
+    private JobPosition runTrialChunks(Chunker chunker, ChunkWriter writer, JobPosition before) throws SQLException {
         long worked = workedNanos;
-        JobPosition next = tryChunk(chunker, writer, before, FIRST_ROWS);
+        JobPosition next = runTrialChunk(chunker, writer, before, FIRST_ROWS);
         boolean wasQuick = workedNanos - worked < QUICK_NANOS;
-        return wasQuick && !next.finished() ? tryChunk(chunker, writer, next, MORE_ROWS) : next;
+        return wasQuick && !next.finished() ? runTrialChunk(chunker, writer, next, MORE_ROWS) : next;
     }
 
-    private JobPosition tryChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int size)
+    private JobPosition runTrialChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int size)
             throws SQLException {
         Chunker.Chunk chunk = chunker.nextChunk(before, size);
         ChunkRows candidates = chunk.rows();
@@ -159,7 +159,7 @@ final class DryRun {
         RowKey end = RowKey.decode(first.end());
         RowKey last = key.queryKeyAtOffset(connection, null, end, FIRST_ROWS);
         ChunkRows chunk = new ChunkRows.Range(null, last == null ? end : last);
-        ChangePlan.MatchingChange matching = plan.matching();
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
         List<SqlTemplate> statements = plan.statements();
         if (matching != null && matching.analysis().readsOwnTable()) {
             // MySQL cannot EXPLAIN a DELETE that has a subquery on the same table, so explain a SELECT instead.
@@ -169,7 +169,7 @@ final class DryRun {
         }
         List<String> found = new ArrayList<>();
         for (SqlTemplate statement : statements) {
-            if (statement.isTokenAt(0, "SET")) {
+            if (statement.tokenEquals(0, "SET")) {
                 continue;
             }
             try (PreparedStatement query =
@@ -184,7 +184,7 @@ final class DryRun {
     /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
     private List<String> readExampleRows(Connection connection) throws SQLException {
         List<String> examples = new ArrayList<>();
-        ChangePlan.MatchingChange matching = plan.matching();
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
         if (matching == null) {
             return examples;
         }

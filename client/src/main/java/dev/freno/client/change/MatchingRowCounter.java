@@ -1,9 +1,9 @@
 package dev.freno.client.change;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -32,13 +32,16 @@ public final class MatchingRowCounter {
      * @param remainingRows the part of the table that the job has not processed yet; null for the whole table
      */
     static MatchingRowCounter start(
-            SessionSource sessions, ChangePlan plan, MatchingChange matching, @Nullable ChunkRows remainingRows)
+            JobConnectionFactory sessions,
+            ChangePlan plan,
+            ChangeWithWhereClause matching,
+            @Nullable ChunkRows remainingRows)
             throws SQLException {
         Condition matches = new Condition("(" + matching.where() + ")", List.of());
         TransactionRunner transactions = new TransactionRunner(sessions);
         try {
             transactions.connect();
-            transactions.begin(SessionSource.TransactionPurpose.COUNT, true);
+            transactions.begin(JobConnectionFactory.TransactionPurpose.COUNT, true);
             // On MySQL, a transaction's snapshot is taken by its first read of a table.
             Sql.queryString(
                     transactions.connection(), "SELECT 1 FROM " + plan.key().table() + " LIMIT 1");

@@ -4,7 +4,7 @@ import dev.freno.client.change.checkpoint.Checkpoint;
 import dev.freno.client.change.checkpoint.CheckpointStore;
 import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.client.change.checkpoint.JobPosition;
-import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.chunk.KeyListChunker;
 import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
@@ -48,7 +48,7 @@ final class ResumeCheck {
         if (saved == null) {
             return null;
         }
-        Checkpoint checkpoint = withTableCounts(saved.checkpoint(), plan);
+        Checkpoint checkpoint = addMissingTableRowCounts(saved.checkpoint(), plan);
         String problem;
         switch (checkpoint.state()) {
             case LISTING -> {
@@ -60,7 +60,7 @@ final class ResumeCheck {
             case REPORTED -> {
                 // The job is finished, and its result was printed. Start a new job only if the user started this
                 // command after that. A command that was started earlier is a concurrent run of the same job.
-                return typedNanos != null && wasStartedAfterReport(connection, dialect, checkpoint, typedNanos)
+                return typedNanos != null && startedAfterPreviousJobEnded(connection, dialect, checkpoint, typedNanos)
                         ? null
                         : checkpoint;
             }
@@ -70,7 +70,8 @@ final class ResumeCheck {
         if (problem.isEmpty()) {
             // A DELETE whose condition reads data that the job changes must list the matching keys first. Release 1.1
             // saved no such key list, so a job from that release restarts from the beginning.
-            boolean needsList = !plan.keyListReason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
+            boolean needsList =
+                    !plan.reasonToCollectKeysFirst().isEmpty() && plan.isDelete() && checkpoint.list() == null;
             return needsList ? null : checkpoint;
         }
         // The checkpoint is unusable, so restart from the first row if that is safe. It is safe for an idempotent job,
@@ -92,7 +93,7 @@ final class ResumeCheck {
      * client may differ, so ages are compared instead of timestamps. Network latency makes the command seem older than
      * it is, so the server's clock is read several times.
      */
-    private static boolean wasStartedAfterReport(
+    private static boolean startedAfterPreviousJobEnded(
             Connection connection, Dialect dialect, Checkpoint checkpoint, long typedNanos) throws SQLException {
         for (int i = 0; i < CLOCK_READINGS; i++) {
             long nowMicros = Long.parseLong(Sql.queryString(connection, "SELECT " + dialect.nowMicrosExpression()));
@@ -125,10 +126,10 @@ final class ResumeCheck {
         if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
             return table + " was emptied or rewritten since then";
         }
-        KeyList list = checkpoint.list();
+        KeyListMetadata list = checkpoint.list();
         if (list != null
                 && plan.isDelete()
-                && detector.areListedRowsMissing(
+                && detector.areUpcomingKeysMissing(
                         connection,
                         checkpoint.sample(),
                         KeyListChunker.readNextKeys(connection, store, list, checkpoint.position()))) {
@@ -144,13 +145,13 @@ final class ResumeCheck {
      * Returns whether a stopped job has changed no row yet, and should therefore start again at the first row. Its key
      * list can be days old, and without changed rows, a {@link TableReloadDetector} cannot notice a new load.
      */
-    static boolean shouldRestartUnusedJob(Checkpoint checkpoint, ChangePlan plan) {
+    static boolean shouldRestartFromFirstRow(Checkpoint checkpoint, ChangePlan plan) {
         if (checkpoint.state() != Checkpoint.State.RUNNING || !hasChangedNoRows(checkpoint)) {
             return false;
         }
         // Releases 1.1 and 1.2 counted only the rows of the first statement, so other statements may have changed rows.
         return checkpoint.list() != null
-                || (!plan.canStartOver()
+                || (!plan.canRestartFromFirstRow()
                         && plan.statements().size() == 1
                         && checkpoint.position().seen() <= MAX_ROWS_TO_READ_AGAIN);
     }
@@ -160,19 +161,19 @@ final class ResumeCheck {
     }
 
     static String keyColumns(ChangePlan plan) {
-        return plan.key().columnListText();
+        return plan.key().columnNamesForCheckpoint();
     }
 
     /**
      * Returns the plan with the key that the checkpoint's position refers to. A resumed job must keep using that key,
      * even if the table has gained a better key since.
      */
-    static ChangePlan withCheckpointKey(Connection connection, ChangePlan plan, @Nullable SavedCheckpoint saved)
+    static ChangePlan planWithKeyFromCheckpoint(Connection connection, ChangePlan plan, @Nullable SavedCheckpoint saved)
             throws SQLException {
         if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
             return plan;
         }
-        TableKey key = plan.key().findByColumnList(connection, keyColumns(saved.checkpoint(), plan));
+        TableKey key = plan.key().findKeyWithColumns(connection, keyColumns(saved.checkpoint(), plan));
         return new ChangePlan(key, plan.statements(), plan.tables(), plan.matching());
     }
 
@@ -181,11 +182,11 @@ final class ResumeCheck {
     }
 
     /** Adds per-table row counts to a checkpoint of release 1.1 or 1.2, which counted only the first statement. */
-    private static Checkpoint withTableCounts(Checkpoint checkpoint, ChangePlan plan) {
+    private static Checkpoint addMissingTableRowCounts(Checkpoint checkpoint, ChangePlan plan) {
         JobPosition position = checkpoint.position();
         return position.tables().isEmpty()
                 ? checkpoint.withTableCounts(
-                        List.of(plan.initialTableRowCounts().get(0).withRows(position.changed())))
+                        List.of(plan.initialTableRowCounts().get(0).withRowCount(position.changed())))
                 : checkpoint;
     }
 }

@@ -35,7 +35,7 @@ public sealed interface StepResult {
      * @param isDone whether an earlier run has finished the job
      * @param tables the row counts of earlier runs, with an entry for each table that the job changes
      */
-    record Ready(
+    record JobReady(
             String lastKey,
             String savedAt,
             long seen,
@@ -52,12 +52,12 @@ public sealed interface StepResult {
      * @param rows the number of matching rows that this run has to process
      * @param reason why the job needs a key list, for messages; empty if an index has found the rows
      */
-    record RowsFound(long rows, String reason) implements StepResult {}
+    record MatchingRowsFound(long rows, String reason) implements StepResult {}
 
     /**
      * The step has written a part of the job's key list to {@code freno_jobs}, or removed an obsolete row from there.
      */
-    record Housekeeping() implements StepResult {}
+    record HousekeepingDone() implements StepResult {}
 
     /**
      * The job's progress after a chunk, or after finding its start position. All counts include earlier runs.
@@ -70,7 +70,7 @@ public sealed interface StepResult {
      * @param time the duration of this step
      * @param isLast whether the job is finished
      * @param tables the number of changed rows in each table
-     * @param kept the number of rows that were skipped although they may match; see {@link ChangeJob#skippedRowsSql}
+     * @param kept the number of rows that were skipped although they may match; see {@link ChangeJob#sqlToChangeSkippedRows}
      */
     record ChunkDone(
             long chunks,

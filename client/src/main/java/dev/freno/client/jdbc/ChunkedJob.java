@@ -133,7 +133,7 @@ public final class ChunkedJob {
                                     "{0}: retrying a chunk: {1}",
                                     job,
                                     failed.failure().message()));
-                } else if (step instanceof StepResult.Ready ready && ready.isDone()) {
+                } else if (step instanceof StepResult.JobReady ready && ready.isDone()) {
                     LOG.log(
                             Level.INFO,
                             "{0} was done before, so nothing is changed now. A recurring job needs a name"
@@ -149,7 +149,7 @@ public final class ChunkedJob {
                     Progress progress = toProgress(job, done, Duration.ofNanos(System.nanoTime() - began));
                     reports.accept(progress);
                     if (done.isLast() && done.kept() > 0) {
-                        throw skippedRowsException(job, done.kept(), run.skippedRowsSql());
+                        throw skippedRowsException(job, done.kept(), run.sqlToChangeSkippedRows());
                     }
                     if (done.isLast()) {
                         return progress;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests jobs on tables that an application changes between the jobs' chunks. */
 abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract, ChildRowsContract {
     @Override
-    public BusyDatabase database() {
+    public ConcurrentWritesFixture database() {
         return this;
     }
 
@@ -34,8 +34,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
         createCartsAndOrders();
-        ChangeJob job = run(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
-        runFirstChunk(job);
+        ChangeJob job = createJob(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        runOneChunk(job);
         executeSql("INSERT INTO orders SELECT id, id FROM carts ORDER BY id DESC LIMIT 10");
 
         runToEnd(job);
@@ -53,7 +53,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 new ChangeTask.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(task)))
+                .isThrownBy(() -> runToEnd(createJob(task)))
                 .withMessageContaining(set);
 
         assertThat(countRows("notes WHERE body = 'old'")).isOne();
@@ -66,11 +66,11 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("carts", "id > 500", "old_carts"))))
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("carts", "id > 500", "old_carts"))))
                 .withMessageContaining("freno change --delete-from");
 
         assertThat(countRows("carts")).isEqualTo(1_000);
-        assertThat(runToEnd(run(new ChangeTask.Delete("carts", "id <= 500", "old_carts")))
+        assertThat(runToEnd(createJob(new ChangeTask.Delete("carts", "id <= 500", "old_carts")))
                         .changed())
                 .isEqualTo(500);
     }
@@ -79,7 +79,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
         createCartsAndOrders();
-        ChangeJob job = run(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        ChangeJob job = createJob(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
         CompletableFuture<StepResult.ChunkDone> done = new CompletableFuture<>();
         try (Connection shop = connect()) {
             shop.setAutoCommit(false);
@@ -113,10 +113,10 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void delete_whenTheJobMakesItsOwnConditionFalse_deletesWhatThePlainStatementWould() throws SQLException {
         createLogins();
         ChangeTask task = new ChangeTask.Delete("logins", OF_FREQUENT_USERS, null);
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("UPDATE logins SET note = 1");
 
-        StepResult.ChunkDone done = runToEnd(run(task));
+        StepResult.ChunkDone done = runToEnd(createJob(task));
 
         assertThat(done.changed()).isEqualTo(900);
         assertThat(done.kept()).isZero();
@@ -129,26 +129,27 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql(
                 "CREATE TABLE mails (id VARCHAR(20) PRIMARY KEY, n INT, address INT)",
                 "INSERT INTO mails SELECT CONCAT('it''s ', n + 1000), n, n % 500 FROM numbers");
-        ChangeJob job = run(new ChangeTask.Delete(
+        ChangeJob job = createJob(new ChangeTask.Delete(
                 "mails",
                 "EXISTS (SELECT 1 FROM mails newer WHERE newer.address = mails.address AND newer.n > mails.n)",
                 null));
-        runFirstChunk(job);
+        runOneChunk(job);
         long before = countRows("mails");
         executeSql("DELETE FROM mails WHERE n > 500");
 
         StepResult.ChunkDone done = runToEnd(job);
 
         assertThat(done.kept()).isEqualTo(before - 500).isEqualTo(countRows("mails"));
-        executeSql(job.skippedRowsSql());
+        executeSql(job.sqlToChangeSkippedRows());
         assertThat(countRows("mails")).isZero();
     }
 
     @Test
     void delete_whenOthersChangeAListedRowSoThatItCannotMatch_keepsItWithoutAnError() throws SQLException {
         createLogins();
-        ChangeJob job = run(new ChangeTask.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
-        runFirstChunk(job);
+        ChangeJob job =
+                createJob(new ChangeTask.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
+        runOneChunk(job);
         long before = countRows("logins");
         executeSql("UPDATE logins SET note = 1");
 
@@ -166,8 +167,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT, spam INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE SET NULL)",
                 "INSERT INTO posts SELECT n, CASE WHEN n > 500 THEN n - 500 END, 1 FROM numbers ORDER BY n");
-        ChangeJob job = run(new ChangeTask.Delete("posts", "spam = 1", null));
-        runFirstChunk(job);
+        ChangeJob job = createJob(new ChangeTask.Delete("posts", "spam = 1", null));
+        runOneChunk(job);
         executeSql("UPDATE posts SET spam = 0 WHERE id > 900");
 
         runToEnd(job);
@@ -188,8 +189,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     @Test
     void delete_alongAnIndex_findsRowsThatMoveBehindItsCursor() throws SQLException {
         createEvents();
-        ChangeJob job = run(new ChangeTask.Delete("events", "day < 4", null));
-        runFirstChunk(job);
+        ChangeJob job = createJob(new ChangeTask.Delete("events", "day < 4", null));
+        runOneChunk(job);
         executeSql("UPDATE events SET day = -1 WHERE day = 3 AND id % 10 = 1");
 
         StepResult.ChunkDone done = runToEnd(job);
@@ -203,9 +204,9 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void update_ofTheColumnThatFindsItsRows_changesEachRowOnce() throws SQLException {
         createEvents();
         ChangeTask task = new ChangeTask.Update("events", "day = day + 1, times = times + 1", "day < 8");
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
 
-        StepResult.ChunkDone done = runToEnd(run(task));
+        StepResult.ChunkDone done = runToEnd(createJob(task));
 
         assertThat(done.seen()).isEqualTo(1_000);
         assertThat(countRows("events WHERE times = 1")).isEqualTo(1_000);
@@ -218,8 +219,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         executeSql(
                 "CREATE TABLE tasks (state VARCHAR(9), id INT, times INT, PRIMARY KEY (state, id))",
                 "INSERT INTO tasks SELECT CASE WHEN n < 900 THEN 'new' ELSE 'sent' END, n, 0 FROM numbers");
-        ChangeJob job = run(new ChangeTask.Update("tasks", "times = times + 1", "true"));
-        runFirstChunk(job);
+        ChangeJob job = createJob(new ChangeTask.Update("tasks", "times = times + 1", "true"));
+        runOneChunk(job);
         executeSql("UPDATE tasks SET state = 'open' WHERE times = 1");
 
         runToEnd(job);
@@ -240,16 +241,16 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         List<TableRowCount> counts =
                 List.of(new TableRowCount("orders", Action.DELETED, 1), new TableRowCount("carts", Action.DELETED, 49));
 
-        assertThat(run(task).dryRun().tables()).isEqualTo(counts);
-        assertThat(runToEnd(run(task)).tables()).isEqualTo(counts);
+        assertThat(createJob(task).dryRun().tables()).isEqualTo(counts);
+        assertThat(runToEnd(createJob(task)).tables()).isEqualTo(counts);
     }
 
     /** Regression: the row count included rows inserted beyond the job's last key, so a correct backfill failed. */
     @Test
     void startCount_whileRowsAreInserted_countsWhatTheJobWillChange() throws SQLException {
         createCounters();
-        ChangeJob job = run(INCREMENT);
-        long changed = runFirstChunk(job).changed();
+        ChangeJob job = createJob(INCREMENT);
+        long changed = runOneChunk(job).changed();
         executeSql("INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
         MatchingRowCounter count = job.startRowCount();
 
@@ -262,8 +263,8 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
     void move_whenAChildIsAddedWhileItRuns_stopsAndLosesNothing() throws SQLException {
         createCartsAndOrders();
         executeSql("CREATE TABLE old_carts (id INT)");
-        ChangeJob job = run(new ChangeTask.Delete("carts", "true", "old_carts"));
-        runFirstChunk(job);
+        ChangeJob job = createJob(new ChangeTask.Delete("carts", "true", "old_carts"));
+        runOneChunk(job);
         executeSql("INSERT INTO orders VALUES (1, 900)");
 
         assertThatIllegalStateException().isThrownBy(() -> runToEnd(job)).withMessageContaining("without a copy");
@@ -278,7 +279,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
         createCounters();
         executeSql("CREATE TABLE old_counters (id INT, n INT)");
 
-        StepResult.ChunkDone done = runToEnd(run(
+        StepResult.ChunkDone done = runToEnd(createJob(
                 new ChangeTask.Delete("counters", (isPostgres() ? "random()" : "rand()") + " < 0.5", "old_counters")));
 
         assertThat(done.changed()).isBetween(350L, 650L).isEqualTo(1_000 - countRows("counters"));
@@ -296,9 +297,9 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 "INSERT INTO prices (id, net) VALUES (4, 1.2345)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("prices", "true", "rounded"))))
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("prices", "true", "rounded"))))
                 .withMessageContaining("net of rounded would round");
-        runToEnd(run(new ChangeTask.Delete("prices", "true", "old_prices")));
+        runToEnd(createJob(new ChangeTask.Delete("prices", "true", "old_prices")));
 
         assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
@@ -315,9 +316,9 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                 null, List.of(first.formatted("id NOT IN (SELECT cart_id FROM orders)"), second));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(run(wrong)::runNextStep)
+                .isThrownBy(createJob(wrong)::runNextStep)
                 .withMessageContaining("the foreign key");
-        assertThat(run(right).runNextStep()).isInstanceOf(StepResult.Ready.class);
+        assertThat(createJob(right).runNextStep()).isInstanceOf(StepResult.JobReady.class);
     }
 
     /**
@@ -338,7 +339,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
                         "DELETE FROM counters WHERE {chunk}"));
 
         assertThatIllegalArgumentException()
-                .isThrownBy(run(task)::runNextStep)
+                .isThrownBy(createJob(task)::runNextStep)
                 .withMessageContaining("order of the rows");
     }
 }

@@ -53,7 +53,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     }
 
     @Override
-    Connection inSchema(Connection connection) throws SQLException {
+    Connection selectSchema(Connection connection) throws SQLException {
         connection.setCatalog("busy");
         return connection;
     }
@@ -71,11 +71,11 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         String grant = "GRANT SELECT ON `busy`.* TO 'busy_job'@'%'";
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(move, sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
                 .withMessageEndingWith(grant);
         executeSql(grant);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(move, sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
                 .withMessageContaining("would delete rows of orders without a copy");
     }
 
@@ -88,8 +88,8 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "GRANT SELECT, INSERT, DELETE ON busy.* TO busy_job");
 
         assertThatRuntimeException()
-                .isThrownBy(
-                        () -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(
+                        new ChangeTask.Delete("counters", "true", "old_counters"), connectionsForAccount(JOB))))
                 .withMessageContaining("deletes further rows");
 
         assertThat(countRows("numbers")).isEqualTo(1_000);
@@ -102,7 +102,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
                 "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
                 "INSERT INTO notes VALUES (1, 'a long text')");
-        ChangeJob job = run(new ChangeTask.Delete("notes", "true", "old_notes"), () -> {
+        ChangeJob job = createJob(new ChangeTask.Delete("notes", "true", "old_notes"), () -> {
             Connection lenient = connect();
             Sql.execute(lenient, "SET sql_mode = ''");
             return lenient;
@@ -124,10 +124,11 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
         String grant = "GRANT SHOW VIEW ON `busy`.* TO 'busy_job'@'%'";
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(task, sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(task, connectionsForAccount(JOB))))
                 .withMessageEndingWith(grant);
         executeSql(grant);
-        assertThat(runToEnd(run(task, sessionsAs(JOB))).changed()).isEqualTo(8);
+        assertThat(runToEnd(createJob(task, connectionsForAccount(JOB))).changed())
+                .isEqualTo(8);
     }
 
     /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
@@ -138,9 +139,9 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
                 "GRANT SELECT, DELETE, EXECUTE ON busy.* TO busy_job");
 
-        assertThat(runToEnd(run(
+        assertThat(runToEnd(createJob(
                                 new ChangeTask.Delete("counters", "id <= 250 AND how_many() > 950", null),
-                                sessionsAs(JOB)))
+                                connectionsForAccount(JOB)))
                         .changed())
                 .isEqualTo(250);
     }
@@ -173,7 +174,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "INSERT INTO products VALUES (1, 7), (2, 7)",
                 "INSERT INTO prices VALUES (7)");
 
-        try (ChangeJob job = childrenFirst("products", "id = 1")) {
+        try (ChangeJob job = createChildrenFirstJob("products", "id = 1")) {
             assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("not unique");
         }
 
@@ -191,7 +192,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         ChangeTask task = new ChangeTask.Statements(
                 "samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
 
-        runToEnd(run(task, () -> {
+        runToEnd(createJob(task, () -> {
             Connection lenient = connect();
             Sql.execute(lenient, "SET sql_mode = ''");
             return lenient;

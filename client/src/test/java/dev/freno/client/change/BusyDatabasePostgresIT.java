@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseServer;
@@ -47,7 +47,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     }
 
     @Override
-    Connection inSchema(Connection connection) throws SQLException {
+    Connection selectSchema(Connection connection) throws SQLException {
         connection.setSchema("busy");
         return connection;
     }
@@ -57,9 +57,9 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     void checkpointTable_thatAnotherRoleHasCreated_isUsable() throws SQLException {
         createCounters();
         executeSql("ALTER TABLE counters OWNER TO busy_job");
-        runFirstChunk(run(INCREMENT));
+        runOneChunk(createJob(INCREMENT));
 
-        runToEnd(run(INCREMENT, sessionsAs(JOB)));
+        runToEnd(createJob(INCREMENT, connectionsForAccount(JOB)));
 
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
@@ -73,17 +73,17 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "GRANT CREATE ON SCHEMA busy TO busy_job",
                 "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
                 "CREATE POLICY tenants ON counters USING (id % 2 = current_setting('app.tenant')::int)");
-        runFirstChunk(run(INCREMENT, asTenant(0)));
+        runOneChunk(createJob(INCREMENT, asTenant(0)));
 
-        runToEnd(run(INCREMENT, asTenant(1)));
-        runToEnd(run(INCREMENT, asTenant(0)));
+        runToEnd(createJob(INCREMENT, asTenant(1)));
+        runToEnd(createJob(INCREMENT, asTenant(0)));
 
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
 
-    private SessionSource asTenant(int tenant) {
+    private JobConnectionFactory asTenant(int tenant) {
         return () -> {
-            Connection connection = sessionsAs(JOB).open();
+            Connection connection = connectionsForAccount(JOB).open();
             Sql.execute(connection, "SET app.tenant = " + tenant);
             return connection;
         };
@@ -100,10 +100,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE POLICY reading ON counters FOR SELECT USING (true)");
 
         assertThatIllegalStateException()
-                .isThrownBy(
-                        () -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"), sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(
+                        new ChangeTask.Delete("counters", "true", "old_counters"), connectionsForAccount(JOB))))
                 .withMessageContaining("100 rows of counters were copied, but 0 deleted");
-        assertThat(runToEnd(run(new ChangeTask.Delete("counters", "id <= 7", null), sessionsAs(JOB)))
+        assertThat(runToEnd(createJob(new ChangeTask.Delete("counters", "id <= 7", null), connectionsForAccount(JOB)))
                         .kept())
                 .isEqualTo(7);
 
@@ -121,7 +121,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE TRIGGER gone AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION gone()");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("counters", "true", "old_counters"))))
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("counters", "true", "old_counters"))))
                 .withMessageContaining("the trigger gone");
     }
 
@@ -134,9 +134,9 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
                         + " INSERT INTO totals VALUES (current_setting('transaction_isolation')); RETURN NULL; END $$",
                 "CREATE TRIGGER note AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION note()");
-        ChangeJob job = run(new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null));
+        ChangeJob job = createJob(new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null));
 
-        runFirstChunk(job);
+        runOneChunk(job);
 
         assertThat(countRows("freno_jobs")).isOne();
         assertThat(countRows("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
@@ -152,11 +152,11 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE TABLE old_samples (part INT, n INT)",
                 "INSERT INTO samples SELECT n % 2, n FROM numbers",
                 "ANALYZE samples");
-        ChangeJob job = run(new ChangeTask.Delete("samples", "n % 3 > 0", "old_samples"));
+        ChangeJob job = createJob(new ChangeTask.Delete("samples", "n % 3 > 0", "old_samples"));
 
         long moved = 0;
         for (boolean isLast = false; !isLast; moved = countRows("old_samples")) {
-            isLast = runFirstChunk(job).isLast();
+            isLast = runOneChunk(job).isLast();
             assertThat(countRows("old_samples") - moved).isLessThanOrEqualTo(CHUNK_ROWS);
         }
 
@@ -172,7 +172,8 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                         + " AS 'BEGIN IF OLD.n <= 3 THEN RETURN NULL; END IF; RETURN OLD; END'",
                 "CREATE TRIGGER keep BEFORE DELETE ON samples FOR EACH ROW EXECUTE FUNCTION keep()");
 
-        assertThat(runToEnd(run(new ChangeTask.Delete("samples", "true", null))).kept())
+        assertThat(runToEnd(createJob(new ChangeTask.Delete("samples", "true", null)))
+                        .kept())
                 .isEqualTo(3);
 
         assertThat(countRows("samples")).isEqualTo(3);
@@ -190,7 +191,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO tenants VALUES (1)",
                 "INSERT INTO orders SELECT 1 FROM numbers");
 
-        try (ChangeJob job = childrenFirst("tenants", "true")) {
+        try (ChangeJob job = createChildrenFirstJob("tenants", "true")) {
             assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("trigger keep");
         }
 
@@ -211,7 +212,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO tenants VALUES (1, 1000)",
                 "INSERT INTO orders SELECT 1 FROM numbers");
 
-        try (ChangeJob job = childrenFirst("tenants", "placed > 500")) {
+        try (ChangeJob job = createChildrenFirstJob("tenants", "placed > 500")) {
             assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("half deleted");
         }
 
@@ -229,7 +230,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 new ChangeTask.Delete("counters", belowAverage, null),
                 new ChangeTask.Update("counters", "n = -1", belowAverage))) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> runToEnd(run(task)))
+                    .isThrownBy(() -> runToEnd(createJob(task)))
                     .withMessageContaining("same key");
         }
 
@@ -247,7 +248,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE INDEX ON counters (day)",
                 "CREATE INDEX ON more_counters (day)",
                 "ANALYZE counters, more_counters");
-        ChangeJob job = run(new ChangeTask.Update("counters", "n = n + 1", "day <= 150"), () -> {
+        ChangeJob job = createJob(new ChangeTask.Update("counters", "n = n + 1", "day <= 150"), () -> {
             Connection connection = connect();
             Sql.execute(connection, "SET enable_seqscan = off");
             return connection;
@@ -274,7 +275,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "INSERT INTO payments VALUES (1, 50)");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(new ChangeTask.Delete("events", "true", "old_events"))))
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("events", "true", "old_events"))))
                 .withMessageContaining("payments.amount");
     }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.freno.client.change.chunk.MatchingKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests stopped, repeated and abandoned jobs. No row may be changed twice or skipped silently. */
-abstract class CheckpointContract extends BusyDatabase {
+abstract class CheckpointContract extends ConcurrentWritesFixture {
     static final ChangeTask INCREMENT = new ChangeTask.Update("counters", "n = n + 1", "true");
 
     private static final String FIRST_300 =
@@ -36,14 +36,15 @@ abstract class CheckpointContract extends BusyDatabase {
         executeSql("GRANT SELECT, UPDATE ON counters TO busy_job");
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(run(INCREMENT, sessionsAs(JOB))))
+                .isThrownBy(() -> runToEnd(createJob(INCREMENT, connectionsForAccount(JOB))))
                 .withMessageContainingAll("CREATE TABLE IF NOT EXISTS freno_jobs", "GRANT");
         assertThat(countRows("counters WHERE n = 0")).isEqualTo(1_000);
 
-        assertThat(runToEnd(run(new ChangeTask.Update("counters", "n = n + 1", "n = 0"), sessionsAs(JOB)))
+        assertThat(runToEnd(createJob(
+                                new ChangeTask.Update("counters", "n = n + 1", "n = 0"), connectionsForAccount(JOB)))
                         .changed())
                 .isEqualTo(1_000);
-        assertThat(runToEnd(run(new ChangeTask.Update("counters", "n = id", "true"), sessionsAs(JOB)))
+        assertThat(runToEnd(createJob(new ChangeTask.Update("counters", "n = id", "true"), connectionsForAccount(JOB)))
                         .changed())
                 .isEqualTo(1_000);
     }
@@ -63,14 +64,14 @@ abstract class CheckpointContract extends BusyDatabase {
                 new ChangeTask.Update("counters", "n = n + 500", "n < 1000"),
                 new ChangeTask.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> runToEnd(run(task, sessionsAs(JOB))))
+                    .isThrownBy(() -> runToEnd(createJob(task, connectionsForAccount(JOB))))
                     .withMessageContaining("GRANT");
             assertThat(countRows("counters WHERE n = 1000 - id")).isEqualTo(1_000);
         }
 
-        runToEnd(run(
+        runToEnd(createJob(
                 new ChangeTask.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
-                sessionsAs(JOB)));
+                connectionsForAccount(JOB)));
         assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
     }
 
@@ -78,11 +79,11 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_afterTheTableWasRewritten_continues() throws SQLException {
         createCounters();
-        runFirstChunk(run(INCREMENT));
+        runOneChunk(createJob(INCREMENT));
         executeSql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
         executeSql(isPostgres() ? "VACUUM FULL counters" : "OPTIMIZE TABLE counters");
 
-        runToEnd(run(INCREMENT));
+        runToEnd(createJob(INCREMENT));
 
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
         assertThat(notices).containsOnlyOnce("Created the table freno_jobs, in which jobs keep their checkpoints.");
@@ -92,11 +93,11 @@ abstract class CheckpointContract extends BusyDatabase {
     @Test
     void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
         createCounters();
-        runFirstChunk(run(INCREMENT));
+        runOneChunk(createJob(INCREMENT));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> runToEnd(run(INCREMENT)))
+                .isThrownBy(() -> runToEnd(createJob(INCREMENT)))
                 .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
     }
 
@@ -105,10 +106,10 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_afterANewLoadBeforeAnyRowWasChanged_startsAtTheFirstRow() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", "n > 0");
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 1 FROM numbers");
 
-        runToEnd(run(task));
+        runToEnd(createJob(task));
 
         assertThat(countRows("counters WHERE n = 2")).isEqualTo(1_000);
     }
@@ -119,7 +120,7 @@ abstract class CheckpointContract extends BusyDatabase {
         createCounters();
         executeSql("DELETE FROM counters WHERE id > 150");
         for (int failing = 1; failing <= 8; failing++) {
-            ChangeJob job = run(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
+            ChangeJob job = createJob(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
             int failures = 0;
             for (StepResult step = job.runNextStep();
                     !(step instanceof StepResult.ChunkDone done && done.isLast());
@@ -127,7 +128,7 @@ abstract class CheckpointContract extends BusyDatabase {
                 failures += step instanceof StepResult.Failed ? 1 : 0;
                 assertThat(failures).isLessThan(2);
             }
-            job.markResultReported();
+            job.markResultShownToUser();
 
             assertThat(failures).isOne();
             assertThat(countRows("counters WHERE n = " + failing)).isEqualTo(150);
@@ -135,7 +136,7 @@ abstract class CheckpointContract extends BusyDatabase {
     }
 
     /** Returns connections that break at the given commit, either before or after the server has committed. */
-    private SessionSource failingAtCommit(int number, boolean isCommitted) {
+    private JobConnectionFactory failingAtCommit(int number, boolean isCommitted) {
         AtomicInteger commits = new AtomicInteger();
         return () -> {
             Connection connection = connect();
@@ -164,14 +165,14 @@ abstract class CheckpointContract extends BusyDatabase {
     void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
-        ChangeJob second = run(task);
-        runToEnd(run(task));
+        ChangeJob second = createJob(task);
+        runToEnd(createJob(task));
 
         assertThat(second.runNextStep())
                 .isInstanceOfSatisfying(
-                        StepResult.Ready.class,
+                        StepResult.JobReady.class,
                         ready -> assertThat(ready.isDone()).isTrue());
-        assertThat(runToEnd(run(task)).changed())
+        assertThat(runToEnd(createJob(task)).changed())
                 .as("a command that is typed afterwards")
                 .isEqualTo(300);
         assertThat(countRows("counters")).isEqualTo(400);
@@ -182,17 +183,17 @@ abstract class CheckpointContract extends BusyDatabase {
     void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
         createCounters();
         ChangeTask abandoned = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
-        runFirstChunk(run(abandoned));
+        runOneChunk(createJob(abandoned));
         ChangeTask purge = new ChangeTask.Delete("counters", "id > 900", null);
-        runToEnd(run(purge));
+        runToEnd(createJob(purge));
         assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isOne();
         executeSql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
 
-        runToEnd(run(purge));
+        runToEnd(createJob(purge));
 
         assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isZero();
         assertThatIllegalStateException()
-                .isThrownBy(() -> runToEnd(run(abandoned)))
+                .isThrownBy(() -> runToEnd(createJob(abandoned)))
                 .withMessageContaining("for a week");
     }
 
@@ -201,15 +202,15 @@ abstract class CheckpointContract extends BusyDatabase {
     void keyList_ofAJobThatWasStoppedAfterItsLastChunk_isRemovedByTheNextRun() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
-        ChangeJob stopped = run(task);
+        ChangeJob stopped = createJob(task);
         while (countRows("counters WHERE n = 1") < 300) {
-            runFirstChunk(stopped);
+            runOneChunk(stopped);
         }
 
-        ChangeJob next = run(task);
+        ChangeJob next = createJob(task);
         assertThat(next.runNextStep())
                 .isInstanceOfSatisfying(
-                        StepResult.Ready.class,
+                        StepResult.JobReady.class,
                         ready -> assertThat(ready.isDone()).isFalse());
         runToEnd(next);
 
@@ -230,7 +231,7 @@ abstract class CheckpointContract extends BusyDatabase {
                     new ChangeTask.Delete("counters", FIRST_300, null));
             ChangeTask advised = new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null);
             assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
-                            .keyListReason())
+                            .reasonToCollectKeysFirst())
                     .isEmpty();
 
             assertThatIllegalArgumentException()
@@ -246,10 +247,12 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
     }
 
     @Test
@@ -260,10 +263,10 @@ abstract class CheckpointContract extends BusyDatabase {
                 List.of(
                         "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE {chunk})",
                         "DELETE FROM counters WHERE {chunk}"));
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("INSERT INTO counters VALUES (1, 0)");
 
-        runToEnd(run(task));
+        runToEnd(createJob(task));
 
         assertThat(countRows("counters")).isZero();
     }
@@ -273,14 +276,14 @@ abstract class CheckpointContract extends BusyDatabase {
     void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
-        ChangeJob first = run(task);
-        ChangeJob second = run(task);
-        runFirstChunk(first);
+        ChangeJob first = createJob(task);
+        ChangeJob second = createJob(task);
+        runOneChunk(first);
         executeSql("INSERT INTO counters SELECT -n, 0 FROM numbers");
         assertThat(runToEnd(first).kept()).isEqualTo(200);
 
         assertThat(runToEnd(second).kept()).isEqualTo(200);
-        assertThat(second.skippedRowsSql()).contains("101", "300");
+        assertThat(second.sqlToChangeSkippedRows()).contains("101", "300");
     }
 
     /** Regression: reload detection compared only keys, so it missed a reload with the same keys and other values. */
@@ -290,10 +293,12 @@ abstract class CheckpointContract extends BusyDatabase {
         executeSql("CREATE TABLE copies (id INT, n INT)");
         ChangeTask task = new ChangeTask.Statements(
                 "counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
     }
 
     /**
@@ -304,9 +309,11 @@ abstract class CheckpointContract extends BusyDatabase {
     void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
-        runFirstChunk(run(task));
+        runOneChunk(createJob(task));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
 
-        assertThatIllegalStateException().isThrownBy(() -> runToEnd(run(task))).withMessageContaining("loaded again");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
     }
 }

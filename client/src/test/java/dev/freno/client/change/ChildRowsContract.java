@@ -1,12 +1,12 @@
 package dev.freno.client.change;
 
-import static dev.freno.client.change.BusyDatabase.runFirstChunk;
-import static dev.freno.client.change.BusyDatabase.runToEnd;
+import static dev.freno.client.change.ConcurrentWritesFixture.runOneChunk;
+import static dev.freno.client.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes of rows that other tables refer to, with and without {@code --children-first}. */
 interface ChildRowsContract {
-    BusyDatabase database();
+    ConcurrentWritesFixture database();
 
     /**
      * Creates 20 tenants. Tenant 1 has 400 orders, of which the first has 600 items and the others one. Each other
@@ -41,25 +41,29 @@ interface ChildRowsContract {
                         "INSERT INTO notes SELECT id, id FROM tenants");
     }
 
-    private ChangeJob childrenFirst(String table, String where, SessionSource sessions) {
+    private ChangeJob createChildrenFirstJob(String table, String where, JobConnectionFactory sessions) {
         ChangeTask task = new ChangeTask.Delete(table, where, null);
         ChangeJob.Options options = new ChangeJob.Options(
-                "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), BusyDatabase.CHUNK_ROWS, true);
+                "job " + task.hashCode(),
+                System.nanoTime(),
+                Duration.ofMillis(50),
+                ConcurrentWritesFixture.CHUNK_ROWS,
+                true);
         return new ChangeJob(task, options, sessions, database().notices::add);
     }
 
-    default ChangeJob childrenFirst(String table, String where) {
-        return childrenFirst(table, where, database()::connect);
+    default ChangeJob createChildrenFirstJob(String table, String where) {
+        return createChildrenFirstJob(table, where, database()::connect);
     }
 
-    private long familyRows() throws SQLException {
+    private long countParentAndChildRows() throws SQLException {
         return database()
                 .countRows("(SELECT 1 FROM tenants UNION ALL SELECT 1 FROM orders"
                         + " UNION ALL SELECT 1 FROM items) family");
     }
 
     private void assertOnlyOpenTenantsAreLeft() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         assertThat(db.countRows("tenants")).isEqualTo(10).isEqualTo(db.countRows("tenants WHERE NOT closed"));
         assertThat(db.countRows("orders")).isEqualTo(30);
         assertThat(db.countRows("items")).isEqualTo(30);
@@ -71,7 +75,7 @@ interface ChildRowsContract {
     default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
         createTenants("ON DELETE CASCADE");
 
-        database().run(new ChangeTask.Delete("tenants", "closed", null)).runNextStep();
+        database().createJob(new ChangeTask.Delete("tenants", "closed", null)).runNextStep();
 
         assertThat(database().notices)
                 .contains(
@@ -91,11 +95,12 @@ interface ChildRowsContract {
         StepResult.ChunkDone done = null;
 
         while (done == null || !done.isLast()) {
-            try (ChangeJob job = childrenFirst("tenants", "closed")) {
+            try (ChangeJob job = createChildrenFirstJob("tenants", "closed")) {
                 for (int chunk = 0; chunk < 9 && (done == null || !done.isLast()); chunk++) {
-                    long before = familyRows();
-                    done = runFirstChunk(job);
-                    assertThat(before - familyRows()).isLessThanOrEqualTo(BusyDatabase.CHUNK_ROWS);
+                    long before = countParentAndChildRows();
+                    done = runOneChunk(job);
+                    assertThat(before - countParentAndChildRows())
+                            .isLessThanOrEqualTo(ConcurrentWritesFixture.CHUNK_ROWS);
                     assertThat(database().countRows("items WHERE tenant > 1"))
                             .isEqualTo(3 * database().countRows("tenants WHERE id > 1"));
                 }
@@ -112,10 +117,10 @@ interface ChildRowsContract {
 
     @Test
     default void childrenFirst_whenAParentStopsMatching_keepsTheRestOfItsFamily() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createTenants("");
-        try (ChangeJob job = childrenFirst("tenants", "closed")) {
-            runFirstChunk(job);
+        try (ChangeJob job = createChildrenFirstJob("tenants", "closed")) {
+            runOneChunk(job);
             db.executeSql("UPDATE tenants SET closed = FALSE WHERE id IN (1, 10)");
             long items = db.countRows("items WHERE tenant = 1");
 
@@ -135,7 +140,8 @@ interface ChildRowsContract {
             database().executeSql("GRANT SELECT, DELETE ON " + table + " TO busy_job");
         }
 
-        try (ChangeJob job = childrenFirst("tenants", "closed", database().sessionsAs(BusyDatabase.JOB))) {
+        try (ChangeJob job = createChildrenFirstJob(
+                "tenants", "closed", database().connectionsForAccount(ConcurrentWritesFixture.JOB))) {
             runToEnd(job);
         }
 
@@ -145,7 +151,7 @@ interface ChildRowsContract {
     /** Two foreign keys lead to the table {@code parts}, which has no primary key and a nullable referenced column. */
     @Test
     default void childrenFirst_whenKeysAreNullableAndPathsMeet_deletesEachRowOnce() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE makers (id BIGINT PRIMARY KEY)",
                 "CREATE TABLE parts (serial INT UNIQUE, maker BIGINT, seller BIGINT,"
@@ -157,7 +163,7 @@ interface ChildRowsContract {
                         + " CASE WHEN n <= 620 THEN 2 END FROM numbers",
                 "INSERT INTO repairs SELECT serial FROM parts WHERE serial IS NOT NULL");
 
-        try (ChangeJob job = childrenFirst("makers", "id < 3")) {
+        try (ChangeJob job = createChildrenFirstJob("makers", "id < 3")) {
             assertThat(runToEnd(job).tables()).extracting(TableRowCount::rows).containsExactly(2L, 620L, 310L);
         }
 
@@ -170,7 +176,7 @@ interface ChildRowsContract {
         createTenants("");
         database().executeSql("INSERT INTO orders SELECT id, 'recent' FROM tenants WHERE NOT closed");
 
-        try (ChangeJob job = childrenFirst(
+        try (ChangeJob job = createChildrenFirstJob(
                 "tenants", "NOT EXISTS (SELECT 1 FROM orders o WHERE o.tenant = tenants.id AND o.code = 'recent')")) {
             runToEnd(job);
         }
@@ -183,7 +189,7 @@ interface ChildRowsContract {
     @Test
     default void childrenFirst_whenTheConditionNeedsTheChildren_refuses() throws SQLException {
         createTenants("");
-        long rows = familyRows();
+        long rows = countParentAndChildRows();
 
         for (String where : List.of(
                 "(SELECT COUNT(*) FROM items WHERE items.tenant = tenants.id) > 500",
@@ -191,7 +197,7 @@ interface ChildRowsContract {
                 "NOT (NOT EXISTS (SELECT 1 FROM orders WHERE tenant = tenants.id))",
                 "NOT EXISTS (SELECT 1 FROM orders WHERE tenant = tenants.id HAVING COUNT(*) < 9)",
                 "NOT EXISTS (SELECT 1 FROM orders o LEFT JOIN items i ON i.code = o.code WHERE i.code IS NULL)")) {
-            try (ChangeJob job = childrenFirst("tenants", where)) {
+            try (ChangeJob job = createChildrenFirstJob("tenants", where)) {
                 assertThatIllegalArgumentException()
                         .as(where)
                         .isThrownBy(() -> runToEnd(job))
@@ -199,7 +205,7 @@ interface ChildRowsContract {
             }
         }
 
-        assertThat(familyRows()).isEqualTo(rows);
+        assertThat(countParentAndChildRows()).isEqualTo(rows);
     }
 
     /** The average rises with each deleted tenant, so the job needs a key list. */
@@ -208,7 +214,7 @@ interface ChildRowsContract {
         createTenants("");
 
         try (ChangeJob job =
-                childrenFirst("tenants", "id < (SELECT a FROM (SELECT AVG(id) AS a FROM tenants) average)")) {
+                createChildrenFirstJob("tenants", "id < (SELECT a FROM (SELECT AVG(id) AS a FROM tenants) average)")) {
             assertThat(runToEnd(job).kept()).isZero();
         }
 
@@ -223,7 +229,7 @@ interface ChildRowsContract {
                         "CREATE TABLE players (id INT PRIMARY KEY, team INT, FOREIGN KEY (team) REFERENCES teams (id))",
                         "ALTER TABLE teams ADD FOREIGN KEY (captain) REFERENCES players (id)");
 
-        try (ChangeJob job = childrenFirst("teams", "true")) {
+        try (ChangeJob job = createChildrenFirstJob("teams", "true")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(job::runNextStep)
                     .withMessageContaining("cycle (teams → players → teams)");
@@ -244,13 +250,13 @@ interface ChildRowsContract {
     default void childrenFirst_whenATriggerOfTheParentNeedsItsChildren_refuses(String body) throws SQLException {
         createTenants("");
         createDeleteTrigger("tenants", body);
-        long rows = familyRows();
+        long rows = countParentAndChildRows();
 
-        try (ChangeJob job = childrenFirst("tenants", "id = 1")) {
+        try (ChangeJob job = createChildrenFirstJob("tenants", "id = 1")) {
             assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("trigger guard");
         }
 
-        assertThat(familyRows()).isEqualTo(rows);
+        assertThat(countParentAndChildRows()).isEqualTo(rows);
     }
 
     @Test
@@ -258,7 +264,7 @@ interface ChildRowsContract {
         createTenants("");
         createDeleteTrigger("tenants", "DELETE FROM orders WHERE tenant = OLD.id");
 
-        try (ChangeJob job = childrenFirst("tenants", "closed")) {
+        try (ChangeJob job = createChildrenFirstJob("tenants", "closed")) {
             runToEnd(job);
         }
 
@@ -281,14 +287,14 @@ interface ChildRowsContract {
     /** Regression: only direct replies were counted, so there was no warning about a cascade to all 1,000 rows. */
     @Test
     default void children_whenATableCascadesToItself_areReportedAsNotAllCounted() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE CASCADE)",
                 "INSERT INTO posts VALUES (1, NULL), (2, 1), (3, 1)",
                 "INSERT INTO posts SELECT n, 2 FROM numbers WHERE n > 3");
 
-        db.run(new ChangeTask.Delete("posts", "id = 1", null)).runNextStep();
+        db.createJob(new ChangeTask.Delete("posts", "id = 1", null)).runNextStep();
 
         assertThat(db.notices)
                 .anyMatch(line -> line.startsWith("posts: at least 2 rows will be deleted"))

@@ -1,7 +1,7 @@
 package dev.freno.client.change;
 
-import static dev.freno.client.change.BusyDatabase.runFirstChunk;
-import static dev.freno.client.change.BusyDatabase.runToEnd;
+import static dev.freno.client.change.ConcurrentWritesFixture.runOneChunk;
+import static dev.freno.client.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -14,23 +14,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs on tables without a primary key. */
 interface KeylessTableContract {
-    BusyDatabase database();
+    ConcurrentWritesFixture database();
 
     /** The nullable unique key is shorter and first by name, but chunking by it would skip the rows with NULL. */
     @Test
     default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT,"
                         + " UNIQUE (a), UNIQUE (b, c))",
                 "INSERT INTO links SELECT NULLIF(n % 2, 0) * n, n % 7, CONCAT('c', n), 0 FROM numbers");
         ChangeTask task = new ChangeTask.Update("links", "hits = hits + 1", "true");
 
-        try (ChangeJob stopped = db.run(task)) {
-            assertThat(runFirstChunk(stopped).isLast()).isFalse();
+        try (ChangeJob stopped = db.createJob(task)) {
+            assertThat(runOneChunk(stopped).isLast()).isFalse();
         }
         db.executeSql("ALTER TABLE links ADD PRIMARY KEY (c)");
-        runToEnd(db.run(task));
+        runToEnd(db.createJob(task));
 
         assertThat(db.countRows("links WHERE hits = 1")).isEqualTo(1_000);
     }
@@ -50,14 +50,14 @@ interface KeylessTableContract {
     }
 
     /** Runs a job, restarting it every few chunks, and returns the most rows that one transaction has deleted. */
-    private long largestTransaction(ChangeTask task) throws SQLException {
-        BusyDatabase db = database();
+    private long runAndMeasureLargestTransaction(ChangeTask task) throws SQLException {
+        ConcurrentWritesFixture db = database();
         long largest = 0;
         long left = db.countRows("samples");
         while (true) {
-            try (ChangeJob job = db.run(task)) {
+            try (ChangeJob job = db.createJob(task)) {
                 for (int chunk = 0; chunk < 9; chunk++) {
-                    boolean isLast = runFirstChunk(job).isLast();
+                    boolean isLast = runOneChunk(job).isLast();
                     long now = db.countRows("samples");
                     largest = Math.max(largest, left - now);
                     left = now;
@@ -72,10 +72,11 @@ interface KeylessTableContract {
     @ParameterizedTest
     @ValueSource(strings = {"", "item, level", "kind"})
     default void keyless_whenItMoves_copiesEachDeletedRowOnceInSmallTransactions(String index) throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples(index);
 
-        long largest = largestTransaction(new ChangeTask.Delete("samples", "clock + 0 <= 750", "old_samples"));
+        long largest =
+                runAndMeasureLargestTransaction(new ChangeTask.Delete("samples", "clock + 0 <= 750", "old_samples"));
 
         assertThat(largest).isBetween(1L, 100L);
         assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
@@ -87,10 +88,10 @@ interface KeylessTableContract {
     @ParameterizedTest
     @ValueSource(strings = {"", "item, level"})
     default void keyless_whenItDeletes_keepsTransactionsSmall(String index) throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples(index);
 
-        long largest = largestTransaction(new ChangeTask.Delete("samples", "clock <= 750", null));
+        long largest = runAndMeasureLargestTransaction(new ChangeTask.Delete("samples", "clock <= 750", null));
 
         assertThat(largest).isBetween(1L, 100L);
         assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
@@ -98,14 +99,14 @@ interface KeylessTableContract {
 
     @Test
     default void keyless_whenAllRowsAreEqual_movesThemInSmallTransactions() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE samples (kind VARCHAR(9))",
                 "CREATE TABLE old_samples (kind VARCHAR(9))",
                 "CREATE INDEX along ON samples (kind)",
                 "INSERT INTO samples SELECT CASE WHEN n % 2 = 0 THEN 'a' ELSE 'A' END FROM numbers");
 
-        assertThat(largestTransaction(new ChangeTask.Delete("samples", "true", "old_samples")))
+        assertThat(runAndMeasureLargestTransaction(new ChangeTask.Delete("samples", "true", "old_samples")))
                 .isBetween(1L, 100L);
 
         assertThat(db.countRows("samples")).isZero();
@@ -116,11 +117,11 @@ interface KeylessTableContract {
     /** On PostgreSQL, an UPDATE can move a row beyond the page that was the table's last when the job started. */
     @Test
     default void keyless_whenOthersMoveRowsOutOfItsWay_deletesThemAtTheEnd() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples("clock");
-        ChangeJob job = db.run(new ChangeTask.Delete("samples", "level IS NOT NULL", null));
-        runFirstChunk(job);
-        runFirstChunk(job);
+        ChangeJob job = db.createJob(new ChangeTask.Delete("samples", "level IS NOT NULL", null));
+        runOneChunk(job);
+        runOneChunk(job);
 
         db.executeSql(
                 "UPDATE samples SET clock = -clock WHERE clock > 700",
@@ -134,16 +135,16 @@ interface KeylessTableContract {
 
     @Test
     default void keyless_whenACopyIsResumedBesideABetterIndex_copiesEachRowOnce() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples("item, level");
         ChangeTask task = new ChangeTask.Statements(
                 "samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
-        try (ChangeJob stopped = db.run(task)) {
-            assertThat(runFirstChunk(stopped).isLast()).isFalse();
+        try (ChangeJob stopped = db.createJob(task)) {
+            assertThat(runOneChunk(stopped).isLast()).isFalse();
         }
 
         db.executeSql("CREATE INDEX a_better_one ON samples (clock, kind, item)");
-        runToEnd(db.run(task));
+        runToEnd(db.createJob(task));
 
         assertThat(db.countRows("old_samples")).isEqualTo(2_000);
         assertThat(db.countRows("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
@@ -153,19 +154,19 @@ interface KeylessTableContract {
 
     @Test
     default void keyless_whenRowsCouldBeChangedTwice_refuses() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples("kind");
         String copy = "INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}";
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Update("samples", "level = level + 1", "true"))))
+                .isThrownBy(() -> runToEnd(db.createJob(new ChangeTask.Update("samples", "level = level + 1", "true"))))
                 .withMessageContaining("which rows it has updated");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Delete(
+                .isThrownBy(() -> runToEnd(db.createJob(new ChangeTask.Delete(
                         "samples", "clock < (SELECT a FROM (SELECT AVG(clock) AS a FROM samples) s)", null))))
                 .withMessageContaining("reads other rows of samples");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(db.run(new ChangeTask.Statements("samples", List.of(copy)))))
+                .isThrownBy(() -> runToEnd(db.createJob(new ChangeTask.Statements("samples", List.of(copy)))))
                 .withMessageContaining("more than 1,000 rows have the same value");
         assertThat(db.countRows("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
         assertThat(db.countRows("old_samples")).isZero();
@@ -177,10 +178,10 @@ interface KeylessTableContract {
      */
     @Test
     default void keyless_whenAnotherRowReplacesAListedRow_deletesBoth() throws SQLException {
-        BusyDatabase db = database();
+        ConcurrentWritesFixture db = database();
         createSamples("clock");
         db.executeSql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");
-        ChangeJob job = db.run(new ChangeTask.Delete("samples", "clock <= 3", null));
+        ChangeJob job = db.createJob(new ChangeTask.Delete("samples", "clock <= 3", null));
         job.runNextStep();
         job.runNextStep();
 

@@ -34,7 +34,7 @@ abstract class ChunkedJobContract {
     private FakeFreno freno;
 
     /** Connects as the database administrator. */
-    abstract Connection open() throws SQLException;
+    abstract Connection connectAsAdmin() throws SQLException;
 
     /** Connects to the schema {@code chunked}. */
     abstract Connection connect() throws SQLException;
@@ -60,7 +60,7 @@ abstract class ChunkedJobContract {
     }
 
     @BeforeEach
-    void clear() throws SQLException {
+    void dropTables() throws SQLException {
         freno.respondWith(FakeFreno.OK);
         execute("DROP TABLE IF EXISTS chunked.t, chunked.old, chunked.freno_jobs");
     }
@@ -71,7 +71,7 @@ abstract class ChunkedJobContract {
     }
 
     void execute(String sql) throws SQLException {
-        try (Connection connection = open();
+        try (Connection connection = connectAsAdmin();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
@@ -82,7 +82,7 @@ abstract class ChunkedJobContract {
     }
 
     String queryText(String sql) throws SQLException {
-        try (Connection connection = open();
+        try (Connection connection = connectAsAdmin();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             assertThat(row.next()).isTrue();
@@ -95,7 +95,7 @@ abstract class ChunkedJobContract {
         return Freno.at(freno.address()).withTimeout(Duration.ofMinutes(1)).throttler("archiver", "mysql/main1");
     }
 
-    ChunkedJob job() {
+    ChunkedJob newJob() {
         return ChunkedJob.on("t", this::connect, throttler()).withChunkTime(Duration.ofMillis(20));
     }
 
@@ -110,7 +110,7 @@ abstract class ChunkedJobContract {
         for (int abort = 1; abort <= 3; abort++) {
             int chunks = 3 * abort;
             assertThatIllegalStateException()
-                    .isThrownBy(() -> job().withName("once")
+                    .isThrownBy(() -> newJob().withName("once")
                             .withListener(progress -> {
                                 if (progress.chunks() == chunks) {
                                     throw new IllegalStateException("the process ends here");
@@ -119,8 +119,8 @@ abstract class ChunkedJobContract {
                             .run(ONCE_MORE));
         }
 
-        assertThat(job().withName("once").run(ONCE_MORE).chunks()).isGreaterThan(9);
-        Progress again = job().withName("once").run(ONCE_MORE);
+        assertThat(newJob().withName("once").run(ONCE_MORE).chunks()).isGreaterThan(9);
+        Progress again = newJob().withName("once").run(ONCE_MORE);
         assertThat(again.finished()).isTrue();
         assertThat(again.changed())
                 .as("it reported what the first run had done")
@@ -137,7 +137,7 @@ abstract class ChunkedJobContract {
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("SELECT * FROM t WHERE id = 15000 FOR UPDATE");
-            done = runInBackground(job().withName("killed"));
+            done = runInBackground(newJob().withName("killed"));
             Wait.until("a chunk that is killed at work", () -> tryToKillConnection(true));
             other.rollback();
         }
@@ -162,8 +162,8 @@ abstract class ChunkedJobContract {
     @Test
     void run_twiceAtATime_changesEachRowOnce() throws Exception {
         fillTable(5000);
-        CompletableFuture<Progress> one = runInBackground(job().withName("shared"));
-        CompletableFuture<Progress> other = runInBackground(job().withName("shared"));
+        CompletableFuture<Progress> one = runInBackground(newJob().withName("shared"));
+        CompletableFuture<Progress> other = runInBackground(newJob().withName("shared"));
 
         assertThat(one.get().finished()).isTrue();
         assertThat(other.get().finished()).isTrue();
@@ -172,7 +172,7 @@ abstract class ChunkedJobContract {
 
     /** Runs an update on the freshly filled table {@code t}, and asserts that each of its rows is changed once. */
     void assertChangesEachRowOnce(int rows) throws Exception {
-        Progress done = job().run(ONCE_MORE);
+        Progress done = newJob().run(ONCE_MORE);
 
         assertEachRowWasChangedOnce(rows);
         assertThat(done.finished()).isTrue();
@@ -198,7 +198,7 @@ abstract class ChunkedJobContract {
     }
 
     /** Creates the table {@code t} with three times the given number of rows, and with consecutive ids. */
-    private void fillGaps(int rows) throws SQLException {
+    private void fillWithConsecutiveIds(int rows) throws SQLException {
         fillTable(rows);
         execute("INSERT INTO chunked.t (id) SELECT id + 1 FROM chunked.t UNION ALL SELECT id + 2 FROM chunked.t");
     }
@@ -206,11 +206,12 @@ abstract class ChunkedJobContract {
     /** With dense keys, the job computes most chunk boundaries without a query, and some of them fall into the gap. */
     @Test
     void run_whenKeysHaveFewGaps_changesEachRowOnce() throws Exception {
-        fillGaps(10_000);
+        fillWithConsecutiveIds(10_000);
         execute("DELETE FROM chunked.t WHERE id BETWEEN 9000 AND 12999");
 
-        Progress done = job().withChunkTime(Duration.ofMillis(1)).run(ONCE_MORE);
-        Progress again = job().withChunkTime(Duration.ofMillis(1)).run("UPDATE t SET times = times - 1 WHERE {chunk}");
+        Progress done = newJob().withChunkTime(Duration.ofMillis(1)).run(ONCE_MORE);
+        Progress again =
+                newJob().withChunkTime(Duration.ofMillis(1)).run("UPDATE t SET times = times - 1 WHERE {chunk}");
 
         assertThat(List.of(done.changed(), again.changed())).containsOnly(26_000L);
         assertThat(again.chunks()).isGreaterThan(20);
@@ -249,7 +250,7 @@ abstract class ChunkedJobContract {
     void tryOut_changesNothingAndCounts() throws Exception {
         fillTable(3000);
 
-        Trial trial = job().tryOut("DELETE FROM t WHERE id >= 3000 AND {chunk}");
+        Trial trial = newJob().tryOut("DELETE FROM t WHERE id >= 3000 AND {chunk}");
 
         assertThat(trial.changed()).as("those in the middle").isBetween(100L, 1000L);
         assertThat(trial.rows()).isBetween(200L, 2000L);
@@ -258,25 +259,25 @@ abstract class ChunkedJobContract {
 
     @Test
     void tryOut_ofAStatementThatReadsTheWholeTable_warns() throws Exception {
-        fillGaps(10_000);
-        analyze();
+        fillWithConsecutiveIds(10_000);
+        analyzeTable();
         execute("CREATE TABLE chunked.old AS SELECT id AS other FROM chunked.t");
 
-        assertThat(job().tryOut(ONCE_MORE).warnings()).isEmpty();
-        assertThat(job().tryOut("UPDATE t SET times = (SELECT COUNT(*) FROM old WHERE other = t.id) WHERE {chunk}")
+        assertThat(newJob().tryOut(ONCE_MORE).warnings()).isEmpty();
+        assertThat(newJob().tryOut("UPDATE t SET times = (SELECT COUNT(*) FROM old WHERE other = t.id) WHERE {chunk}")
                         .warnings())
                 .isNotEmpty();
     }
 
     /** Updates the optimizer statistics of the table {@code t}. */
-    abstract void analyze() throws SQLException;
+    abstract void analyzeTable() throws SQLException;
 
     @Test
     void run_ofTwoStatements_movesRows() throws Exception {
         fillTable(3000);
         execute("CREATE TABLE chunked.old AS SELECT * FROM chunked.t WHERE id < 0");
 
-        Progress done = job().run(
+        Progress done = newJob().run(
                         "INSERT INTO old SELECT * FROM t WHERE id % 2 = 0 AND {chunk}",
                         "DELETE FROM t WHERE id % 2 = 0 AND {chunk}");
 
@@ -294,9 +295,9 @@ abstract class ChunkedJobContract {
         execute("CREATE TABLE chunked.old AS SELECT id FROM chunked.t WHERE id < 0");
         String copy = "INSERT INTO old SELECT a.id FROM t a JOIN t b ON b.id = a.id WHERE ";
         assertThatExceptionOfType(SQLException.class)
-                .isThrownBy(() -> job().run(copy + "{chunk}"))
+                .isThrownBy(() -> newJob().run(copy + "{chunk}"))
                 .withMessageContaining("write o.{chunk}, with the table's alias");
-        assertThat(job().run(copy + "a.{chunk}").changed()).isEqualTo(2_000);
+        assertThat(newJob().run(copy + "a.{chunk}").changed()).isEqualTo(2_000);
         assertThat(queryLong("SELECT COUNT(DISTINCT id) FROM chunked.old")).isEqualTo(2_000);
     }
 
@@ -309,7 +310,7 @@ abstract class ChunkedJobContract {
         fillTable(500);
         execute("ALTER TABLE chunked.t ADD one TIMESTAMP(6) NULL, ADD other TIMESTAMP(6) NULL");
 
-        job().run(
+        newJob().run(
                         "UPDATE t SET one = CURRENT_TIMESTAMP(6) WHERE {chunk}",
                         "UPDATE t SET other = CURRENT_TIMESTAMP(6) WHERE {chunk}");
 
@@ -354,7 +355,7 @@ abstract class ChunkedJobContract {
                 .withMessageContaining("none");
         assertThat(tries).hasValue(1);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> job().run("DELETE FROM t"))
+                .isThrownBy(() -> newJob().run("DELETE FROM t"))
                 .withMessageContaining("{chunk}");
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isEqualTo(10);
     }
@@ -365,17 +366,17 @@ abstract class ChunkedJobContract {
         fillTable(5000);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> job().run("UPDATE t SET times = times + 1 WHERE id >= 0 OR times = 0 AND {chunk}"))
+                .isThrownBy(() -> newJob().run("UPDATE t SET times = times + 1 WHERE id >= 0 OR times = 0 AND {chunk}"))
                 .withMessageContaining("WHERE (id >= 0 OR times = 0) AND {chunk}");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> job().run("UPDATE t SET times = CASE WHEN {chunk} THEN 1 ELSE 2 END"))
+                .isThrownBy(() -> newJob().run("UPDATE t SET times = CASE WHEN {chunk} THEN 1 ELSE 2 END"))
                 .withMessageContaining("outside of the chunk");
 
         assertThat(queryLong("SELECT MAX(times) FROM chunked.t")).isZero();
     }
 
     /** Regression: a table name that needs quotes caused a syntax error. */
-    void assertWorksOn(String name, String quoted) throws Exception {
+    void assertWorksOnQuotedTable(String name, String quoted) throws Exception {
         execute("CREATE TABLE " + quoted + " AS SELECT * FROM chunked.t");
         try {
             execute("ALTER TABLE " + quoted + " ADD PRIMARY KEY (id)");
@@ -393,10 +394,10 @@ abstract class ChunkedJobContract {
     @Test
     void run_underTheNameOfOtherWork_isRefused() throws Exception {
         fillTable(10);
-        job().withName("x").run(ONCE_MORE);
+        newJob().withName("x").run(ONCE_MORE);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> job().withName("x").run("DELETE FROM t WHERE {chunk}"))
+                .isThrownBy(() -> newJob().withName("x").run("DELETE FROM t WHERE {chunk}"))
                 .withMessageContaining(ONCE_MORE);
     }
 
@@ -405,14 +406,14 @@ abstract class ChunkedJobContract {
         fillTable(1);
         execute("DELETE FROM chunked.t");
 
-        assertThat(job().withName("x").run(ONCE_MORE).finished()).isTrue();
+        assertThat(newJob().withName("x").run(ONCE_MORE).finished()).isTrue();
     }
 
     /** Regression: the job deleted the last copy of a row after another session had deleted the copy to be kept. */
     @Test
     void run_whenItCannotTellWhetherRowsStillMatch_keepsThemAndFails() throws Exception {
         fillTable(600);
-        ChunkedJob job = job().withListener(progress -> {
+        ChunkedJob job = newJob().withListener(progress -> {
             try {
                 execute("DELETE FROM chunked.t WHERE id >= 900");
             } catch (SQLException failed) {

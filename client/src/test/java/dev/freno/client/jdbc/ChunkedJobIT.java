@@ -63,7 +63,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Override
-    Connection open() throws SQLException {
+    Connection connectAsAdmin() throws SQLException {
         return server.open();
     }
 
@@ -101,7 +101,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Override
-    void analyze() throws SQLException {
+    void analyzeTable() throws SQLException {
         execute("ANALYZE TABLE chunked.t");
     }
 
@@ -117,12 +117,12 @@ class ChunkedJobIT extends ChunkedJobContract {
         fillTable(10);
         execute("CREATE TABLE chunked.old (id INT) ENGINE=MyISAM");
 
-        assertThatThrownBy(() -> job().tryOut("INSERT INTO old SELECT id FROM t WHERE {chunk}"))
+        assertThatThrownBy(() -> newJob().tryOut("INSERT INTO old SELECT id FROM t WHERE {chunk}"))
                 .hasMessageContaining("old cannot be tried: its engine, MyISAM");
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.old")).isZero();
 
         execute("RENAME TABLE chunked.old TO chunked.`old rows`");
-        assertThatThrownBy(() -> job().tryOut("INSERT INTO `old rows` SELECT id FROM t WHERE {chunk}"))
+        assertThatThrownBy(() -> newJob().tryOut("INSERT INTO `old rows` SELECT id FROM t WHERE {chunk}"))
                 .hasMessageContaining("old rows cannot be tried: its engine, MyISAM");
     }
 
@@ -211,7 +211,7 @@ class ChunkedJobIT extends ChunkedJobContract {
             })
     void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
         fillTable(500);
-        assertWorksOn(name, quoted);
+        assertWorksOnQuotedTable(name, quoted);
     }
 
     /** A strict server refuses such a date in a condition, although a row has it. */
@@ -240,7 +240,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     void run_ofALongStatement_savesItsPosition() throws Exception {
         fillTable(100);
         String ids = "0" + ", 3".repeat(30_000);
-        assertThat(job().withName("long")
+        assertThat(newJob().withName("long")
                         .run("UPDATE t SET times = times + 1 WHERE id IN (" + ids + ") AND {chunk}")
                         .changed())
                 .isEqualTo(2);
@@ -256,7 +256,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 Statement insert = other.createStatement()) {
             other.setAutoCommit(false);
             insert.execute("INSERT INTO t (id) SELECT seq + 1000 FROM (" + NUMBERS + ") numbers WHERE seq < 5000");
-            done = runInBackground(job(), ONCE_MORE);
+            done = runInBackground(newJob(), ONCE_MORE);
             Wait.until("a chunk that waits for a lock", this::isLocked);
             other.commit();
         }
@@ -333,7 +333,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         };
         CompletableFuture<Progress> done;
         CompletableFuture<Void> app;
-        try (Connection holder = open()) {
+        try (Connection holder = connectAsAdmin()) {
             holder.createStatement().execute("SELECT GET_LOCK('between', 0)");
             done = runInBackground(
                     ChunkedJob.on("t", readCommitted, throttler()).withChunkTime(Duration.ofSeconds(5)),
@@ -367,7 +367,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     void tryOut_ofPipesThatMeanOr_isRefused() throws SQLException {
         fillTable(10);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> job().tryOut("DELETE FROM t WHERE times = 0 || id = 3 AND {chunk}"))
+                .isThrownBy(() -> newJob().tryOut("DELETE FROM t WHERE times = 0 || id = 3 AND {chunk}"))
                 .withMessageContaining("outside of the chunk");
     }
 
@@ -397,7 +397,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     @Test
     void run_whenThereIsNoPrimaryKey_isRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> job().run(ONCE_MORE))
+                .isThrownBy(() -> newJob().run(ONCE_MORE))
                 .withMessageContaining("t");
     }
 
@@ -406,7 +406,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     @ValueSource(strings = {"ENUM('b', 'a', 'c')", "SET('b', 'a')"})
     void run_withAKeyWithoutAnOrder_changesEachRowOnce(String type) throws Exception {
         fill("id " + type, "id", "seq + 1", 3);
-        assertThat(job().run(ONCE_MORE).changed()).isEqualTo(3);
+        assertThat(newJob().run(ONCE_MORE).changed()).isEqualTo(3);
         assertEachRowWasChangedOnce(3);
     }
 }

@@ -36,13 +36,13 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Override
-    Connection open() throws SQLException {
+    Connection connectAsAdmin() throws SQLException {
         return lab.primary().connect();
     }
 
     @Override
     Connection connect() throws SQLException {
-        Connection connection = open();
+        Connection connection = connectAsAdmin();
         connection.setSchema("chunked");
         return connection;
     }
@@ -76,7 +76,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Override
-    void analyze() throws SQLException {
+    void analyzeTable() throws SQLException {
         execute("ANALYZE chunked.t");
     }
 
@@ -95,7 +95,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE FUNCTION chunked.is_meant(id INT) RETURNS BOOLEAN LANGUAGE plpgsql AS $$ BEGIN"
                 + " IF nextval('chunked.calls') = 15000 THEN RAISE EXCEPTION 'busy' USING ERRCODE = '40001'; END IF;"
                 + " RETURN TRUE; END $$");
-        job().run("UPDATE t SET times = times + 1 WHERE is_meant(id) AND {chunk}");
+        newJob().run("UPDATE t SET times = times + 1 WHERE is_meant(id) AND {chunk}");
         assertEachRowWasChangedOnce(20_000);
     }
 
@@ -107,7 +107,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         fillTable(10);
         execute("CREATE TABLE chunked.old (level TEXT)");
 
-        job().run("INSERT INTO old SELECT current_setting('transaction_isolation') FROM t WHERE {chunk};"
+        newJob().run("INSERT INTO old SELECT current_setting('transaction_isolation') FROM t WHERE {chunk};"
                 + " DELETE FROM t WHERE times = 0 AND {chunk}");
 
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.old WHERE level = 'repeatable read'"))
@@ -156,7 +156,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
             })
     void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
         fillTable(500);
-        assertWorksOn(name, quoted);
+        assertWorksOnQuotedTable(name, quoted);
     }
 
     @Test
@@ -169,7 +169,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("INSERT INTO chunked.\"The T\" SELECT n, '2023-12-01'::date + n % 60 FROM generate_series(1, 1500) n");
         execute("ANALYZE chunked.t, chunked.old");
 
-        Progress done = ChunkedJob.on("chunked.\"The T\"", this::open, throttler())
+        Progress done = ChunkedJob.on("chunked.\"The T\"", this::connectAsAdmin, throttler())
                 .run("UPDATE chunked.\"The T\" SET times = times + 1 WHERE {chunk}");
 
         assertThat(done.seen()).isEqualTo(1500);
@@ -183,7 +183,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         fillTable(3000);
         execute("CREATE TABLE chunked.old (LIKE chunked.t)");
 
-        job().run(
+        newJob().run(
                         "WITH gone AS (DELETE FROM t WHERE id % 2 = 0 AND {chunk} RETURNING *) INSERT INTO old SELECT * FROM gone");
 
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.old WHERE id % 2 = 0"))
@@ -198,14 +198,14 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE PUBLICATION everything FOR ALL TABLES");
         try {
             assertThatExceptionOfType(SQLException.class)
-                    .isThrownBy(() -> job().withName("once").run(ONCE_MORE))
+                    .isThrownBy(() -> newJob().withName("once").run(ONCE_MORE))
                     .withMessageContainingAll("subscribers of the publication everything", "CREATE TABLE");
         } finally {
             execute("DROP PUBLICATION everything");
         }
         assertThat(queryLong("SELECT COUNT(*) FROM pg_class WHERE relname = 'freno_jobs'"))
                 .isZero();
-        assertThat(job().withName("once").run(ONCE_MORE).changed()).isEqualTo(10);
+        assertThat(newJob().withName("once").run(ONCE_MORE).changed()).isEqualTo(10);
     }
 
     private boolean isPaused() {
@@ -233,10 +233,10 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 + " 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NULL; END'");
         execute("CREATE TRIGGER pause AFTER INSERT ON chunked.old EXECUTE FUNCTION chunked.pause()");
         CompletableFuture<Progress> done;
-        try (Connection holder = open()) {
+        try (Connection holder = connectAsAdmin()) {
             holder.createStatement().execute("SELECT pg_advisory_lock(7)");
             done = runInBackground(
-                    job().withChunkTime(Duration.ofSeconds(5)),
+                    newJob().withChunkTime(Duration.ofSeconds(5)),
                     "INSERT INTO old SELECT * FROM t WHERE {chunk}",
                     "DELETE FROM t WHERE {chunk}");
             Wait.until("a chunk between its statements", this::isPaused);
@@ -258,7 +258,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         fill("tenant INT, id INT", "tenant, id", "1, n", 10_000);
         execute("ANALYZE chunked.t");
 
-        job().run(ONCE_MORE);
+        newJob().run(ONCE_MORE);
 
         // A server process tells what it has read before it ends, and does so after the job.
         Wait.until("the end of the job's connection", this::isAlone);
@@ -283,7 +283,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE INDEX ON chunked.t (times)");
         execute("ANALYZE chunked.t");
 
-        job().run("DELETE FROM t WHERE times = 0 AND {chunk}");
+        newJob().run("DELETE FROM t WHERE times = 0 AND {chunk}");
 
         Wait.until("the end of the job's connection", this::isAlone);
         assertThat(queryLong("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 't'"))
@@ -297,7 +297,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE TABLE chunked.old () INHERITS (chunked.t)");
         execute("INSERT INTO chunked.old (id) SELECT n % 5 FROM generate_series(1, 3000) n");
 
-        assertThat(job().run(ONCE_MORE).changed()).isEqualTo(3010);
+        assertThat(newJob().run(ONCE_MORE).changed()).isEqualTo(3010);
         assertEachRowWasChangedOnce(3010);
     }
 
@@ -309,7 +309,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE TABLE chunked.oldest PARTITION OF chunked.old DEFAULT");
         execute("INSERT INTO chunked.t SELECT n, n FROM generate_series(1, 1500) n");
         execute("ANALYZE chunked.oldest");
-        assertThat(job().run("DELETE FROM t WHERE {chunk}").about()).isEqualTo(1500);
+        assertThat(newJob().run("DELETE FROM t WHERE {chunk}").about()).isEqualTo(1500);
     }
 
     /** The driver wants a value for the operator. People had to write it twice, and still may. */
@@ -317,7 +317,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     @ValueSource(strings = {"?", "??"})
     void run_withAnOperatorThatIsAQuestionMark_works(String operator) throws Exception {
         fillTable(10);
-        assertThat(job().run("DELETE FROM t WHERE '{\"a\": 1}'::jsonb " + operator + " 'a' AND {chunk}")
+        assertThat(newJob().run("DELETE FROM t WHERE '{\"a\": 1}'::jsonb " + operator + " 'a' AND {chunk}")
                         .changed())
                 .isEqualTo(10);
     }
@@ -330,7 +330,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("INSERT INTO chunked.old VALUES (3)");
 
         assertThatExceptionOfType(SQLException.class)
-                .isThrownBy(() -> job().run("DELETE FROM t WHERE {chunk}"))
+                .isThrownBy(() -> newJob().run("DELETE FROM t WHERE {chunk}"))
                 .withMessageContaining("foreign key");
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isEqualTo(10);
     }

@@ -29,7 +29,7 @@ public enum CheckReason {
     /**
      * Returns whether a check with this reason has a measured value to report. A failed probe, for example, has none.
      */
-    public boolean hasValue() {
+    public boolean hasMeasuredValue() {
         return this == OK || this == THRESHOLD_EXCEEDED || this == THRESHOLD_AHEAD || this == RECOVERING;
     }
 }

@@ -70,7 +70,7 @@ public record CheckRequest(
                 origin);
     }
 
-    public static CheckRequest writeCheck(String app, String storeType, String storeName) {
+    public static CheckRequest forWriteCheck(String app, String storeType, String storeName) {
         return new CheckRequest(app, storeType, storeName, null, false, false, CheckOrigin.CLIENT);
     }
 

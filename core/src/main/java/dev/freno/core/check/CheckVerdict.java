@@ -31,11 +31,11 @@ public sealed interface CheckVerdict {
     /**
      * The verdicts of all stores that the checked store requires.
      *
-     * @param blocker the first required store that refuses; null if none refuses, or if the checked store itself
+     * @param blockingRequiredStore the first required store that refuses; null if none refuses, or if the checked store itself
      *     refuses
      */
     record RequiredStoreVerdicts(
-            List<RequiredStoreVerdict> stores, @Nullable RequiredStoreVerdict blocker) {}
+            List<RequiredStoreVerdict> stores, @Nullable RequiredStoreVerdict blockingRequiredStore) {}
 
     /**
      * A verdict that is based on the store's metrics.
@@ -72,7 +72,7 @@ public sealed interface CheckVerdict {
          * refuses the check, the copy has that store's reason.
          */
         MetricsVerdict withRequiredStores(RequiredStoreVerdicts others) {
-            RequiredStoreVerdict blocking = others.blocker();
+            RequiredStoreVerdict blocking = others.blockingRequiredStore();
             return new MetricsVerdict(
                     blocking == null ? reason : blocking.verdict().reason(), decisive, lag, findings, others);
         }
@@ -92,10 +92,11 @@ public sealed interface CheckVerdict {
          * Returns the dependency that caused the refusal: if store A lists B in {@code RequiredClusters} and B lags, a
          * check of A returns B. Returns null if no dependency caused a refusal.
          */
-        public @Nullable RequiredStoreVerdict blocker() {
-            RequiredStoreVerdict first = required == null ? null : required.blocker();
-            RequiredStoreVerdict next =
-                    first != null && first.verdict() instanceof MetricsVerdict measured ? measured.blocker() : null;
+        public @Nullable RequiredStoreVerdict blockingRequiredStore() {
+            RequiredStoreVerdict first = required == null ? null : required.blockingRequiredStore();
+            RequiredStoreVerdict next = first != null && first.verdict() instanceof MetricsVerdict measured
+                    ? measured.blockingRequiredStore()
+                    : null;
             return next == null ? first : next;
         }
 
@@ -103,21 +104,22 @@ public sealed interface CheckVerdict {
          * Returns whether the metric that decided the check has a measured value, so that the answer can include a load
          * (the value divided by the threshold).
          */
-        public boolean hasLoad() {
-            return decisive.reason().hasValue();
+        public boolean hasMeasuredValue() {
+            return decisive.reason().hasMeasuredValue();
         }
 
         /**
          * Returns the load by which jobs adjust their write rate: the highest {@link MetricCheckResult#pace} of any metric
          * of this store or of the stores in its {@code RequiredClusters}.
          */
-        public double load() {
+        public double highestLoadRatio() {
             double highest = 0;
             for (MetricCheckResult finding : findings) {
-                highest = Math.max(highest, MetricCheckResult.roundLoad(finding.pace()));
+                highest = Math.max(highest, MetricCheckResult.roundLoadRatioUp(finding.pace()));
             }
             for (RequiredStoreVerdict other : requiredStoreVerdicts()) {
-                highest = Math.max(highest, other.verdict() instanceof MetricsVerdict measured ? measured.load() : 0);
+                highest = Math.max(
+                        highest, other.verdict() instanceof MetricsVerdict measured ? measured.highestLoadRatio() : 0);
             }
             return highest;
         }
@@ -200,7 +202,7 @@ public sealed interface CheckVerdict {
     }
 
     /** The refusal of a check that names no app. */
-    record NoApp() implements CheckVerdict {
+    record MissingAppName() implements CheckVerdict {
         @Override
         public CheckReason reason() {
             return CheckReason.NO_APP;

@@ -46,13 +46,13 @@ public final class Decision {
             return new CheckVerdict.UnknownStore(0, request.allowsUnknownStore(), false);
         }
         if (request.app().isEmpty()) {
-            return new CheckVerdict.NoApp();
+            return new CheckVerdict.MissingAppName();
         }
         StoreState store = inputs.store();
         if (store == null || store.spec().policy().required().isEmpty()) {
             return decideSingleStore(request, inputs, random);
         }
-        return decideWithRequiredStores(request, inputs, repeatingRandomGenerator(random), new HashMap<>());
+        return decideWithRequiredStores(request, inputs, reuseFirstRandomNumber(random), new HashMap<>());
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Decision {
      * checked store and again for each store that it requires. With a new random number each time, far more than half
      * of the checks would be refused.
      */
-    private static RandomGenerator repeatingRandomGenerator(RandomGenerator random) {
+    private static RandomGenerator reuseFirstRandomNumber(RandomGenerator random) {
         return new RandomGenerator() {
             private double drawn = Double.NaN;
 
@@ -165,17 +165,17 @@ public final class Decision {
      * pointless for an unknown store. A check refused by a throttle with a ratio below 1 must not wait either, because
      * repeated random draws would let almost every check through.
      */
-    public static boolean isWorthWaiting(CheckVerdict verdict) {
+    public static boolean mayPassAfterWaiting(CheckVerdict verdict) {
         return switch (verdict) {
             case CheckVerdict.MetricsVerdict measured -> {
-                CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
-                yield blocker == null ? !measured.isAllowed() : isWorthWaiting(blocker.verdict());
+                CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
+                yield blocker == null ? !measured.isAllowed() : mayPassAfterWaiting(blocker.verdict());
             }
             case CheckVerdict.Exempt exempt -> false;
             case CheckVerdict.LowPriorityDenied denied -> true;
             case CheckVerdict.AppDenied denied -> denied.rule().ratio() >= 1;
             case CheckVerdict.UnknownStore unknown -> false;
-            case CheckVerdict.NoApp none -> false;
+            case CheckVerdict.MissingAppName none -> false;
             case CheckVerdict.NoLeader none -> false;
         };
     }
@@ -186,7 +186,7 @@ public final class Decision {
             return new CheckVerdict.LowPriorityDenied(requestedThreshold(request));
         }
         Throttle rule = request.findThrottle(inputs.rules(), inputs.now().epochMillis());
-        return rule != null && isRefusedByRatio(rule.ratio(), random)
+        return rule != null && isRefusedByThrottleRatio(rule.ratio(), random)
                 ? new CheckVerdict.AppDenied(rule, requestedThreshold(request))
                 : null;
     }
@@ -201,7 +201,7 @@ public final class Decision {
                 : request.findExemption(inputs.rules(), inputs.now().epochMillis());
     }
 
-    private static boolean isRefusedByRatio(double ratio, RandomGenerator random) {
+    private static boolean isRefusedByThrottleRatio(double ratio, RandomGenerator random) {
         return ratio >= 1 || (ratio > 0 && random.nextDouble() < ratio);
     }
 
@@ -214,8 +214,8 @@ public final class Decision {
         List<MetricCheckResult> findings =
                 evaluateAgainstThreshold(request, store, inputs.now().nanos());
         List<MetricSpec> metrics = store.spec().metrics();
-        MetricCheckResult found = findDecisiveFinding(findings, metrics, request.threshold() != null);
-        MetricCheckResult decisive = found == null ? findings.getFirst().asWatchOnly() : found;
+        MetricCheckResult found = findDecidingMetricResult(findings, metrics, request.threshold() != null);
+        MetricCheckResult decisive = found == null ? findings.getFirst().asNonBlocking() : found;
         InstanceKey readOnly = request.isRead() || found == null ? null : store.readOnlyPrimary();
         if (readOnly != null && reasonPrecedence(CheckReason.READ_ONLY) < reasonPrecedence(decisive.reason())) {
             decisive = new MetricCheckResult(
@@ -231,7 +231,7 @@ public final class Decision {
                 && !inputs.shareDomainHealthy()
                 && request.origin() != CheckOrigin.INTERNAL;
         CheckReason reason = refusedElsewhere ? CheckReason.SHARE_DOMAIN : decisive.reason();
-        MetricCheckResult lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
+        MetricCheckResult lag = findings.size() == 1 ? decisive : findLagMetricResult(findings, metrics, decisive);
         CheckVerdict.MetricsVerdict measured = new CheckVerdict.MetricsVerdict(reason, decisive, lag, findings, null);
         // An app that is exempt from the threshold may also write while the store is recovering from high lag.
         // Otherwise the app would be allowed at high lag, but refused once the lag has fallen.
@@ -248,12 +248,12 @@ public final class Decision {
      *
      * @param fallback returned if the lag has no value, which is possible if the lag is a watch-only metric
      */
-    private static MetricCheckResult findLag(
+    private static MetricCheckResult findLagMetricResult(
             List<MetricCheckResult> findings, List<MetricSpec> metrics, MetricCheckResult fallback) {
         MetricCheckResult lag = findings.getFirst();
         for (int i = findings.size() - 1; i >= 0; i--) {
             MetricSpec metric = metrics.get(i);
-            boolean isSeconds = metric.measuresAgeOfLastWrite() || metric.measure() == MetricUnitKind.SECONDS;
+            boolean isSeconds = metric.isTimeLagMetric() || metric.measure() == MetricUnitKind.SECONDS;
             if ((isSeconds && metric.probeTarget().isReadFromEachHost())
                     || metric.name().equals("lag")) {
                 lag = findings.get(i);
@@ -264,12 +264,12 @@ public final class Decision {
                 lag = findings.get(i);
             }
         }
-        return lag.reason().hasValue() ? lag : fallback;
+        return lag.reason().hasMeasuredValue() ? lag : fallback;
     }
 
     /** Returns whether a metric is the lag of PostgreSQL standbys as reported by their primary. */
     private static boolean isStandbyLag(MetricSpec metric) {
-        return metric.measuresAgeOfLastWrite() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
+        return metric.isTimeLagMetric() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
     }
 
     private static List<MetricCheckResult> evaluateAgainstThreshold(
@@ -323,16 +323,16 @@ public final class Decision {
                         0,
                         threshold,
                         failed.host(),
-                        ageNanos(failure.atNanos(), nowNanos),
+                        readingAgeNanos(failure.atNanos(), nowNanos),
                         failure.kind());
             }
             case MetricAggregate.NotCollected none ->
-                findingWithoutValue(CheckReason.NOT_COLLECTED_YET, metric, threshold);
-            case MetricAggregate.NoHosts none -> findingWithoutValue(CheckReason.NO_HOSTS, metric, threshold);
+                metricResultWithoutValue(CheckReason.NOT_COLLECTED_YET, metric, threshold);
+            case MetricAggregate.NoHosts none -> metricResultWithoutValue(CheckReason.NO_HOSTS, metric, threshold);
         };
     }
 
-    private static MetricCheckResult findingWithoutValue(CheckReason reason, MetricSpec metric, double threshold) {
+    private static MetricCheckResult metricResultWithoutValue(CheckReason reason, MetricSpec metric, double threshold) {
         return new MetricCheckResult(metric.name(), reason, 0, threshold, null, MetricCheckResult.NO_AGE, null);
     }
 
@@ -346,7 +346,7 @@ public final class Decision {
             boolean foresight,
             MetricAggregate.HighestValue collected,
             long nowNanos) {
-        double load = computeLoad(collected, threshold);
+        double load = computeLoadRatio(collected, threshold);
         LagTrend oldest = collected.oldest();
         LagTrend rising = collected.rising();
         CheckReason reason = CheckReason.OK;
@@ -366,7 +366,7 @@ public final class Decision {
             value = oldest.maxPossibleLag(nowNanos);
             host = oldest.host();
             atNanos = oldest.latest().atNanos();
-            load = Math.max(load, MetricCheckResult.load(value, threshold));
+            load = Math.max(load, MetricCheckResult.ratioToThreshold(value, threshold));
         } else if (foresight && rising != null && load > 1) {
             reason = CheckReason.THRESHOLD_AHEAD;
             value = rising.latest().value();
@@ -377,23 +377,24 @@ public final class Decision {
                 ? 0
                 : metric.measure().isSpaceUsage() && load <= 1 ? Math.min(load, FULL_SPEED_LOAD) : load;
         return new MetricCheckResult(
-                metric.name(), reason, value, threshold, host, ageNanos(atNanos, nowNanos), failure, load, pace);
+                metric.name(), reason, value, threshold, host, readingAgeNanos(atNanos, nowNanos), failure, load, pace);
     }
 
     /**
      * Returns a metric's load: its highest value divided by the threshold. For a host with growing lag, the growth in
      * seconds per second is added to that host's load, and the higher of the two loads is returned.
      */
-    private static double computeLoad(MetricAggregate.HighestValue collected, double threshold) {
-        double load = MetricCheckResult.load(collected.value(), threshold);
+    private static double computeLoadRatio(MetricAggregate.HighestValue collected, double threshold) {
+        double load = MetricCheckResult.ratioToThreshold(collected.value(), threshold);
         LagTrend rising = collected.rising();
         return rising == null
                 ? load
-                : Math.max(load, MetricCheckResult.load(rising.latest().value(), threshold) + rising.growth());
+                : Math.max(
+                        load, MetricCheckResult.ratioToThreshold(rising.latest().value(), threshold) + rising.growth());
     }
 
     /** Returns the age of a reading, or 0 if the reading was taken after the check began. */
-    private static long ageNanos(long atNanos, long nowNanos) {
+    private static long readingAgeNanos(long atNanos, long nowNanos) {
         return Math.max(0, nowNanos - atNanos);
     }
 
@@ -405,7 +406,7 @@ public final class Decision {
      * <p>Watch-only metrics, which never refuse writes, are left out, except for the first metric if the check brings
      * its own threshold. Returns null if no metric remains.
      */
-    private static @Nullable MetricCheckResult findDecisiveFinding(
+    private static @Nullable MetricCheckResult findDecidingMetricResult(
             List<MetricCheckResult> findings, List<MetricSpec> metrics, boolean hasThreshold) {
         MetricCheckResult decisive = null;
         boolean isDown = false;

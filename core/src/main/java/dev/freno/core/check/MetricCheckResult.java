@@ -65,20 +65,20 @@ public record MetricCheckResult(
             @Nullable InstanceKey host,
             long ageNanos,
             @Nullable ProbeFailureKind failure) {
-        this(metric, reason, value, threshold, host, ageNanos, failure, load(value, threshold));
+        this(metric, reason, value, threshold, host, ageNanos, failure, ratioToThreshold(value, threshold));
     }
 
     /** Returns the value divided by the threshold, with 0/0 defined as 0. */
-    static double load(double value, double threshold) {
+    static double ratioToThreshold(double value, double threshold) {
         return value == 0 ? 0 : value / threshold;
     }
 
     /** Returns the load rounded up to thousandths, so that a load just above 1 is never reported as 1. */
-    public double roundedLoad() {
-        return roundLoad(load);
+    public double roundedLoadRatio() {
+        return roundLoadRatioUp(load);
     }
 
-    static double roundLoad(double load) {
+    static double roundLoadRatioUp(double load) {
         return Math.ceil(Math.min(load, MAX_LOAD) * THOUSAND) / THOUSAND;
     }
 
@@ -87,7 +87,7 @@ public record MetricCheckResult(
      * per second.
      */
     public double predictedPeakLag() {
-        double growth = Math.clamp(load - load(value, threshold), 0, 1);
+        double growth = Math.clamp(load - ratioToThreshold(value, threshold), 0, 1);
         return value / (1 - growth);
     }
 
@@ -99,7 +99,7 @@ public record MetricCheckResult(
      * Returns a copy of this result that allows the check and has a load of 0. Used for a watch-only metric, whose
      * value is displayed but never refuses a write.
      */
-    MetricCheckResult asWatchOnly() {
+    MetricCheckResult asNonBlocking() {
         return new MetricCheckResult(metric, CheckReason.OK, value, threshold, host, ageNanos, failure, 0, 0);
     }
 

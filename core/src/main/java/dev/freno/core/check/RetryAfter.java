@@ -31,7 +31,7 @@ public final class RetryAfter {
             case CheckVerdict.AppDenied denied ->
                 clampSeconds(Math.ceilDiv(denied.rule().expiry().epochMillis() - nowMillis, MILLIS_PER_SECOND));
             case CheckVerdict.UnknownStore unknown -> LONGEST_SECONDS;
-            case CheckVerdict.NoApp none -> LONGEST_SECONDS;
+            case CheckVerdict.MissingAppName none -> LONGEST_SECONDS;
             case CheckVerdict.NoLeader none -> 1;
             case CheckVerdict.Exempt exempt -> 0;
         };

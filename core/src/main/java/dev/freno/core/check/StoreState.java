@@ -85,12 +85,12 @@ public record StoreState(
                 && collected.oldest().maxPossibleLag(nowNanos) <= threshold;
     }
 
-    public StoreState withRecovering(boolean latest) {
+    public StoreState withRecoveringFromOverload(boolean latest) {
         return latest == recovering ? this : new StoreState(spec, aggregates, readOnlyPrimary, latest);
     }
 
     /** Returns the state of a store that has no readings yet. */
-    public static StoreState notCollected(StoreSpec spec) {
+    public static StoreState withoutReadings(StoreSpec spec) {
         return new StoreState(
                 spec,
                 spec.metrics().stream()

@@ -31,7 +31,7 @@ public interface ReplicationPosition {
      * Returns whether a replica at this position needs any of the transactions that its primary wrote between the two
      * given positions.
      */
-    default boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
+    default boolean needsTransactionsBetween(ReplicationPosition from, ReplicationPosition to) {
         return !from.equals(to);
     }
 
@@ -44,7 +44,7 @@ public interface ReplicationPosition {
     }
 
     /** Returns whether this position may contain a transaction that originated on the server with this id. */
-    default boolean hasTransactionsOf(String server) {
+    default boolean hasTransactionsFromServer(String server) {
         return true;
     }
 
@@ -72,7 +72,7 @@ public interface ReplicationPosition {
      * Describes a gap in this position, such as a hole in a GTID set: transactions of the other position that are
      * missing here although later ones are present. Returns a clause for a message, or null if there is no gap.
      */
-    default @Nullable String describeGap(ReplicationPosition other) {
+    default @Nullable String describeTransactionGap(ReplicationPosition other) {
         return null;
     }
 
@@ -80,23 +80,23 @@ public interface ReplicationPosition {
      * Returns the known reason why transactions are missing from the middle of this position, as with a hole in a GTID
      * set. Returns null if the reason is unknown.
      */
-    default @Nullable KnownProblem gapCause() {
+    default @Nullable KnownProblem transactionGapCause() {
         return null;
     }
 
     /**
      * Returns whether a replica at this position has skipped transactions without logging them for its own replicas.
      */
-    default boolean omitsTransactions() {
+    default boolean hasFilteredTransactions() {
         return false;
     }
 
     /**
      * Returns this replica's position, plus the transactions that the replica can never receive because an intermediate
-     * replica has {@linkplain #omitsTransactions left them out of its log}. Nothing is added until the replica has
+     * replica has {@linkplain #hasFilteredTransactions left them out of its log}. Nothing is added until the replica has
      * applied everything that the intermediate replica did log.
      */
-    default ReplicationPosition withTransactionsOmittedBy(ReplicationPosition relay) {
+    default ReplicationPosition withTransactionsFilteredByRelay(ReplicationPosition relay) {
         return this;
     }
 
@@ -104,7 +104,7 @@ public interface ReplicationPosition {
      * Returns whether two primaries number their transactions in the same sequence, as in one MariaDB GTID domain. The
      * position of a replica of both cannot be compared with either primary.
      */
-    default boolean sharesSequenceWith(ReplicationPosition other) {
+    default boolean sharesGtidDomainWith(ReplicationPosition other) {
         return false;
     }
 
@@ -112,7 +112,7 @@ public interface ReplicationPosition {
      * Returns whether this position is a counter internal to one cluster, such as Galera, so that it cannot be compared
      * with the position of an outside replica.
      */
-    default boolean isClusterInternal() {
+    default boolean isComparableOnlyWithinCluster() {
         return false;
     }
 }

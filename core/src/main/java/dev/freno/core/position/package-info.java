@@ -1,5 +1,5 @@
 /**
- * Measures replication lag by comparing positions. {@link dev.freno.core.position.PositionHistory} records the primary's
+ * Measures replication lag by comparing positions. {@link dev.freno.core.position.PrimaryPositionHistory} records the primary's
  * {@link dev.freno.core.position.ReplicationPosition} over time, and looks up how recent a replica's position is. Each kind of
  * database implements its own positions. The package reads no clock: times are passed as arguments.
  *

@@ -44,7 +44,7 @@ public record HostReading(
                 sinceNanos,
                 latest,
                 within ? NO_GRACE : graceUntilNanos,
-                value != null && metric.measuresAgeOfLastWrite() && !value.mayJump()
+                value != null && metric.isTimeLagMetric() && !value.mayJump()
                         ? LagTrend.startOrUpdate(trend, host, value, metric.threshold())
                         : null);
     }
@@ -53,7 +53,7 @@ public record HostReading(
         return other == status ? this : new HostReading(host, other, sinceNanos, reading, graceUntilNanos, trend);
     }
 
-    public HostReading withGraceUntil(long lastNanos) {
+    public HostReading withGracePeriodEnd(long lastNanos) {
         return new HostReading(host, status, sinceNanos, reading, lastNanos, trend);
     }
 
@@ -64,14 +64,14 @@ public record HostReading(
      * @param freshnessNanos the metric's freshness deadline
      */
     public HostStatus status(long freshnessNanos, long nowNanos) {
-        return joiningReason(freshnessNanos, nowNanos) == null ? status : HostStatus.JOINING;
+        return newHostExclusionReason(freshnessNanos, nowNanos) == null ? status : HostStatus.JOINING;
     }
 
     /** Returns why a new host is not yet counted for this metric, or null if the host is not joining. */
-    public @Nullable NewHostExclusionReason joiningReason(MetricSpec metric, long nowNanos) {
+    public @Nullable NewHostExclusionReason newHostExclusionReason(MetricSpec metric, long nowNanos) {
         return status == HostStatus.JOINING && metric.probeTarget().isReadFromPrimary()
                 ? NewHostExclusionReason.PRIMARY
-                : joiningReason(metric.freshnessNanos(), nowNanos);
+                : newHostExclusionReason(metric.freshnessNanos(), nowNanos);
     }
 
     /**
@@ -79,11 +79,11 @@ public record HostReading(
      *
      * @param freshnessNanos the metric's freshness deadline
      */
-    public @Nullable NewHostExclusionReason joiningReason(long freshnessNanos, long nowNanos) {
+    public @Nullable NewHostExclusionReason newHostExclusionReason(long freshnessNanos, long nowNanos) {
         return switch (status) {
             case JOINING -> NewHostExclusionReason.FIRST_HTTP_CHECK;
             case COUNTED -> {
-                boolean isExcluded = nowNanos <= excludedUntilNanos(freshnessNanos);
+                boolean isExcluded = nowNanos <= newHostExcludedUntilNanos(freshnessNanos);
                 yield !isExcluded
                         ? null
                         : reading == null ? NewHostExclusionReason.FIRST_READING : NewHostExclusionReason.GRACE;
@@ -96,7 +96,7 @@ public record HostReading(
      * Returns the time until which a newly added host does not affect checks. That is the end of the host's grace
      * period, extended to the deadline for its first probe result if there is no result yet.
      */
-    long excludedUntilNanos(long freshnessNanos) {
+    long newHostExcludedUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;
     }
 }

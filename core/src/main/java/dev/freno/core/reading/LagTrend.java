@@ -67,7 +67,7 @@ public record LagTrend(
          * Updates the estimated heartbeat interval with the amount by which a host's heartbeat timestamp has advanced
          * between two probes. An advance of up to half the time between the probes is ignored as jitter.
          */
-        private HeartbeatInterval withHeartbeatAdvance(long stepNanos, long gapNanos) {
+        private HeartbeatInterval withObservedHeartbeatStep(long stepNanos, long gapNanos) {
             if (stepNanos <= gapNanos / 2) {
                 return this;
             }
@@ -85,13 +85,14 @@ public record LagTrend(
     /** Returns a host's trend updated with a new reading, or starts a trend if {@code before} is null. */
     static LagTrend startOrUpdate(@Nullable LagTrend before, InstanceKey host, Value latest, double threshold) {
         return before == null
-                ? startFrom(host, latest, threshold, HeartbeatInterval.UNKNOWN)
+                ? fromFirstReading(host, latest, threshold, HeartbeatInterval.UNKNOWN)
                 : before.withReading(latest, threshold);
     }
 
-    private static LagTrend startFrom(
+    private static LagTrend fromFirstReading(
             InstanceKey host, Value first, double threshold, HeartbeatInterval heartbeatInterval) {
-        return new LagTrend(host, first, 0, load(first, threshold), first, first, first.atNanos(), heartbeatInterval);
+        return new LagTrend(
+                host, first, 0, ratioToThreshold(first, threshold), first, first, first.atNanos(), heartbeatInterval);
     }
 
     private LagTrend withReading(Value next, double threshold) {
@@ -99,32 +100,33 @@ public record LagTrend(
         long gap = next.atNanos() - latest.atNanos();
         HeartbeatInterval steps = gap > thresholdNanos * MAX_HEARTBEAT_FRACTION
                 ? heartbeatInterval
-                : heartbeatInterval.withHeartbeatAdvance(appliedUntilNanos(next) - appliedUntilNanos(), gap);
+                : heartbeatInterval.withObservedHeartbeatStep(
+                        replicaCaughtUpToNanos(next) - replicaCaughtUpToNanos(), gap);
         if (gap > thresholdNanos) {
-            return startFrom(host, next, threshold, steps);
+            return fromFirstReading(host, next, threshold, steps);
         }
         boolean startsNewHalf = next.atNanos() - sinceNanos >= thresholdNanos / 2;
         Value before = startsNewHalf ? lowest : lowestBefore;
         Value low = startsNewHalf || next.value() <= lowest.value() ? next : lowest;
         double newGrowth = steps.isLongerThan(thresholdNanos * MAX_HEARTBEAT_FRACTION)
                 ? 0
-                : growth(before.value() <= low.value() ? before : low, next, threshold);
+                : lagGrowthRate(before.value() <= low.value() ? before : low, next, threshold);
         return new LagTrend(
                 host,
                 next,
                 newGrowth,
-                load(next, threshold) + newGrowth,
+                ratioToThreshold(next, threshold) + newGrowth,
                 low,
                 before,
                 startsNewHalf ? next.atNanos() : sinceNanos,
                 steps);
     }
 
-    private static double load(Value value, double threshold) {
+    private static double ratioToThreshold(Value value, double threshold) {
         return value.value() == 0 ? 0 : value.value() / threshold;
     }
 
-    private static double growth(Value from, Value to, double threshold) {
+    private static double lagGrowthRate(Value from, Value to, double threshold) {
         double rise = to.value() - from.value();
         return to.value() <= HARMLESS_LAG_FRACTION * threshold || rise <= NOISE_FRACTION * threshold
                 ? 0
@@ -135,7 +137,8 @@ public record LagTrend(
      * Returns whether this host's worst-case current lag is higher than the other host's. Ties are broken by host name.
      */
     boolean mayLagMoreThan(LagTrend other) {
-        return hostSortsBefore(Long.compare(appliedUntilNanos(), other.appliedUntilNanos()), other);
+        return sortsFirstWithHostTieBreak(
+                Long.compare(replicaCaughtUpToNanos(), other.replicaCaughtUpToNanos()), other);
     }
 
     /**
@@ -143,10 +146,10 @@ public record LagTrend(
      * host's. Ties are broken by host name.
      */
     boolean hasHigherLoadThan(LagTrend other) {
-        return hostSortsBefore(Double.compare(other.load, load), other);
+        return sortsFirstWithHostTieBreak(Double.compare(other.load, load), other);
     }
 
-    private boolean hostSortsBefore(int order, LagTrend other) {
+    private boolean sortsFirstWithHostTieBreak(int order, LagTrend other) {
         return order != 0 ? order < 0 : host.compareTo(other.host) < 0;
     }
 
@@ -155,21 +158,21 @@ public record LagTrend(
     }
 
     /** Returns the time up to which the host has certainly applied all writes: the probe time minus the lag. */
-    public long appliedUntilNanos() {
-        return appliedUntilNanos(latest);
+    public long replicaCaughtUpToNanos() {
+        return replicaCaughtUpToNanos(latest);
     }
 
-    private static long appliedUntilNanos(Value age) {
+    private static long replicaCaughtUpToNanos(Value age) {
         return age.atNanos() - (long) (age.value() * NANOS);
     }
 
     /** Returns the last time at which the host's lag is guaranteed to be within the threshold, given in seconds. */
     public long withinThresholdUntilNanos(double threshold) {
-        return appliedUntilNanos() + (long) Math.min(threshold * NANOS, LONGEST_NANOS);
+        return replicaCaughtUpToNanos() + (long) Math.min(threshold * NANOS, LONGEST_NANOS);
     }
 
     /** Returns the host's highest possible lag in seconds, assuming that it has applied nothing since its probe. */
     public double maxPossibleLag(long nowNanos) {
-        return (nowNanos - appliedUntilNanos()) / NANOS;
+        return (nowNanos - replicaCaughtUpToNanos()) / NANOS;
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.core.reading;
 
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Skipped and ignored hosts are left out. So is a new host during its grace period, and for one freshness
  *       deadline while it has no reading.
  *   <li>A stale value counts as a failure, and so does a first reading that is overdue.
- *   <li>Up to {@link IgnoreRules#hosts()} failed hosts are tolerated, and connection failures are not counted if
- *       {@link IgnoreRules#connectFailures()} is set. With more failures, the aggregate is a failure.
- *   <li>The rest of that allowance drops the highest values above {@link IgnoreRules#threshold()}, but never the last
+ *   <li>Up to {@link HostIgnoreRules#hosts()} failed hosts are tolerated, and connection failures are not counted if
+ *       {@link HostIgnoreRules#connectFailures()} is set. With more failures, the aggregate is a failure.
+ *   <li>The rest of that allowance drops the highest values above {@link HostIgnoreRules#threshold()}, but never the last
  *       value.
  *   <li>The highest remaining value is the result. Without any value, the result is "not collected" if a host is
  *       joining, and "no hosts" otherwise.
@@ -48,7 +48,7 @@ public final class MetricAggregator {
                     ? -1
                     : 1;
 
-    private final IgnoreRules ignore;
+    private final HostIgnoreRules ignore;
     private final long freshnessNanos;
     private final long nowNanos;
     /**
@@ -83,7 +83,7 @@ public final class MetricAggregator {
 
     private record HostValue(HostReading reading, Value value) {}
 
-    private MetricAggregator(IgnoreRules ignore, long freshnessNanos, long nowNanos, int hosts) {
+    private MetricAggregator(HostIgnoreRules ignore, long freshnessNanos, long nowNanos, int hosts) {
         this.ignore = ignore;
         this.freshnessNanos = freshnessNanos;
         this.nowNanos = nowNanos;
@@ -99,7 +99,7 @@ public final class MetricAggregator {
      * @param nowNanos the current time, in monotonic nanoseconds
      */
     public static AggregationResult aggregate(
-            Collection<HostReading> hosts, IgnoreRules ignore, long freshnessNanos, long nowNanos) {
+            Collection<HostReading> hosts, HostIgnoreRules ignore, long freshnessNanos, long nowNanos) {
         MetricAggregator aggregator = new MetricAggregator(ignore, freshnessNanos, nowNanos, hosts.size());
         for (HostReading host : hosts) {
             aggregator.addHost(host);
@@ -114,8 +114,12 @@ public final class MetricAggregator {
      * @param threshold the metric's threshold
      */
     public static Set<InstanceKey> findIgnoredHosts(
-            Collection<HostReading> hosts, IgnoreRules ignore, double threshold, long freshnessNanos, long nowNanos) {
-        if (ignore.equals(IgnoreRules.NONE)) {
+            Collection<HostReading> hosts,
+            HostIgnoreRules ignore,
+            double threshold,
+            long freshnessNanos,
+            long nowNanos) {
+        if (ignore.equals(HostIgnoreRules.NONE)) {
             return Set.of();
         }
         MetricAggregator aggregator = new MetricAggregator(ignore, freshnessNanos, nowNanos, hosts.size());
@@ -151,12 +155,12 @@ public final class MetricAggregator {
             AggregationResult previous,
             HostReading before,
             HostReading after,
-            IgnoreRules ignore,
+            HostIgnoreRules ignore,
             long freshnessNanos,
             long nextRecomputeNanos,
             long nowNanos) {
-        Value old = countedValue(before, freshnessNanos, nowNanos);
-        Value latest = countedValue(after, freshnessNanos, nowNanos);
+        Value old = freshValueOfIncludedHost(before, freshnessNanos, nowNanos);
+        Value latest = freshValueOfIncludedHost(after, freshnessNanos, nowNanos);
         if (!(previous.aggregate() instanceof MetricAggregate.HighestValue highest)
                 || nowNanos >= previous.recomputeAtNanos()
                 || old == null
@@ -232,9 +236,9 @@ public final class MetricAggregator {
     }
 
     /** Returns the value that a host contributes to the aggregate, or null if the host is left out, failed or stale. */
-    private static @Nullable Value countedValue(HostReading host, long freshnessNanos, long nowNanos) {
+    private static @Nullable Value freshValueOfIncludedHost(HostReading host, long freshnessNanos, long nowNanos) {
         return host.status() == HostStatus.COUNTED
-                        && nowNanos > host.excludedUntilNanos(freshnessNanos)
+                        && nowNanos > host.newHostExcludedUntilNanos(freshnessNanos)
                         && host.reading() instanceof Value value
                         && nowNanos <= value.atNanos() + freshnessNanos
                 ? value
@@ -248,14 +252,14 @@ public final class MetricAggregator {
 
     private void addHost(HostReading host) {
         switch (host.status()) {
-            case COUNTED -> addUnlessNewHost(host);
+            case COUNTED -> addHostUnlessInGracePeriod(host);
             case JOINING -> anyJoining = true;
             case SKIPPED, IGNORED, HTTP_CHECK_404, PRIMARY, ABANDONED -> {}
         }
     }
 
-    private void addUnlessNewHost(HostReading host) {
-        long leftOutUntil = host.excludedUntilNanos(freshnessNanos);
+    private void addHostUnlessInGracePeriod(HostReading host) {
+        long leftOutUntil = host.newHostExcludedUntilNanos(freshnessNanos);
         if (nowNanos <= leftOutUntil) {
             anyJoining = true;
             recomputeAtNanos = Math.min(recomputeAtNanos, leftOutUntil + 1);
@@ -322,14 +326,14 @@ public final class MetricAggregator {
         if (failed.size() > ignore.hosts() && lowestFailed != null && lowestFailure != null) {
             return new MetricAggregate.Failed(lowestFailed, lowestFailure);
         }
-        includeValuesNotIgnored(ignore.hosts() - failed.size());
+        dropWorstHostsAndIncludeRest(ignore.hosts() - failed.size());
         return worst == null || worstHost == null
                 ? anyJoining ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS
                 : new MetricAggregate.HighestValue(
                         worst.value(), worstHost, worst.atNanos(), staleAfterNanos, oldest, rising, mayJump);
     }
 
-    private void includeValuesNotIgnored(int allowance) {
+    private void dropWorstHostsAndIncludeRest(int allowance) {
         if (allowance > 0) {
             values.sort(WORST_FIRST);
             while (droppedCount < allowance

@@ -17,7 +17,7 @@ public record Alert(String group, long sinceMillis) {
     }
 
     /** Returns whether this is an earlier firing of the same alert group. */
-    boolean isEarlierFiringThan(@Nullable Alert other) {
+    boolean isEarlierFiringOfSameAlert(@Nullable Alert other) {
         return other != null && group.equals(other.group) && sinceMillis < other.sinceMillis;
     }
 }

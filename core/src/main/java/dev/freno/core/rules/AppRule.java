@@ -49,7 +49,7 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
      * Returns the display name, {@code app} or {@code app/store}. The rules of alerts and of an operator can have the
      * same display name.
      */
-    default String name() {
+    default String displayName() {
         return store() == null ? app() : app() + "/" + store();
     }
 
@@ -57,9 +57,9 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
      * Keeps one rule for each display name ({@code app} or {@code app/store}): the rule with the highest
      * {@linkplain #precedence precedence}. The order of the input is preserved.
      */
-    static <T extends AppRule> Collection<T> highestPrecedencePerName(Collection<T> rules) {
+    static <T extends AppRule> Collection<T> keepTopRulePerDisplayName(Collection<T> rules) {
         Map<String, T> byName = new LinkedHashMap<>();
-        rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::higherPrecedenceOf));
+        rules.forEach(rule -> byName.merge(rule.displayName(), rule, AppRule::higherPrecedenceOf));
         return byName.values();
     }
 

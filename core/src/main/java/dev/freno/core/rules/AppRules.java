@@ -20,10 +20,10 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
     }
 
     private AppRules(@Nullable T everywhere, Map<String, T> byScope) {
-        this(everywhere, Map.copyOf(byScope), byAlerts(byScope));
+        this(everywhere, Map.copyOf(byScope), indexAlertRulesByStore(byScope));
     }
 
-    private static <T extends AppRule> Map<String, T> byAlerts(Map<String, T> rules) {
+    private static <T extends AppRule> Map<String, T> indexAlertRulesByStore(Map<String, T> rules) {
         Map<String, T> latest = new HashMap<>();
         for (T rule : rules.values()) {
             if (rule.alert() != null) {

@@ -140,7 +140,7 @@ public sealed interface RuleCommand {
     record DropExpired(long atMillis) implements RuleCommand {
         @Override
         public RuleOrigin origin() {
-            return RuleOrigin.ofTime(atMillis);
+            return RuleOrigin.ofTimestampOnly(atMillis);
         }
     }
 

@@ -26,7 +26,7 @@ public record RuleOrigin(
     public static final int MAX_REASON = 200;
 
     /** The origin of a rule that was stored by an older version, which recorded no origins. */
-    public static final RuleOrigin UNKNOWN = ofTime(0);
+    public static final RuleOrigin UNKNOWN = ofTimestampOnly(0);
 
     public RuleOrigin {
         requireMaxLength("user", who, MAX_WHO);
@@ -35,7 +35,7 @@ public record RuleOrigin(
     }
 
     /** Returns an origin that records only a time, without a user, address or reason. */
-    public static RuleOrigin ofTime(long atMillis) {
+    public static RuleOrigin ofTimestampOnly(long atMillis) {
         return new RuleOrigin(null, null, atMillis, null);
     }
 

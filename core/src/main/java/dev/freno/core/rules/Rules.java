@@ -128,22 +128,23 @@ public final class Rules {
      * <p>The command of an alert affects only rules of the same alert group. A new firing replaces earlier firings.
      * Resolving a firing also removes earlier firings, but not later ones.
      */
-    public List<RuleCommand> expandCommand(RuleCommand command) {
+    public List<RuleCommand> expandToStoredNameVariants(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null ->
                 // Add the new rule before removing the old ones, so that the app stays throttled throughout.
-                Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isEarlierFiringThan(t.alert())))
+                Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isEarlierFiringOfSameAlert(t.alert())))
                         .toList();
             case RuleCommand.ThrottleApp t ->
                 commandsForNameVariants(
-                        throttles.storedSpellings(t.app(), t.store(), t.origin().atMillis()),
+                        throttles.storedAppNameVariants(
+                                t.app(), t.store(), t.origin().atMillis()),
                         t::withApp,
                         name -> new RuleCommand.UnthrottleApp(name, t.store(), t.origin()));
             case RuleCommand.UnthrottleApp u
             when u.alert() != null -> {
                 List<RuleCommand> removals = removeAlertThrottles(
-                                u, old -> old.equals(u.alert()) || old.isEarlierFiringThan(u.alert()))
+                                u, old -> old.equals(u.alert()) || old.isEarlierFiringOfSameAlert(u.alert()))
                         .toList();
                 yield removals.isEmpty() ? List.of(u) : removals;
             }
@@ -153,7 +154,7 @@ public final class Rules {
                 // An operator who unthrottles an app wants it to write, so remove the throttles of alerts too.
                 yield Stream.concat(
                                 commandsForNameVariants(
-                                        throttles.storedSpellings(
+                                        throttles.storedAppNameVariants(
                                                 u.app(), u.store(), u.origin().atMillis()),
                                         removal,
                                         removal)
@@ -163,7 +164,7 @@ public final class Rules {
             }
             case RuleCommand.ExemptApp e ->
                 commandsForNameVariants(
-                        exemptions.storedSpellings(
+                        exemptions.storedAppNameVariants(
                                 e.app(), e.store(), e.origin().atMillis()),
                         name -> new RuleCommand.ExemptApp(name, e.store(), e.expiry(), e.origin()),
                         name -> new RuleCommand.UnexemptApp(name, e.store(), e.origin()));
@@ -171,7 +172,7 @@ public final class Rules {
                 Function<String, RuleCommand> removal =
                         name -> new RuleCommand.UnexemptApp(name, u.store(), u.origin());
                 yield commandsForNameVariants(
-                        exemptions.storedSpellings(
+                        exemptions.storedAppNameVariants(
                                 u.app(), u.store(), u.origin().atMillis()),
                         removal,
                         removal);
@@ -216,7 +217,7 @@ public final class Rules {
             }
             case RuleCommand.UnthrottleApp u
             when u.alert() != null ->
-                applyCommand(expandCommand(u).getFirst()).rules().equals(this);
+                applyCommand(expandToStoredNameVariants(u).getFirst()).rules().equals(this);
             default -> false;
         };
     }
@@ -244,7 +245,7 @@ public final class Rules {
 
     /**
      * Returns whether a command would add a rule, rather than change or remove one. The command must use the stored
-     * spelling of the name, as those from {@link #expandCommand} do.
+     * spelling of the name, as those from {@link #expandToStoredNameVariants} do.
      */
     public boolean wouldAddRule(RuleCommand command) {
         return switch (command) {
@@ -335,7 +336,7 @@ public final class Rules {
     }
 
     /** Returns the rules that had expired at the given time and are missing from the later rule set. */
-    public List<Rule> findExpiredAndRemoved(Rules later, long nowMillis) {
+    public List<Rule> findRulesRemovedByExpiry(Rules later, long nowMillis) {
         return streamRules()
                 .filter(rule -> !rule.isActiveAt(nowMillis) && !later.containsRule(rule))
                 .sorted(Comparator.comparing(Rule::key))

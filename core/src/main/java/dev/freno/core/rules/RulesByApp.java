@@ -32,11 +32,11 @@ final class RulesByApp<T extends AppRule> {
             apps.put(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).withRule(rule));
         }
         Map<String, SortedSet<String>> spellings = new HashMap<>();
-        apps.keySet().forEach(app -> indexAppNameSpellings(spellings, app, true));
+        apps.keySet().forEach(app -> indexAppNameVariants(spellings, app, true));
         return new RulesByApp<>(Map.copyOf(apps), spellings);
     }
 
-    private static void indexAppNameSpellings(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
+    private static void indexAppNameVariants(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
         String folded = AppName.normalize(app);
         if (!folded.equals(app)) {
             SortedSet<String> names = new TreeSet<>(spellings.getOrDefault(folded, Collections.emptySortedSet()));
@@ -90,22 +90,22 @@ final class RulesByApp<T extends AppRule> {
     }
 
     private @Nullable T findHighestPrecedenceRule(String app, String store, long nowMillis) {
-        T found = findRuleForSpelling(app, store, nowMillis);
+        T found = findRuleForExactAppName(app, store, nowMillis);
         if (!spellings.isEmpty()) {
             for (String other : spellings.getOrDefault(app, Collections.emptySortedSet())) {
-                found = AppRule.stronger(found, findRuleForSpelling(other, store, nowMillis));
+                found = AppRule.stronger(found, findRuleForExactAppName(other, store, nowMillis));
             }
         }
         return found;
     }
 
-    private @Nullable T findRuleForSpelling(String app, String store, long nowMillis) {
+    private @Nullable T findRuleForExactAppName(String app, String store, long nowMillis) {
         AppRules<T> appRules = apps.get(app);
         return appRules == null ? null : appRules.findHighestPrecedenceRule(store, nowMillis);
     }
 
     /** Returns the rules of an app under each stored spelling of its name, in a deterministic order. */
-    private Stream<AppRules<T>> rulesOfAllSpellings(String app) {
+    private Stream<AppRules<T>> rulesOfAllAppNameVariants(String app) {
         String folded = AppName.normalize(app);
         return Stream.concat(Stream.of(folded), spellings.getOrDefault(folded, Collections.emptySortedSet()).stream())
                 .flatMap(name -> Stream.ofNullable(apps.get(name)));
@@ -116,7 +116,7 @@ final class RulesByApp<T extends AppRule> {
      * The store must match exactly; null selects the rules for all stores.
      */
     Stream<T> findAlertRules(String app, @Nullable String store) {
-        return rulesOfAllSpellings(app)
+        return rulesOfAllAppNameVariants(app)
                 .filter(rules -> !rules.byAlerts().isEmpty())
                 .flatMap(AppRules::allRules)
                 .filter(rule -> rule.alert() != null && Objects.equals(rule.store(), store))
@@ -127,8 +127,8 @@ final class RulesByApp<T extends AppRule> {
      * Returns the spellings of an app's name, such as {@code Billing} and {@code billing}, that have an active rule for
      * exactly this store, highest precedence first. Returns the given name if there are none.
      */
-    List<String> storedSpellings(String app, @Nullable String store, long nowMillis) {
-        List<String> names = rulesOfAllSpellings(app)
+    List<String> storedAppNameVariants(String app, @Nullable String store, long nowMillis) {
+        List<String> names = rulesOfAllAppNameVariants(app)
                 .flatMap(rules -> Stream.ofNullable(rules.findByScope(store)))
                 .filter(rule -> rule.isActiveAt(nowMillis))
                 .sorted(Comparator.comparingDouble(AppRule::precedence)
@@ -160,7 +160,7 @@ final class RulesByApp<T extends AppRule> {
         } else {
             changed.remove(app);
         }
-        indexAppNameSpellings(names, app, rules.size() > 0);
+        indexAppNameVariants(names, app, rules.size() > 0);
         return new RulesByApp<>(changed, names);
     }
 

@@ -20,7 +20,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_.])?");
 
     public InstanceKey {
-        if (host.length() > MAX_HOST_LENGTH || !isHost(host)) {
+        if (host.length() > MAX_HOST_LENGTH || !isValidHostName(host)) {
             throw new IllegalArgumentException("'" + redactCredentials(host) + "' is not a host name or address");
         }
         if ((port < 1 || port > 65535) && port != NO_PORT) {
@@ -38,7 +38,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     public static InstanceKey parse(String text, int defaultPort) {
         String trimmed = text.strip();
         if (trimmed.startsWith("[")) {
-            return parseBracketed(text, trimmed, defaultPort);
+            return parseBracketedIpv6(text, trimmed, defaultPort);
         }
         int colon = trimmed.indexOf(':');
         if (colon < 0 || colon != trimmed.lastIndexOf(':')) {
@@ -47,7 +47,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         return new InstanceKey(trimmed.substring(0, colon), parsePort(text, trimmed.substring(colon + 1)));
     }
 
-    private static InstanceKey parseBracketed(String text, String trimmed, int defaultPort) {
+    private static InstanceKey parseBracketedIpv6(String text, String trimmed, int defaultPort) {
         int end = trimmed.indexOf(']');
         String rest = end < 0 ? "?" : trimmed.substring(end + 1);
         String host = end < 0 ? "" : trimmed.substring(1, end);
@@ -71,7 +71,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         return Integer.parseInt(port);
     }
 
-    private static boolean isHost(String host) {
+    private static boolean isValidHostName(String host) {
         return NAME.matcher(host).matches() || Ipv6.isAddress(host);
     }
 

@@ -88,7 +88,7 @@ public record MetricSpec(
         }
     }
 
-    public boolean measuresAgeOfLastWrite() {
+    public boolean isTimeLagMetric() {
         return measure == MetricUnitKind.AGE;
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy the settings besides the metrics that affect checks
  */
 public record StoreSpec(
-        StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules, long joinGraceNanos, CheckPolicy policy) {
+        StoreKey key, List<MetricSpec> metrics, HostIgnoreRules ignoreRules, long joinGraceNanos, CheckPolicy policy) {
     /**
      * The settings of a store that affect checks besides its metrics.
      *
@@ -49,12 +49,12 @@ public record StoreSpec(
     }
 
     /** Creates a store whose checks depend only on its own metrics. */
-    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules, long joinGraceNanos) {
+    public StoreSpec(StoreKey key, List<MetricSpec> metrics, HostIgnoreRules ignoreRules, long joinGraceNanos) {
         this(key, metrics, ignoreRules, joinGraceNanos, CheckPolicy.NONE);
     }
 
     /** Creates a store in which a newly added host affects checks without a grace period for catching up. */
-    public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignoreRules) {
+    public StoreSpec(StoreKey key, List<MetricSpec> metrics, HostIgnoreRules ignoreRules) {
         this(key, metrics, ignoreRules, 0);
     }
 
@@ -75,8 +75,8 @@ public record StoreSpec(
      * Returns how many failed or lagging hosts are tolerated for a metric. For a metric of the primary or of a
      * replication slot, none are tolerated, whatever {@code IgnoreHostsCount} is.
      */
-    public IgnoreRules ignoreRules(MetricSpec metric) {
-        return metric.probeTarget().isReadFromEachHost() ? ignoreRules : IgnoreRules.NONE;
+    public HostIgnoreRules ignoreRules(MetricSpec metric) {
+        return metric.probeTarget().isReadFromEachHost() ? ignoreRules : HostIgnoreRules.NONE;
     }
 
     /** Returns the {@link MetricSpec#unit} of the named metric, or null if the store has no such metric. */

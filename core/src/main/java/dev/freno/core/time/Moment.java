@@ -14,7 +14,7 @@ public record Moment(long nanos, long epochMillis) {
     }
 
     /** Converts a monotonic time into wall-clock time, using this moment as the reference. */
-    public long epochMillisOf(long otherNanos) {
+    public long monotonicToEpochMillis(long otherNanos) {
         return epochMillis - Math.floorDiv(nanos - otherNanos, 1_000_000L);
     }
 }

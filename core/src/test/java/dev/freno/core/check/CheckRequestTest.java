@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.MetricAggregate;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
@@ -24,7 +24,7 @@ class CheckRequestTest {
 
     @Test
     void isRead_dependsOnTheThreshold() {
-        assertThat(CheckRequest.writeCheck("a", "mysql", "s").isRead()).isFalse();
+        assertThat(CheckRequest.forWriteCheck("a", "mysql", "s").isRead()).isFalse();
         assertThat(new CheckRequest("a", "mysql", "s", 0.0, false, false, CheckOrigin.CLIENT).isRead())
                 .isTrue();
     }
@@ -34,8 +34,8 @@ class CheckRequestTest {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "s"),
                 List.of(new MetricSpec("a", 1, 1), new MetricSpec("b", 1, 1)),
-                IgnoreRules.NONE);
-        assertThat(StoreState.notCollected(spec).aggregates())
+                HostIgnoreRules.NONE);
+        assertThat(StoreState.withoutReadings(spec).aggregates())
                 .containsExactly(MetricAggregate.NOT_COLLECTED, MetricAggregate.NOT_COLLECTED);
         assertThatThrownBy(() -> new StoreState(spec, List.of(MetricAggregate.NO_HOSTS)))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -17,7 +17,7 @@ import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -41,13 +41,13 @@ class DecisionPropertyTest {
 
     private static CheckRequest anyRequest(RandomGenerator random) {
         return new CheckRequest(
-                RandomizedCheck.oneOf(List.of("", "a", "a:b", "freno"), random),
+                RandomizedCheck.pickRandom(List.of("", "a", "a:b", "freno"), random),
                 "mysql",
                 "s",
                 random.nextBoolean() ? null : (double) random.nextInt(4),
                 random.nextBoolean(),
                 random.nextBoolean(),
-                RandomizedCheck.oneOf(List.of(CheckOrigin.values()), random));
+                RandomizedCheck.pickRandom(List.of(CheckOrigin.values()), random));
     }
 
     private static MetricAggregate anyAggregate(RandomGenerator random) {
@@ -56,7 +56,8 @@ class DecisionPropertyTest {
             case 1 -> MetricAggregate.NO_HOSTS;
             case 2 ->
                 new MetricAggregate.Failed(
-                        HOST, new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", 900));
+                        HOST,
+                        new Failure(RandomizedCheck.pickRandom(List.of(ProbeFailureKind.values()), random), "", 900));
             default ->
                 new MetricAggregate.HighestValue(
                         random.nextInt(5), HOST, 900 + random.nextInt(200), 990 + random.nextInt(100));
@@ -69,7 +70,7 @@ class DecisionPropertyTest {
         for (int reading = 0; reading <= random.nextInt(3); reading++) {
             host = host.withReading(new Value(random.nextInt(5), 900 + 40 * reading), metric);
         }
-        return MetricAggregator.aggregate(List.of(host), IgnoreRules.NONE, metric.freshnessNanos(), NOW.nanos())
+        return MetricAggregator.aggregate(List.of(host), HostIgnoreRules.NONE, metric.freshnessNanos(), NOW.nanos())
                 .aggregate();
     }
 
@@ -92,7 +93,7 @@ class DecisionPropertyTest {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", name),
                 metrics,
-                IgnoreRules.NONE,
+                HostIgnoreRules.NONE,
                 0,
                 new StoreSpec.CheckPolicy(required, null, false));
         return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0);
@@ -121,14 +122,14 @@ class DecisionPropertyTest {
                         random.nextBoolean() ? null : "s",
                         random.nextInt(3) / 2.0,
                         new Expiry(random.nextLong(2_000)),
-                        RuleOrigin.ofTime(0)));
+                        RuleOrigin.ofTimestampOnly(0)));
             }
             if (random.nextInt(4) == 0) {
                 rules.add(new Exemption(
                         app,
                         random.nextBoolean() ? null : "s",
                         new Expiry(1 + random.nextLong(2_000)),
-                        RuleOrigin.ofTime(0)));
+                        RuleOrigin.ofTimestampOnly(0)));
             }
         }
         List<StoreKey> required = OTHERS.subList(0, random.nextInt(OTHERS.size() + 1));

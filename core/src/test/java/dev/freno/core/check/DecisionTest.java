@@ -18,7 +18,7 @@ import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -58,7 +58,7 @@ class DecisionTest {
         List<MetricSpec> metrics =
                 List.of(metric("m0"), metric("m1"), metric("m2")).subList(0, aggregates.length);
         return new StoreState(
-                new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
+                new StoreSpec(new StoreKey("mysql", "s"), metrics, HostIgnoreRules.NONE), List.of(aggregates));
     }
 
     private static CheckInputs evidence(@Nullable StoreState store) {
@@ -66,7 +66,7 @@ class DecisionTest {
     }
 
     private static CheckInputs throttled(@Nullable StoreState store, double ratio) {
-        Throttle rule = new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
+        Throttle rule = new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         return new CheckInputs(true, true, store, false, true, Rules.of(List.of(rule)), NOW);
     }
 
@@ -77,7 +77,7 @@ class DecisionTest {
     }
 
     private static CheckRequest write(String app) {
-        return CheckRequest.writeCheck(app, "mysql", "s");
+        return CheckRequest.forWriteCheck(app, "mysql", "s");
     }
 
     private static CheckRequest read(double threshold) {
@@ -97,7 +97,7 @@ class DecisionTest {
     }
 
     private static final Exemption EXEMPTION =
-            new Exemption("A", "s", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
+            new Exemption("A", "s", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTimestampOnly(0));
 
     private static final long SECOND = 1_000_000_000;
 
@@ -109,9 +109,10 @@ class DecisionTest {
             double lag = Math.max(0, value - growth * step / 20);
             host = host.withReading(new Value(lag, 3 * SECOND - step * SECOND / 20), metric);
         }
-        AggregationResult found = MetricAggregator.aggregate(List.of(host), IgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
+        AggregationResult found =
+                MetricAggregator.aggregate(List.of(host), HostIgnoreRules.NONE, 10 * SECOND, 3 * SECOND);
         return new StoreState(
-                new StoreSpec(new StoreKey("mysql", "s"), List.of(metric), IgnoreRules.NONE),
+                new StoreSpec(new StoreKey("mysql", "s"), List.of(metric), HostIgnoreRules.NONE),
                 List.of(found.aggregate()));
     }
 
@@ -139,7 +140,7 @@ class DecisionTest {
         CheckVerdict refused = decideAfter(write("a"), store, 0);
         assertThat(refused).returns(CheckReason.THRESHOLD_AHEAD, CheckVerdict::reason);
         assertThat(Decision.blocksLowPriorityChecks(write("a"), refused)).isTrue();
-        assertThat(((CheckVerdict.MetricsVerdict) refused).load()).isCloseTo(1.1, within(0.001));
+        assertThat(((CheckVerdict.MetricsVerdict) refused).highestLoadRatio()).isCloseTo(1.1, within(0.001));
         assertThat(((CheckVerdict.MetricsVerdict) refused).decisive().predictedPeakLag())
                 .isCloseTo(1.25, within(1e-6));
         assertThat(decideAfter(read(1), store, 0)).returns(CheckReason.OK, CheckVerdict::reason);
@@ -165,7 +166,7 @@ class DecisionTest {
         assertThat(decide(write("a"), exempt(store(MetricAggregate.NOT_COLLECTED), true)))
                 .returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
         assertThat(decide(write("a"), exempt(null, true))).returns(CheckReason.NO_SUCH_STORE, CheckVerdict::reason);
-        Throttle throttle = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
+        Throttle throttle = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         assertThat(decide(write("a"), exempt(store(TOO_HIGH), true, throttle)))
                 .returns(CheckReason.APP_DENIED, CheckVerdict::reason);
     }
@@ -174,7 +175,7 @@ class DecisionTest {
     @Test
     void decide_forAnExemptApp_allowsWritesWhileTheStoreRecovers() {
         StoreState state = store(FINE);
-        StoreState recovering = state.withRecovering(true);
+        StoreState recovering = state.withRecoveringFromOverload(true);
         assertThat(decide(write("b"), exempt(recovering, true))).returns(CheckReason.RECOVERING, CheckVerdict::reason);
         assertThat(decide(write("a"), exempt(recovering, true))).returns(CheckReason.EXEMPT, CheckVerdict::reason);
         assertThat(decide(lowPriority(null), exempt(recovering, true)))
@@ -189,7 +190,7 @@ class DecisionTest {
     void decide_forAnExemptApp_letsNoReadCheckAndNoCheckOfFrenoPass() {
         assertThat(decide(read(1), exempt(store(TOO_HIGH), true)))
                 .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
-        Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
+        Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTimestampOnly(0));
         assertThat(decide(write("b"), exempt(store(TOO_HIGH), true, all)).isAllowed())
                 .isTrue();
         assertThat(decide(internal(), exempt(store(TOO_HIGH), true, all)).isAllowed())
@@ -205,7 +206,7 @@ class DecisionTest {
                 .returns(CheckReason.EXEMPT, CheckVerdict::reason);
         CheckVerdict exempt = decide(write("a"), exempt(store(TOO_HIGH), true));
         assertThat(Decision.blocksLowPriorityChecks(write("a"), exempt)).isTrue();
-        assertThat(Decision.isWorthWaiting(exempt)).isFalse();
+        assertThat(Decision.mayPassAfterWaiting(exempt)).isFalse();
     }
 
     @Test
@@ -225,14 +226,14 @@ class DecisionTest {
 
     @Test
     void decide_whenThereIsNoApp_isRefusedWhateverElseHolds() {
-        assertThat(decide(write(""), evidence(store(FINE)))).isEqualTo(new CheckVerdict.NoApp());
+        assertThat(decide(write(""), evidence(store(FINE)))).isEqualTo(new CheckVerdict.MissingAppName());
         assertThat(decide(new CheckRequest("", "mysql", "x", 1.0, true, true, CheckOrigin.CLIENT), evidence(null)))
-                .isEqualTo(new CheckVerdict.NoApp());
+                .isEqualTo(new CheckVerdict.MissingAppName());
     }
 
     @Test
     void decide_whenTheStoreIsMarked_refusesLowPriorityBeforeRules() {
-        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
+        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         CheckInputs marked = new CheckInputs(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
         assertThat(decide(lowPriority(null), marked)).isEqualTo(new CheckVerdict.LowPriorityDenied(0));
         assertThat(decide(lowPriority(3.0), marked)).isEqualTo(new CheckVerdict.LowPriorityDenied(3));
@@ -244,7 +245,7 @@ class DecisionTest {
 
     @Test
     void decide_whenARuleRefuses_comesBeforeTheQuestionWhetherTheStoreExists() {
-        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTime(0));
+        Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
         assertThat(decide(write("a"), throttled(null, 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
         assertThat(decide(ifExists, throttled(null, 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
@@ -272,7 +273,7 @@ class DecisionTest {
     @Test
     void decide_whenTheCheckIsInternal_noRuleAppliesAndNothingIsDrawn() {
         CountingRandom chance = new CountingRandom(0);
-        Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.ofTime(0))));
+        Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))));
         CheckInputs evidence = new CheckInputs(true, true, store(FINE), true, false, all, NOW);
         assertThat(Decision.decide(internal(), evidence, chance)).returns(CheckReason.OK, CheckVerdict::reason);
         assertThat(chance.drawCount()).isZero();
@@ -412,7 +413,7 @@ class DecisionTest {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "s"),
                 List.of(new MetricSpec("lag", 1, 1), new MetricSpec("load", 100, 1), new MetricSpec("zero", 0, 1)),
-                IgnoreRules.NONE);
+                HostIgnoreRules.NONE);
         StoreState fine = new StoreState(spec, List.of(collected(0.5), collected(60), collected(0)));
         StoreState high = new StoreState(spec, List.of(collected(3), collected(200), collected(0)));
         StoreState zero = new StoreState(spec, List.of(collected(3), collected(200), collected(0.1)));
@@ -455,7 +456,7 @@ class DecisionTest {
                 new MetricSpec("slots", 1, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.FOLLOWERS));
         for (ProbeFailureKind why : List.of(ProbeFailureKind.CONNECT, ProbeFailureKind.TIMEOUT)) {
             StoreState store = new StoreState(
-                    new StoreSpec(new StoreKey("postgresql", "s"), metrics, IgnoreRules.NONE),
+                    new StoreSpec(new StoreKey("postgresql", "s"), metrics, HostIgnoreRules.NONE),
                     List.of(
                             failed(ProbeFailureKind.TIMEOUT),
                             new MetricAggregate.Failed(primary, new Failure(why, why.description(), 9_000))));
@@ -468,26 +469,28 @@ class DecisionTest {
     void isWorthWaiting_forWhatCanChangeWithoutAnotherDraw() {
         for (MetricAggregate refused :
                 List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
-            assertThat(Decision.isWorthWaiting(decide(write("a"), evidence(store(refused)))))
+            assertThat(Decision.mayPassAfterWaiting(decide(write("a"), evidence(store(refused)))))
                     .isTrue();
         }
-        assertThat(Decision.isWorthWaiting(new CheckVerdict.LowPriorityDenied(0)))
+        assertThat(Decision.mayPassAfterWaiting(new CheckVerdict.LowPriorityDenied(0)))
                 .isTrue();
-        assertThat(Decision.isWorthWaiting(new CheckVerdict.AppDenied(throttle(1), 0)))
+        assertThat(Decision.mayPassAfterWaiting(new CheckVerdict.AppDenied(throttle(1), 0)))
                 .isTrue();
-        assertThat(Decision.isWorthWaiting(new CheckVerdict.AppDenied(throttle(0.99), 0)))
+        assertThat(Decision.mayPassAfterWaiting(new CheckVerdict.AppDenied(throttle(0.99), 0)))
                 .isFalse();
-        assertThat(Decision.isWorthWaiting(decide(write("a"), evidence(store(FINE)))))
+        assertThat(Decision.mayPassAfterWaiting(decide(write("a"), evidence(store(FINE)))))
                 .isFalse();
         for (CheckVerdict last : List.of(
-                new CheckVerdict.UnknownStore(0, false), new CheckVerdict.NoApp(), new CheckVerdict.NoLeader())) {
-            assertThat(Decision.isWorthWaiting(last)).isFalse();
+                new CheckVerdict.UnknownStore(0, false),
+                new CheckVerdict.MissingAppName(),
+                new CheckVerdict.NoLeader())) {
+            assertThat(Decision.mayPassAfterWaiting(last)).isFalse();
         }
     }
 
     private static StoreState storeOf(List<MetricSpec> metrics, MetricAggregate... aggregates) {
         return new StoreState(
-                new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
+                new StoreSpec(new StoreKey("mysql", "s"), metrics, HostIgnoreRules.NONE), List.of(aggregates));
     }
 
     private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, MetricUnitKind.AGE, false);
@@ -514,7 +517,7 @@ class DecisionTest {
     }
 
     private static Throttle throttle(double ratio) {
-        return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
     /** D10, D51: only a normal write check by an app that exceeded a threshold holds low-priority ones back. */
@@ -545,7 +548,7 @@ class DecisionTest {
                     "m" + i, 1, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watch.get(i)));
         }
         return new StoreState(
-                new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates), HOST);
+                new StoreSpec(new StoreKey("mysql", "s"), metrics, HostIgnoreRules.NONE), List.of(aggregates), HOST);
     }
 
     @Test
@@ -562,17 +565,17 @@ class DecisionTest {
     @Test
     void load_isNoneOfAWatchedMetric() {
         StoreState store = watched(List.of(false, true), FINE, TOO_HIGH);
-        assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).load())
+        assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).highestLoadRatio())
                 .isLessThan(1);
     }
 
     @Test
     void load_ofWhatFillsUp_slowsNobodyDownUntilItIsFull() {
         List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, MetricUnitKind.SHARE, false));
-        StoreSpec spec = new StoreSpec(new StoreKey("postgresql", "s"), slots, IgnoreRules.NONE);
+        StoreSpec spec = new StoreSpec(new StoreKey("postgresql", "s"), slots, HostIgnoreRules.NONE);
         for (double share : List.of(0.4, 0.6)) {
             StoreState store = new StoreState(spec, List.of(collected(share)));
-            assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).load())
+            assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).highestLoadRatio())
                     .isEqualTo(share < 0.5 ? 0.5 : 1.2);
         }
     }

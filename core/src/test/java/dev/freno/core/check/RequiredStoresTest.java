@@ -10,7 +10,7 @@ import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -50,8 +50,8 @@ class RequiredStoresTest {
             String name, MetricSpec metric, MetricAggregate aggregate, boolean recovering, String... required) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 Stream.of(required).map(RequiredStoresTest::key).toList(), null, false);
-        StoreSpec spec = new StoreSpec(key(name), List.of(metric), IgnoreRules.NONE, 0, policy);
-        StoreState state = new StoreState(spec, List.of(aggregate)).withRecovering(recovering);
+        StoreSpec spec = new StoreSpec(key(name), List.of(metric), HostIgnoreRules.NONE, 0, policy);
+        StoreState state = new StoreState(spec, List.of(aggregate)).withRecoveringFromOverload(recovering);
         stores.put(key(name), new CheckInputs.RequiredStore(state, false, true));
     }
 
@@ -80,12 +80,12 @@ class RequiredStoresTest {
     }
 
     private static @Nullable String blocker(CheckVerdict verdict) {
-        CheckVerdict.RequiredStoreVerdict blocker = ((CheckVerdict.MetricsVerdict) verdict).blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = ((CheckVerdict.MetricsVerdict) verdict).blockingRequiredStore();
         return blocker == null ? null : blocker.store().name();
     }
 
     private static Throttle throttle(String store, double ratio) {
-        return new Throttle("job", store, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new Throttle("job", store, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
     @Test
@@ -104,7 +104,7 @@ class RequiredStoresTest {
         assertThat(verdict.requiredStoreVerdicts())
                 .extracting(other -> other.verdict().reason())
                 .containsExactly(CheckReason.THRESHOLD_EXCEEDED, CheckReason.OK);
-        assertThat(((CheckVerdict.MetricsVerdict) verdict).load()).isEqualTo(1.1);
+        assertThat(((CheckVerdict.MetricsVerdict) verdict).highestLoadRatio()).isEqualTo(1.1);
     }
 
     @Test
@@ -196,7 +196,7 @@ class RequiredStoresTest {
         store("orders", 1, "left", "right");
         store("left", 1);
         store("right", 1);
-        rules = Rules.of(List.of(new Throttle("job", null, 0.3, Expiry.NEVER, RuleOrigin.ofTime(0))));
+        rules = Rules.of(List.of(new Throttle("job", null, 0.3, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))));
         assertThat(check().isAllowed()).isTrue();
         assertThat(chance.drawCount()).isEqualTo(1);
     }
@@ -208,16 +208,17 @@ class RequiredStoresTest {
         rules = Rules.of(List.of(throttle("primary", 0.5)));
         CheckVerdict drawn = check();
         assertThat(drawn).returns(CheckReason.APP_DENIED, CheckVerdict::reason);
-        assertThat(Decision.isWorthWaiting(drawn)).isFalse();
+        assertThat(Decision.mayPassAfterWaiting(drawn)).isFalse();
         rules = Rules.of(List.of(throttle("primary", 1)));
-        assertThat(Decision.isWorthWaiting(check())).isTrue();
+        assertThat(Decision.mayPassAfterWaiting(check())).isTrue();
     }
 
     @Test
     void decide_whenTheAppIsExemptOnOneStore_othersCount() {
         store("orders", 11, "primary");
         store("primary", 1);
-        Rule exemption = new Exemption("job", "orders", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTime(0));
+        Rule exemption =
+                new Exemption("job", "orders", new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTimestampOnly(0));
         rules = Rules.of(List.of(exemption));
         assertThat(check()).isInstanceOf(CheckVerdict.Exempt.class);
         assertThat(check().requiredStoreVerdicts()).hasSize(1);

@@ -19,7 +19,7 @@ class RetryAfterTest {
     }
 
     private static CheckVerdict held(double ratio, Expiry expiry) {
-        return new CheckVerdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.ofTime(0)), 0);
+        return new CheckVerdict.AppDenied(new Throttle("a", null, ratio, expiry, RuleOrigin.ofTimestampOnly(0)), 0);
     }
 
     @ParameterizedTest
@@ -45,7 +45,7 @@ class RetryAfterTest {
         assertThat(seconds(held(1, Expiry.NEVER), Duration.ZERO)).isEqualTo(60);
         assertThat(seconds(new CheckVerdict.UnknownStore(0, false), Duration.ZERO))
                 .isEqualTo(60);
-        assertThat(seconds(new CheckVerdict.NoApp(), Duration.ZERO)).isEqualTo(60);
+        assertThat(seconds(new CheckVerdict.MissingAppName(), Duration.ZERO)).isEqualTo(60);
     }
 
     @Test

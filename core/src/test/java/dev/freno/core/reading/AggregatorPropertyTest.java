@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.RandomizedCheck;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -28,7 +28,7 @@ class AggregatorPropertyTest {
 
     private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, MetricUnitKind.AGE, false);
 
-    private record Case(List<HostReading> hosts, IgnoreRules ignore) {
+    private record Case(List<HostReading> hosts, HostIgnoreRules ignore) {
         AggregationResult at(long nowNanos) {
             return MetricAggregator.aggregate(hosts, ignore, FRESHNESS, nowNanos);
         }
@@ -44,18 +44,19 @@ class AggregatorPropertyTest {
         for (int i = 0; i < count; i++) {
             hosts.add(anyHost(i, random));
         }
-        IgnoreRules ignore = new IgnoreRules(random.nextInt(4), UNIT * (random.nextInt(4) - 1), random.nextBoolean());
+        HostIgnoreRules ignore =
+                new HostIgnoreRules(random.nextInt(4), UNIT * (random.nextInt(4) - 1), random.nextBoolean());
         return new Case(hosts, ignore);
     }
 
     private static HostReading anyHost(int number, RandomGenerator random) {
         HostStatus status = random.nextInt(6) == 0
-                ? RandomizedCheck.oneOf(List.of(HostStatus.values()), random)
+                ? RandomizedCheck.pickRandom(List.of(HostStatus.values()), random)
                 : HostStatus.COUNTED;
         HostReading joined = new HostReading(
                 new InstanceKey("h" + number, 3306), status, NOW - random.nextLong(2 * FRESHNESS), null);
         MetricReading reading = anyReading(random);
-        return (reading == null ? joined : joined.withReading(reading, LAG)).withGraceUntil(anyGrace(random));
+        return (reading == null ? joined : joined.withReading(reading, LAG)).withGracePeriodEnd(anyGrace(random));
     }
 
     private static long anyGrace(RandomGenerator random) {
@@ -66,7 +67,8 @@ class AggregatorPropertyTest {
         long atNanos = NOW - random.nextLong(FRESHNESS + FRESHNESS / 8);
         return switch (random.nextInt(8)) {
             case 0 -> null;
-            case 1, 2 -> new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", atNanos);
+            case 1, 2 ->
+                new Failure(RandomizedCheck.pickRandom(List.of(ProbeFailureKind.values()), random), "", atNanos);
             default -> anyValue(atNanos, random);
         };
     }
@@ -174,7 +176,7 @@ class AggregatorPropertyTest {
     private static HostReading improved(HostReading host, RandomGenerator random) {
         return host.reading() instanceof Value value
                 ? host.withReading(new Value(value.value() * random.nextDouble(), value.atNanos()), LAG)
-                        .withGraceUntil(host.graceUntilNanos())
+                        .withGracePeriodEnd(host.graceUntilNanos())
                 : host;
     }
 
@@ -302,7 +304,7 @@ class AggregatorPropertyTest {
         int index = random.nextInt(given.hosts().size());
         HostReading before = given.hosts().get(index);
         MetricReading latest = random.nextInt(12) == 0
-                ? new Failure(RandomizedCheck.oneOf(List.of(ProbeFailureKind.values()), random), "", now)
+                ? new Failure(RandomizedCheck.pickRandom(List.of(ProbeFailureKind.values()), random), "", now)
                 : anyValue(now - random.nextInt(10), random);
         HostReading after = before.withReading(latest, LAG);
         given.hosts().set(index, after);
@@ -315,7 +317,7 @@ class AggregatorPropertyTest {
     private static boolean isWorseOfAges(MetricAggregate.HighestValue one, MetricAggregate.HighestValue other) {
         return one.oldest() != null
                 && other.oldest() != null
-                && one.oldest().appliedUntilNanos() <= other.oldest().appliedUntilNanos()
+                && one.oldest().replicaCaughtUpToNanos() <= other.oldest().replicaCaughtUpToNanos()
                 && (other.rising() == null
                         || (one.rising() != null
                                 && one.rising().load() >= other.rising().load()));

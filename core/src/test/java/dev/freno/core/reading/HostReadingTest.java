@@ -35,7 +35,7 @@ class HostReadingTest {
     void withReading_whenTheValueIsWithinTheThreshold_endsTheGraceForGood() {
         HostReading within = joinedAt(5, 70).withReading(new Value(THRESHOLD, 6), METRIC);
         assertThat(within.graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
-        assertThat(within.withReading(new Value(600, 7), METRIC).joiningReason(FRESHNESS, 8))
+        assertThat(within.withReading(new Value(600, 7), METRIC).newHostExclusionReason(FRESHNESS, 8))
                 .isNull();
     }
 
@@ -49,20 +49,21 @@ class HostReadingTest {
 
     @Test
     void joining_whileThereIsNoReading_isForTheLengthOfADeadlineOrTheGrace() {
-        assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 105))
+        assertThat(joinedAt(5, HostReading.NO_GRACE).newHostExclusionReason(FRESHNESS, 105))
                 .isEqualTo(NewHostExclusionReason.FIRST_READING);
-        assertThat(joinedAt(5, HostReading.NO_GRACE).joiningReason(FRESHNESS, 106))
+        assertThat(joinedAt(5, HostReading.NO_GRACE).newHostExclusionReason(FRESHNESS, 106))
                 .isNull();
-        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.FIRST_READING);
-        assertThat(joinedAt(5, 300).joiningReason(FRESHNESS, 301)).isNull();
+        assertThat(joinedAt(5, 300).newHostExclusionReason(FRESHNESS, 300))
+                .isEqualTo(NewHostExclusionReason.FIRST_READING);
+        assertThat(joinedAt(5, 300).newHostExclusionReason(FRESHNESS, 301)).isNull();
     }
 
     @Test
     void joining_withAHighReading_isForTheLengthOfTheGrace() {
         HostReading high = joinedAt(5, 300).withReading(new Value(600, 6), METRIC);
-        assertThat(high.joiningReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.GRACE);
+        assertThat(high.newHostExclusionReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.GRACE);
         assertThat(high.status(FRESHNESS, 300)).isEqualTo(HostStatus.JOINING);
-        assertThat(high.joiningReason(FRESHNESS, 301)).isNull();
+        assertThat(high.newHostExclusionReason(FRESHNESS, 301)).isNull();
         assertThat(high.status(FRESHNESS, 301)).isEqualTo(HostStatus.COUNTED);
     }
 
@@ -72,8 +73,8 @@ class HostReadingTest {
         MetricSpec load = new MetricSpec(
                 "load", THRESHOLD, FRESHNESS, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         HostReading host = joinedAt(5, HostReading.NO_GRACE).withStatus(HostStatus.JOINING);
-        assertThat(host.joiningReason(load, 1_000)).isEqualTo(NewHostExclusionReason.PRIMARY);
-        assertThat(host.joiningReason(METRIC, 1_000)).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
+        assertThat(host.newHostExclusionReason(load, 1_000)).isEqualTo(NewHostExclusionReason.PRIMARY);
+        assertThat(host.newHostExclusionReason(METRIC, 1_000)).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
     }
 
     @Test
@@ -81,8 +82,9 @@ class HostReadingTest {
         HostReading unchecked = joinedAt(5, HostReading.NO_GRACE)
                 .withReading(new Value(1, 6), METRIC)
                 .withStatus(HostStatus.JOINING);
-        assertThat(unchecked.joiningReason(FRESHNESS, 1_000_000)).isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
-        assertThat(unchecked.withStatus(HostStatus.COUNTED).joiningReason(FRESHNESS, 7))
+        assertThat(unchecked.newHostExclusionReason(FRESHNESS, 1_000_000))
+                .isEqualTo(NewHostExclusionReason.FIRST_HTTP_CHECK);
+        assertThat(unchecked.withStatus(HostStatus.COUNTED).newHostExclusionReason(FRESHNESS, 7))
                 .isNull();
     }
 
@@ -92,6 +94,6 @@ class HostReadingTest {
     void status_whenAHostIsOutForGood_isThatReason(HostStatus out) {
         HostReading host = joinedAt(5, 300).withStatus(out);
         assertThat(host.status(FRESHNESS, 6)).isEqualTo(out);
-        assertThat(host.joiningReason(FRESHNESS, 6)).isNull();
+        assertThat(host.newHostExclusionReason(FRESHNESS, 6)).isNull();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +42,13 @@ class MetricAggregatorTest {
         return new HostReading(key(name), HostStatus.COUNTED, NOW - age, null);
     }
 
-    private static MetricAggregate aggregate(IgnoreRules ignore, HostReading... hosts) {
+    private static MetricAggregate aggregate(HostIgnoreRules ignore, HostReading... hosts) {
         return MetricAggregator.aggregate(List.of(hosts), ignore, FRESHNESS, NOW)
                 .aggregate();
     }
 
-    private static IgnoreRules ignoring(int hosts) {
-        return new IgnoreRules(hosts, 0, false);
+    private static HostIgnoreRules ignoring(int hosts) {
+        return new HostIgnoreRules(hosts, 0, false);
     }
 
     private static void assertCollected(MetricAggregate aggregate, double value, String host) {
@@ -75,7 +75,7 @@ class MetricAggregatorTest {
         for (double value : new double[] {1.2, 1.7, .3, .6, 1.1}) {
             hosts.add(value("h" + hosts.size(), value));
         }
-        IgnoreRules ignore = new IgnoreRules(ignored, threshold, false);
+        HostIgnoreRules ignore = new HostIgnoreRules(ignored, threshold, false);
         assertThat(MetricAggregator.aggregate(hosts, ignore, FRESHNESS, NOW).aggregate())
                 .isInstanceOfSatisfying(
                         MetricAggregate.HighestValue.class,
@@ -87,20 +87,20 @@ class MetricAggregatorTest {
     void aggregate_whenAHostDoesNotCount_itIsLeftOut(HostStatus status) {
         HostReading out = value("a", 9).withStatus(status);
         HostReading failed = failed("c", ProbeFailureKind.QUERY).withStatus(status);
-        assertCollected(aggregate(IgnoreRules.NONE, out, value("b", 1), failed), 1, "b");
-        assertThat(aggregate(IgnoreRules.NONE, out, failed))
+        assertCollected(aggregate(HostIgnoreRules.NONE, out, value("b", 1), failed), 1, "b");
+        assertThat(aggregate(HostIgnoreRules.NONE, out, failed))
                 .isEqualTo(status == HostStatus.JOINING ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS);
     }
 
     @Test
     void aggregate_whenThereIsNoHost_isNoHosts() {
-        assertThat(aggregate(IgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
+        assertThat(aggregate(HostIgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     /** D29: a host that joins does not turn the store away. */
     @Test
     void aggregate_whenAHostHasJustJoined_itIsLeftOutWhileAnotherHasAReading() {
-        assertCollected(aggregate(IgnoreRules.NONE, joined("a", FRESHNESS), value("b", 1)), 1, "b");
+        assertCollected(aggregate(HostIgnoreRules.NONE, joined("a", FRESHNESS), value("b", 1)), 1, "b");
     }
 
     @Test
@@ -110,7 +110,7 @@ class MetricAggregatorTest {
 
     @Test
     void aggregate_whenAllHostsHaveJustJoined_isNotCollected() {
-        assertThat(aggregate(IgnoreRules.NONE, joined("a", 0), joined("b", FRESHNESS)))
+        assertThat(aggregate(HostIgnoreRules.NONE, joined("a", 0), joined("b", FRESHNESS)))
                 .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
@@ -123,11 +123,11 @@ class MetricAggregatorTest {
     @MethodSource("disturbances")
     void aggregate_whenAHostIsWithinItsGrace_itIsLeftOut(@Nullable MetricReading reading) {
         HostReading host = inGrace("a", NOW, reading);
-        assertCollected(aggregate(IgnoreRules.NONE, host, value("b", 1)), 1, "b");
+        assertCollected(aggregate(HostIgnoreRules.NONE, host, value("b", 1)), 1, "b");
         assertCollected(aggregate(ignoring(1), host, value("b", 2), value("c", 1)), 1, "c");
-        assertThat(aggregate(IgnoreRules.NONE, host)).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        assertThat(aggregate(HostIgnoreRules.NONE, host)).isEqualTo(MetricAggregate.NOT_COLLECTED);
         assertFailed(
-                aggregate(IgnoreRules.NONE, host, failed("b", ProbeFailureKind.QUERY), value("c", 1)),
+                aggregate(HostIgnoreRules.NONE, host, failed("b", ProbeFailureKind.QUERY), value("c", 1)),
                 "b",
                 ProbeFailureKind.QUERY);
     }
@@ -143,10 +143,10 @@ class MetricAggregatorTest {
     @Test
     void aggregate_whenTheGraceOfAHostIsOver_itCounts() {
         assertCollected(
-                aggregate(IgnoreRules.NONE, inGrace("a", NOW - 1, new Value(600, NOW)), value("b", 1)), 600, "a");
+                aggregate(HostIgnoreRules.NONE, inGrace("a", NOW - 1, new Value(600, NOW)), value("b", 1)), 600, "a");
         Failure failure = new Failure(ProbeFailureKind.QUERY, "", NOW);
         assertFailed(
-                aggregate(IgnoreRules.NONE, inGrace("a", NOW - 1, failure), value("b", 1)),
+                aggregate(HostIgnoreRules.NONE, inGrace("a", NOW - 1, failure), value("b", 1)),
                 "a",
                 ProbeFailureKind.QUERY);
     }
@@ -154,7 +154,7 @@ class MetricAggregatorTest {
     @Test
     void aggregate_whenAHostIsWithinItsGrace_isReviewedAtItsEnd() {
         List<HostReading> hosts = List.of(inGrace("a", NOW + 300, new Value(600, NOW)), value("b", 2));
-        assertThat(MetricAggregator.aggregate(hosts, IgnoreRules.NONE, FRESHNESS, NOW)
+        assertThat(MetricAggregator.aggregate(hosts, HostIgnoreRules.NONE, FRESHNESS, NOW)
                         .recomputeAtNanos())
                 .isEqualTo(NOW + 301);
     }
@@ -164,7 +164,8 @@ class MetricAggregatorTest {
     void aggregate_whenOnlyJoiningHostsAreLeft_isNotCollected() {
         HostReading unchecked = value("a", 1).withStatus(HostStatus.JOINING);
         HostReading out = value("b", 1).withStatus(HostStatus.HTTP_CHECK_404);
-        assertThat(aggregate(IgnoreRules.NONE, unchecked, out, inGrace("c", NOW, new Value(600, NOW)), joined("d", 1)))
+        assertThat(aggregate(
+                        HostIgnoreRules.NONE, unchecked, out, inGrace("c", NOW, new Value(600, NOW)), joined("d", 1)))
                 .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
@@ -173,7 +174,7 @@ class MetricAggregatorTest {
     void aggregate_withoutANewHost_provesNothingOnceThatHostIsOverdue() {
         long second = 1_000_000_000;
         AggregationResult aggregation = MetricAggregator.aggregate(
-                List.of(joined("a", 4 * second), value("b", 1)), IgnoreRules.NONE, 5 * second, NOW);
+                List.of(joined("a", 4 * second), value("b", 1)), HostIgnoreRules.NONE, 5 * second, NOW);
         assertThat(aggregation.aggregate())
                 .isInstanceOfSatisfying(
                         MetricAggregate.HighestValue.class,
@@ -185,9 +186,9 @@ class MetricAggregatorTest {
     @Test
     void aggregate_whenAHostGaveNothingWithinItsFirstDeadline_isItsError() {
         HostReading silent = joined("a", FRESHNESS + 1);
-        assertFailed(aggregate(IgnoreRules.NONE, silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
+        assertFailed(aggregate(HostIgnoreRules.NONE, silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
         assertCollected(aggregate(ignoring(1), silent, value("b", 1)), 1, "b");
-        assertFailed(aggregate(new IgnoreRules(0, 0, true), silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
+        assertFailed(aggregate(new HostIgnoreRules(0, 0, true), silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
     }
 
     /** D1: the last good value of a host that hangs stops counting. */
@@ -195,9 +196,9 @@ class MetricAggregatorTest {
     void aggregate_whenAValueIsPastItsDeadline_isStale() {
         HostReading last = host("a", new Value(1, NOW - FRESHNESS));
         HostReading old = host("a", new Value(1, NOW - FRESHNESS - 1));
-        assertCollected(aggregate(IgnoreRules.NONE, last), 1, "a");
-        assertFailed(aggregate(IgnoreRules.NONE, old, value("b", 1)), "a", ProbeFailureKind.STALE);
-        assertThat(aggregate(IgnoreRules.NONE, old))
+        assertCollected(aggregate(HostIgnoreRules.NONE, last), 1, "a");
+        assertFailed(aggregate(HostIgnoreRules.NONE, old, value("b", 1)), "a", ProbeFailureKind.STALE);
+        assertThat(aggregate(HostIgnoreRules.NONE, old))
                 .isEqualTo(new MetricAggregate.Failed(
                         key("a"), new Failure(ProbeFailureKind.STALE, "last value is too old", NOW - FRESHNESS - 1)));
         assertCollected(aggregate(ignoring(1), old, value("b", 1)), 1, "b");
@@ -206,7 +207,7 @@ class MetricAggregatorTest {
     @ParameterizedTest
     @EnumSource(ProbeFailureKind.class)
     void aggregate_whenConnectFailuresAreIgnored_onlyTheyAreFree(ProbeFailureKind kind) {
-        MetricAggregate aggregate = aggregate(new IgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
+        MetricAggregate aggregate = aggregate(new HostIgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
         if (kind == ProbeFailureKind.CONNECT) {
             assertCollected(aggregate, 1, "b");
         } else {
@@ -216,7 +217,7 @@ class MetricAggregatorTest {
 
     @Test
     void aggregate_whenAnIgnoredConnectFailureIsFree_theTokenRemains() {
-        IgnoreRules ignore = new IgnoreRules(1, 0, true);
+        HostIgnoreRules ignore = new HostIgnoreRules(1, 0, true);
         assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT), value("b", 9), value("c", 1)), 1, "c");
         assertThat(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT))).isEqualTo(MetricAggregate.NO_HOSTS);
     }
@@ -225,7 +226,7 @@ class MetricAggregatorTest {
     void aggregate_whenErrorsExceedTheTokens_isTheErrorOfTheLowestHost() {
         HostReading b = failed("b", ProbeFailureKind.AUTH);
         HostReading a = failed("a", ProbeFailureKind.QUERY);
-        assertFailed(aggregate(IgnoreRules.NONE, b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
+        assertFailed(aggregate(HostIgnoreRules.NONE, b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
         assertFailed(aggregate(ignoring(1), b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
         assertCollected(aggregate(ignoring(2), b, a, value("c", 1)), 1, "c");
     }
@@ -240,7 +241,7 @@ class MetricAggregatorTest {
     /** The ignore threshold is for values; errors are excused without it. */
     @Test
     void aggregate_whenThereIsAnIgnoreThreshold_errorsAreExcusedAllTheSame() {
-        IgnoreRules ignore = new IgnoreRules(1, 100, false);
+        HostIgnoreRules ignore = new HostIgnoreRules(1, 100, false);
         assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.PARSE), value("b", 5)), 5, "b");
     }
 
@@ -256,18 +257,18 @@ class MetricAggregatorTest {
         HostReading down = failed("b", ProbeFailureKind.CONNECT);
         HostReading worst = value("c", 9);
         HostReading best = value("d", 1);
-        assertThat(ignored(IgnoreRules.NONE, error, down, worst, best)).isEmpty();
+        assertThat(ignored(HostIgnoreRules.NONE, error, down, worst, best)).isEmpty();
         assertThat(ignored(ignoring(1), worst, best)).containsExactly(key("c"));
         assertThat(ignored(ignoring(1), value("e", 2), best)).as("all are fine").isEmpty();
         assertThat(ignored(ignoring(1), down, worst, best)).containsExactly(key("b"));
         assertThat(ignored(ignoring(1), error, down, worst, best))
                 .as("too many fail")
                 .isEmpty();
-        assertThat(ignored(new IgnoreRules(0, 0, true), error, down, best)).containsExactly(key("b"));
-        assertThat(ignored(new IgnoreRules(1, 20, true), down, worst, best)).containsExactly(key("b"));
+        assertThat(ignored(new HostIgnoreRules(0, 0, true), error, down, best)).containsExactly(key("b"));
+        assertThat(ignored(new HostIgnoreRules(1, 20, true), down, worst, best)).containsExactly(key("b"));
     }
 
-    private static Set<InstanceKey> ignored(IgnoreRules ignore, HostReading... hosts) {
+    private static Set<InstanceKey> ignored(HostIgnoreRules ignore, HostReading... hosts) {
         return MetricAggregator.findIgnoredHosts(List.of(hosts), ignore, 5, FRESHNESS, NOW);
     }
 
@@ -278,13 +279,13 @@ class MetricAggregatorTest {
 
     @Test
     void aggregate_whenTheHighestEqualsTheIgnoreThreshold_itCounts() {
-        assertCollected(aggregate(new IgnoreRules(1, 2, false), value("a", 2), value("b", 1)), 2, "a");
-        assertCollected(aggregate(new IgnoreRules(1, -1, false), value("a", 2), value("b", 1)), 1, "b");
+        assertCollected(aggregate(new HostIgnoreRules(1, 2, false), value("a", 2), value("b", 1)), 2, "a");
+        assertCollected(aggregate(new HostIgnoreRules(1, -1, false), value("a", 2), value("b", 1)), 1, "b");
     }
 
     @Test
     void aggregate_whenHostsAreEquallyBad_namesTheLowest() {
-        assertCollected(aggregate(IgnoreRules.NONE, value("b", 1), value("a", 1), value("c", 1)), 1, "a");
+        assertCollected(aggregate(HostIgnoreRules.NONE, value("b", 1), value("a", 1), value("c", 1)), 1, "a");
         assertCollected(aggregate(ignoring(1), value("b", 1), value("a", 1), value("c", 1)), 1, "b");
     }
 
@@ -292,7 +293,7 @@ class MetricAggregatorTest {
     void aggregate_whenCollected_isStaleWithItsOldestReadingAndReviewedThen() {
         HostReading oldest = host("a", new Value(1, NOW - 400));
         AggregationResult aggregation =
-                MetricAggregator.aggregate(List.of(oldest, value("b", 2)), IgnoreRules.NONE, FRESHNESS, NOW);
+                MetricAggregator.aggregate(List.of(oldest, value("b", 2)), HostIgnoreRules.NONE, FRESHNESS, NOW);
         assertThat(aggregation.aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, key("b"), NOW, NOW + 600));
         assertThat(aggregation.recomputeAtNanos()).isEqualTo(NOW + 601);
     }
@@ -300,7 +301,7 @@ class MetricAggregatorTest {
     @Test
     void aggregate_whenTimeChangesNothing_isNeverReviewed() {
         assertThat(MetricAggregator.aggregate(
-                                List.of(failed("a", ProbeFailureKind.AUTH)), IgnoreRules.NONE, FRESHNESS, NOW)
+                                List.of(failed("a", ProbeFailureKind.AUTH)), HostIgnoreRules.NONE, FRESHNESS, NOW)
                         .recomputeAtNanos())
                 .isEqualTo(Long.MAX_VALUE);
     }
@@ -314,16 +315,18 @@ class MetricAggregatorTest {
             hosts.add(host("h" + i, new Value(1, NOW + 5L * i)));
         }
         long now = NOW + 500;
-        AggregationResult present = MetricAggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now);
+        AggregationResult present = MetricAggregator.aggregate(hosts, HostIgnoreRules.NONE, freshness, now);
         int looks = 0;
         for (int i = 0; i < 1_000; i++, now += 5) {
             HostReading before = hosts.get(i % 100);
             HostReading after = host("h" + i % 100, new Value(1, now));
             hosts.set(i % 100, after);
             AggregationResult advanced = MetricAggregator.updateIncrementally(
-                    present, before, after, IgnoreRules.NONE, freshness, Long.MIN_VALUE, now);
+                    present, before, after, HostIgnoreRules.NONE, freshness, Long.MIN_VALUE, now);
             looks += advanced == null ? 1 : 0;
-            present = advanced == null ? MetricAggregator.aggregate(hosts, IgnoreRules.NONE, freshness, now) : advanced;
+            present = advanced == null
+                    ? MetricAggregator.aggregate(hosts, HostIgnoreRules.NONE, freshness, now)
+                    : advanced;
         }
         assertThat(looks).isBetween(1, 50);
     }
@@ -333,13 +336,14 @@ class MetricAggregatorTest {
     void advance_whileTheOldestReadingIsAlmostStale_leavesALookAtAllHostsForLater() {
         HostReading late = host("late", new Value(2, NOW - FRESHNESS + 100));
         HostReading before = value("b", 1);
-        AggregationResult present = MetricAggregator.aggregate(List.of(late, before), IgnoreRules.NONE, FRESHNESS, NOW);
+        AggregationResult present =
+                MetricAggregator.aggregate(List.of(late, before), HostIgnoreRules.NONE, FRESHNESS, NOW);
         HostReading after = host("b", new Value(1, NOW + 1));
         assertThat(MetricAggregator.updateIncrementally(
-                        present, before, after, IgnoreRules.NONE, FRESHNESS, NOW + 50, NOW + 1))
+                        present, before, after, HostIgnoreRules.NONE, FRESHNESS, NOW + 50, NOW + 1))
                 .isEqualTo(new AggregationResult(present.aggregate(), NOW + 50));
         assertThat(MetricAggregator.updateIncrementally(
-                        present, before, after, IgnoreRules.NONE, FRESHNESS, NOW, NOW + 1))
+                        present, before, after, HostIgnoreRules.NONE, FRESHNESS, NOW, NOW + 1))
                 .as("it is time for one")
                 .isNull();
     }

@@ -16,7 +16,7 @@ class AlertRulesTest {
     private Rules rules = Rules.NONE;
 
     private void apply(RuleCommand command) {
-        for (RuleCommand one : rules.expandCommand(command)) {
+        for (RuleCommand one : rules.expandToStoredNameVariants(command)) {
             rules = rules.applyCommand(one).rules();
         }
     }

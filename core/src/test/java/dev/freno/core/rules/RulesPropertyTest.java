@@ -22,7 +22,7 @@ class RulesPropertyTest {
             new InstanceKey("h1", 1), new InstanceKey("h1", 2), new InstanceKey("h2", 1), new InstanceKey("::1", 1));
 
     private static @Nullable String anyStore(RandomGenerator random) {
-        return random.nextBoolean() ? null : RandomizedCheck.oneOf(STORES, random);
+        return random.nextBoolean() ? null : RandomizedCheck.pickRandom(STORES, random);
     }
 
     private static Expiry anyExpiry(RandomGenerator random, long now) {
@@ -33,29 +33,32 @@ class RulesPropertyTest {
         return switch (random.nextInt(10)) {
             case 0 ->
                 new RuleCommand.UnthrottleApp(
-                        RandomizedCheck.oneOf(APPS, random), anyStore(random), RuleOrigin.ofTime(0));
+                        RandomizedCheck.pickRandom(APPS, random), anyStore(random), RuleOrigin.ofTimestampOnly(0));
             case 1 ->
                 new RuleCommand.SkipHost(
-                        RandomizedCheck.oneOf(HOSTS, random), anyExpiry(random, now), RuleOrigin.ofTime(0));
-            case 2 -> new RuleCommand.RecoverHost(RandomizedCheck.oneOf(HOSTS, random), RuleOrigin.ofTime(0));
+                        RandomizedCheck.pickRandom(HOSTS, random),
+                        anyExpiry(random, now),
+                        RuleOrigin.ofTimestampOnly(0));
+            case 2 ->
+                new RuleCommand.RecoverHost(RandomizedCheck.pickRandom(HOSTS, random), RuleOrigin.ofTimestampOnly(0));
             case 3 -> new RuleCommand.DropExpired(now);
             case 4 ->
                 new RuleCommand.ExemptApp(
-                        RandomizedCheck.oneOf(APPS, random),
+                        RandomizedCheck.pickRandom(APPS, random),
                         anyStore(random),
                         new Expiry(now + random.nextInt(60)),
-                        RuleOrigin.ofTime(now));
+                        RuleOrigin.ofTimestampOnly(now));
             case 5 ->
                 new RuleCommand.UnexemptApp(
-                        RandomizedCheck.oneOf(APPS, random), anyStore(random), RuleOrigin.ofTime(0));
+                        RandomizedCheck.pickRandom(APPS, random), anyStore(random), RuleOrigin.ofTimestampOnly(0));
             default ->
                 new RuleCommand.ThrottleApp(
-                        RandomizedCheck.oneOf(APPS, random),
+                        RandomizedCheck.pickRandom(APPS, random),
                         anyStore(random),
                         random.nextBoolean() ? null : random.nextInt(5) / 4.0,
                         random.nextBoolean() ? null : anyExpiry(random, now),
                         new Expiry(now + 60),
-                        RuleOrigin.ofTime(now));
+                        RuleOrigin.ofTimestampOnly(now));
         };
     }
 
@@ -160,7 +163,7 @@ class RulesPropertyTest {
                                 throttle.store(),
                                 ratio != null ? ratio : kept && old != null ? old.ratio() : 1,
                                 expiry != null ? expiry : kept && old != null ? old.expiry() : throttle.defaultExpiry(),
-                                RuleOrigin.ofTime(0)));
+                                RuleOrigin.ofTimestampOnly(0)));
             }
             case RuleCommand.UnthrottleApp unthrottle -> rules.remove(unthrottle.app() + "|" + unthrottle.store());
             case RuleCommand.ExemptApp exempt -> {}

@@ -22,7 +22,7 @@ class RulesTest {
 
     private static RuleCommand.ThrottleApp throttle(
             String app, @Nullable String store, @Nullable Double ratio, @Nullable Expiry expiry) {
-        return new RuleCommand.ThrottleApp(app, store, ratio, expiry, HOUR, RuleOrigin.ofTime(NOW));
+        return new RuleCommand.ThrottleApp(app, store, ratio, expiry, HOUR, RuleOrigin.ofTimestampOnly(NOW));
     }
 
     private static Rules rules(RuleCommand... commands) {
@@ -54,10 +54,11 @@ class RulesTest {
                 throttle("a", null, withRatio ? 0.25 : null, withTtl ? Expiry.afterMinutes(NOW, 10) : null);
         Rules throttled = rules(throttle("a", null, 0.5, Expiry.afterMinutes(NOW, 30)));
         assertThat(only(rules(command)))
-                .isEqualTo(new Throttle("a", null, newRatio, Expiry.afterMinutes(NOW, newTtl), RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle(
+                        "a", null, newRatio, Expiry.afterMinutes(NOW, newTtl), RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(only(throttled.applyCommand(command).rules()))
-                .isEqualTo(
-                        new Throttle("a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle(
+                        "a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     /** A permanent rule has to be explained a year later: by whoever touched it last. */
@@ -77,8 +78,8 @@ class RulesTest {
     @Test
     void exemption_isFoundAsAThrottleIsAndAlwaysEnds() {
         Rules rules = rules(
-                new RuleCommand.ExemptApp("Batch", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.ExemptApp("batch", "s1", HOUR, RuleOrigin.ofTime(NOW)),
+                new RuleCommand.ExemptApp("Batch", null, TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.ExemptApp("batch", "s1", HOUR, RuleOrigin.ofTimestampOnly(NOW)),
                 throttle("batch", null, 1.0, null));
         assertThat(rules.findExemption("batch:archive", "s1", NOW)).returns(HOUR, Exemption::expiry);
         assertThat(rules.findExemption("batch", "s2", NOW)).returns(TEN_MINUTES, Exemption::expiry);
@@ -89,12 +90,13 @@ class RulesTest {
         Rules later = rules.applyCommand(new RuleCommand.DropExpired(TEN_MINUTES.epochMillis()))
                 .rules();
         assertThat(later.exemptions()).extracting(Exemption::key).containsExactly("batch/s1");
-        Rules ended = later.applyCommand(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.ofTime(NOW)))
+        Rules ended = later.applyCommand(new RuleCommand.UnexemptApp("batch", "s1", RuleOrigin.ofTimestampOnly(NOW)))
                 .rules();
         assertThat(ended).isEqualTo(rules(throttle("batch", null, 1.0, null)));
-        assertThat(rules.expandCommand(new RuleCommand.UnexemptApp("BATCH", null, RuleOrigin.ofTime(NOW))))
-                .containsExactly(new RuleCommand.UnexemptApp("Batch", null, RuleOrigin.ofTime(NOW)));
-        assertThatThrownBy(() -> new Exemption("a", null, Expiry.NEVER, RuleOrigin.ofTime(NOW)))
+        assertThat(rules.expandToStoredNameVariants(
+                        new RuleCommand.UnexemptApp("BATCH", null, RuleOrigin.ofTimestampOnly(NOW))))
+                .containsExactly(new RuleCommand.UnexemptApp("Batch", null, RuleOrigin.ofTimestampOnly(NOW)));
+        assertThatThrownBy(() -> new Exemption("a", null, Expiry.NEVER, RuleOrigin.ofTimestampOnly(NOW)))
                 .hasMessageContaining("an exemption ends");
     }
 
@@ -102,13 +104,14 @@ class RulesTest {
     void exemptions_areBounded() {
         List<Exemption> most = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_EXEMPTIONS; i++) {
-            most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.ofTime(NOW)));
+            most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         }
         Rules full = Rules.of(most);
-        assertThat(full.applyCommand(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(new RuleCommand.ExemptApp("b", null, HOUR, RuleOrigin.ofTimestampOnly(NOW)))
                         .refusal())
                 .isEqualTo("there are already 1000 exemptions");
-        assertThat(full.applyCommand(new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(
+                                new RuleCommand.ExemptApp("a1", null, TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -135,7 +138,7 @@ class RulesTest {
     void apply_throttle_whenTheOldRuleHasEnded_countsAsNew() {
         Rules ended = rules(throttle("a", null, 0.5, new Expiry(NOW)));
         assertThat(only(ended.applyCommand(throttle("a", null, null, null)).rules()))
-                .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     @Test
@@ -143,23 +146,23 @@ class RulesTest {
         Rules rules = rules(throttle("a", null, 0.5, TEN_MINUTES), throttle("a", "s", null, null));
         assertThat(rules.throttles())
                 .containsExactly(
-                        new Throttle("a", null, 0.5, TEN_MINUTES, RuleOrigin.ofTime(NOW)),
-                        new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
+                        new Throttle("a", null, 0.5, TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
+                        new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules(
                                 throttle("a", null, 0.5, TEN_MINUTES),
                                 throttle("a", "s", null, null),
-                                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTime(NOW)))
+                                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTimestampOnly(NOW)))
                         .throttles())
-                .containsExactly(new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
+                .containsExactly(new Throttle("a", "s", 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     @Test
     void apply_whenNothingIsThere_changesNothing() {
         Rules rules = rules(throttle("a", "s", null, null));
         for (RuleCommand command : List.of(
-                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.UnthrottleApp("b", null, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)),
+                new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.UnthrottleApp("b", null, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.RecoverHost("h", RuleOrigin.ofTimestampOnly(NOW)),
                 new RuleCommand.DropExpired(NOW))) {
             assertThat(rules.applyCommand(command)).isEqualTo(new Rules.ApplyResult(rules, null));
             assertThat(rules.applyCommand(command).rules()).isSameAs(rules);
@@ -203,27 +206,31 @@ class RulesTest {
         Throttle found = rules.findThrottle("a", "s", NOW);
         assertThat(found)
                 .isEqualTo(new Throttle(
-                        "a", store.isEmpty() ? null : store, Math.max(everywhere, here), HOUR, RuleOrigin.ofTime(NOW)));
+                        "a",
+                        store.isEmpty() ? null : store,
+                        Math.max(everywhere, here),
+                        HOUR,
+                        RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules.findThrottle("a", "other", NOW))
-                .isEqualTo(new Throttle("a", null, everywhere, HOUR, RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("a", null, everywhere, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     @Test
     void match_whenARatioIsZero_exemptsFromTheRuleForAll() {
         Rules rules = rules(throttle("all", null, 1.0, null), throttle("a", null, 0.0, null));
         assertThat(rules.findThrottle("a", "s", NOW))
-                .isEqualTo(new Throttle("a", null, 0, HOUR, RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("a", null, 0, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules.findThrottle("b", "s", NOW))
-                .isEqualTo(new Throttle("all", null, 1, HOUR, RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("all", null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     @Test
     void match_whenARuleEnds_hasNoEffectFromThatInstant() {
         Rules rules = rules(throttle("a:b", null, 1.0, new Expiry(NOW + 5)), throttle("a", null, 0.5, Expiry.NEVER));
         assertThat(rules.findThrottle("a:b", "s", NOW + 4))
-                .isEqualTo(new Throttle("a:b", null, 1, new Expiry(NOW + 5), RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("a:b", null, 1, new Expiry(NOW + 5), RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules.findThrottle("a:b", "s", NOW + 5))
-                .isEqualTo(new Throttle("a", null, 0.5, Expiry.NEVER, RuleOrigin.ofTime(NOW)));
+                .isEqualTo(new Throttle("a", null, 0.5, Expiry.NEVER, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules.findThrottle("a:b", "s", Long.MAX_VALUE - 1)).isNotNull();
         assertThat(Rules.NONE.findThrottle("a", "s", NOW)).isNull();
     }
@@ -231,10 +238,10 @@ class RulesTest {
     @Test
     void isSkipped_byHostOrByHostAndPort() {
         Rules rules = rules(
-                new RuleCommand.SkipHost("h1", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.SkipHost("h2:3307", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.SkipHost("[::1]:3306", TEN_MINUTES, RuleOrigin.ofTime(NOW)),
-                new RuleCommand.SkipHost("::2", TEN_MINUTES, RuleOrigin.ofTime(NOW)));
+                new RuleCommand.SkipHost("h1", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.SkipHost("h2:3307", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.SkipHost("[::1]:3306", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.SkipHost("::2", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(skipped(rules, "h1:1")).isTrue();
         assertThat(skipped(rules, "h1.example:1")).isFalse();
         assertThat(skipped(rules, "h2:3307")).isTrue();
@@ -247,7 +254,7 @@ class RulesTest {
         assertThat(rules.isHostSkipped(InstanceKey.parse("h1:1", 1), TEN_MINUTES.epochMillis()))
                 .isFalse();
         assertThat(skipped(
-                        rules.applyCommand(new RuleCommand.RecoverHost("h1", RuleOrigin.ofTime(NOW)))
+                        rules.applyCommand(new RuleCommand.RecoverHost("h1", RuleOrigin.ofTimestampOnly(NOW)))
                                 .rules(),
                         "h1:1"))
                 .isFalse();
@@ -256,13 +263,13 @@ class RulesTest {
     /** A host that was skipped as {@code DB1} went on counting as {@code db1}. */
     @Test
     void isSkipped_howeverTheNameIsWritten() {
-        Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.ofTime(NOW)));
+        Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(skipped(rules, "db1:1")).isTrue();
         assertThat(skipped(rules, "Db1:1")).isTrue();
-        assertThat(run(rules, new RuleCommand.SkipHost("db1", HOUR, RuleOrigin.ofTime(NOW)))
+        assertThat(run(rules, new RuleCommand.SkipHost("db1", HOUR, RuleOrigin.ofTimestampOnly(NOW)))
                         .skippedHosts())
-                .containsExactly(new SkippedHost("DB1", HOUR, RuleOrigin.ofTime(NOW)));
-        assertThat(run(rules, new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(NOW))))
+                .containsExactly(new SkippedHost("DB1", HOUR, RuleOrigin.ofTimestampOnly(NOW)));
+        assertThat(run(rules, new RuleCommand.RecoverHost("db1", RuleOrigin.ofTimestampOnly(NOW))))
                 .isEqualTo(Rules.NONE);
     }
 
@@ -276,18 +283,20 @@ class RulesTest {
                 throttle("a", null, 1.0, new Expiry(NOW)),
                 throttle("a", "s", 1.0, new Expiry(NOW + 1)),
                 throttle("b", null, 1.0, Expiry.NEVER),
-                new RuleCommand.SkipHost("h1", new Expiry(NOW), RuleOrigin.ofTime(NOW)),
-                new RuleCommand.SkipHost("h2", new Expiry(NOW + 1), RuleOrigin.ofTime(NOW)));
+                new RuleCommand.SkipHost("h1", new Expiry(NOW), RuleOrigin.ofTimestampOnly(NOW)),
+                new RuleCommand.SkipHost("h2", new Expiry(NOW + 1), RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(rules.earliestExpiry()).isEqualTo(new Expiry(NOW));
         Rules left = rules.applyCommand(new RuleCommand.DropExpired(NOW)).rules();
         assertThat(left.throttles()).extracting(Throttle::key).containsExactly("a/s", "b");
         assertThat(left.skippedHosts()).extracting(SkippedHost::host).containsExactly("h2");
         assertThat(left.earliestExpiry()).isEqualTo(new Expiry(NOW + 1));
-        assertThat(rules.findExpiredAndRemoved(left, NOW)).extracting(Rule::key).containsExactly("a", "h1");
-        assertThat(rules.findExpiredAndRemoved(Rules.NONE, NOW))
+        assertThat(rules.findRulesRemovedByExpiry(left, NOW))
+                .extracting(Rule::key)
+                .containsExactly("a", "h1");
+        assertThat(rules.findRulesRemovedByExpiry(Rules.NONE, NOW))
                 .as("somebody has ended the others")
                 .hasSize(2);
-        assertThat(rules.findExpiredAndRemoved(rules, NOW)).isEmpty();
+        assertThat(rules.findRulesRemovedByExpiry(rules, NOW)).isEmpty();
         assertThat(rules.throttles()).hasSize(3);
     }
 
@@ -295,7 +304,7 @@ class RulesTest {
     void apply_whenThereAreTooManyThrottles_refusesOneMore() {
         List<Throttle> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_THROTTLES; i++) {
-            many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.ofTime(NOW)));
+            many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         }
         Rules full = Rules.of(many);
         Rules.ApplyResult refused = full.applyCommand(throttle("one-more", null, null, null));
@@ -303,7 +312,7 @@ class RulesTest {
         assertThat(refused.refusal()).contains("10000");
         assertThat(full.applyCommand(throttle("app0", "s", 0.5, null)).refusal())
                 .isNull();
-        Rules room = full.applyCommand(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.ofTime(NOW)))
+        Rules room = full.applyCommand(new RuleCommand.UnthrottleApp("app0", "s", RuleOrigin.ofTimestampOnly(NOW)))
                 .rules();
         assertThat(room.applyCommand(throttle("one-more", null, null, null)).refusal())
                 .isNull();
@@ -313,14 +322,14 @@ class RulesTest {
     void apply_whenThereAreTooManySkippedHosts_refusesOneMore() {
         List<SkippedHost> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_SKIPPED_HOSTS; i++) {
-            many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.ofTime(NOW)));
+            many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         }
         Rules full = Rules.of(many);
         Rules.ApplyResult refused =
-                full.applyCommand(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.ofTime(NOW)));
+                full.applyCommand(new RuleCommand.SkipHost("one-more", HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(refused.rules()).isSameAs(full);
         assertThat(refused.refusal()).contains("10000");
-        assertThat(full.applyCommand(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        assertThat(full.applyCommand(new RuleCommand.SkipHost("h0", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)))
                         .refusal())
                 .isNull();
     }
@@ -330,7 +339,7 @@ class RulesTest {
     void apply_whenOnlyTheLastPlacesAreLeft_takesRulesThatStopAnAppWhollyAndNoOthers() {
         List<Throttle> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES; i++) {
-            many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.ofTime(NOW)));
+            many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         }
         Rules crowded = Rules.of(many);
         assertThat(crowded.applyCommand(throttle("b", null, 0.9, null)).refusal())
@@ -366,15 +375,15 @@ class RulesTest {
         assertThat(changed.throttles()).extracting(Throttle::key).containsExactly("Billing", "Billing/s");
         assertThat(changed.throttles().getFirst().ratio()).isEqualTo(0.5);
         assertThat(changed.throttles().getFirst().expiry()).isEqualTo(TEN_MINUTES);
-        assertThat(run(changed, new RuleCommand.UnthrottleApp("BILLING ", null, RuleOrigin.ofTime(NOW)))
+        assertThat(run(changed, new RuleCommand.UnthrottleApp("BILLING ", null, RuleOrigin.ofTimestampOnly(NOW)))
                         .throttles())
                 .extracting(Throttle::key)
                 .containsExactly("Billing/s");
-        assertThat(rules.wouldAddRule(rules.expandCommand(throttle("billing", null, 0.5, null))
+        assertThat(rules.wouldAddRule(rules.expandToStoredNameVariants(throttle("billing", null, 0.5, null))
                         .getFirst()))
                 .isFalse();
-        assertThat(rules.wouldAddRule(
-                        rules.expandCommand(throttle("billing", "t", 0.5, null)).getFirst()))
+        assertThat(rules.wouldAddRule(rules.expandToStoredNameVariants(throttle("billing", "t", 0.5, null))
+                        .getFirst()))
                 .isTrue();
     }
 
@@ -389,13 +398,13 @@ class RulesTest {
         assertThat(run(rules, throttle("billing", null, 0.2, null)).throttles())
                 .extracting(Throttle::key, Throttle::ratio)
                 .containsExactly(tuple("Billing", 0.2));
-        assertThat(run(rules, new RuleCommand.UnthrottleApp("billing", null, RuleOrigin.ofTime(NOW))))
+        assertThat(run(rules, new RuleCommand.UnthrottleApp("billing", null, RuleOrigin.ofTimestampOnly(NOW))))
                 .isEqualTo(Rules.NONE);
     }
 
     private static Rules run(Rules rules, RuleCommand command) {
         Rules changed = rules;
-        for (RuleCommand each : rules.expandCommand(command)) {
+        for (RuleCommand each : rules.expandToStoredNameVariants(command)) {
             changed = changed.applyCommand(each).rules();
         }
         return changed;
@@ -422,12 +431,12 @@ class RulesTest {
                 () -> throttle("a", null, Double.NaN, null),
                 () -> throttle("a", null, -0.1, null),
                 () -> throttle("a", null, 1.1, null),
-                () -> new RuleCommand.UnthrottleApp("", null, RuleOrigin.ofTime(NOW)),
-                () -> new RuleCommand.SkipHost("", HOUR, RuleOrigin.ofTime(NOW)),
-                () -> new SkippedHost("", HOUR, RuleOrigin.ofTime(NOW)),
-                () -> new RuleCommand.RecoverHost("", RuleOrigin.ofTime(NOW)),
-                () -> new Throttle("", null, 1, HOUR, RuleOrigin.ofTime(NOW)),
-                () -> new Throttle("a", null, Double.NaN, HOUR, RuleOrigin.ofTime(NOW)),
+                () -> new RuleCommand.UnthrottleApp("", null, RuleOrigin.ofTimestampOnly(NOW)),
+                () -> new RuleCommand.SkipHost("", HOUR, RuleOrigin.ofTimestampOnly(NOW)),
+                () -> new SkippedHost("", HOUR, RuleOrigin.ofTimestampOnly(NOW)),
+                () -> new RuleCommand.RecoverHost("", RuleOrigin.ofTimestampOnly(NOW)),
+                () -> new Throttle("", null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)),
+                () -> new Throttle("a", null, Double.NaN, HOUR, RuleOrigin.ofTimestampOnly(NOW)),
                 () -> Expiry.afterMinutes(NOW, -1));
     }
 
@@ -448,16 +457,16 @@ class RulesTest {
 
     @Test
     void skipsSameHosts_whenOnlyThrottlesDiffer() {
-        Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.ofTime(NOW)));
+        Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         Rules throttled = before.applyCommand(throttle("a", null, null, null)).rules();
         assertThat(before.hasSameSkippedHosts(throttled)).isTrue();
         assertThat(before.hasSkippedHosts()).isTrue();
-        Rules recovered = before.applyCommand(new RuleCommand.RecoverHost("h", RuleOrigin.ofTime(NOW)))
+        Rules recovered = before.applyCommand(new RuleCommand.RecoverHost("h", RuleOrigin.ofTimestampOnly(NOW)))
                 .rules();
         assertThat(before.hasSameSkippedHosts(recovered)).isFalse();
         assertThat(recovered.hasSkippedHosts()).isFalse();
         assertThat(recovered.hasSameSkippedHosts(Rules.NONE)).isTrue();
-        Rules longer = before.applyCommand(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTime(NOW)))
+        Rules longer = before.applyCommand(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)))
                 .rules();
         assertThat(before.hasSameSkippedHosts(longer)).isFalse();
     }

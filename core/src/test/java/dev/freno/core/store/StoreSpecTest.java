@@ -24,15 +24,15 @@ class StoreSpecTest {
         return Stream.of(
                 () -> new StoreKey("", "a"),
                 () -> new StoreKey("a", ""),
-                () -> new StoreSpec(KEY, List.of(), IgnoreRules.NONE),
-                () -> new StoreSpec(KEY, List.of(METRIC, METRIC), IgnoreRules.NONE),
+                () -> new StoreSpec(KEY, List.of(), HostIgnoreRules.NONE),
+                () -> new StoreSpec(KEY, List.of(METRIC, METRIC), HostIgnoreRules.NONE),
                 () -> new MetricSpec("", 1, 1),
                 () -> new MetricSpec("m", -1, 1),
                 () -> new MetricSpec("m", Double.NaN, 1),
                 () -> new MetricSpec("m", Double.POSITIVE_INFINITY, 1),
                 () -> new MetricSpec("m", 1, 0),
-                () -> new IgnoreRules(-1, 0, false),
-                () -> new IgnoreRules(0, Double.NaN, false));
+                () -> new HostIgnoreRules(-1, 0, false),
+                () -> new HostIgnoreRules(0, Double.NaN, false));
     }
 
     @Test

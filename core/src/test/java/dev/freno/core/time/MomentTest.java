@@ -19,7 +19,8 @@ class MomentTest {
         "6000000, 1001"
     })
     void epochMillisOf_placesAnInstantOnTheWallClock(long otherNanos, long epochMillis) {
-        assertThat(new Moment(5_000_000, 1_000).epochMillisOf(otherNanos)).isEqualTo(epochMillis);
+        assertThat(new Moment(5_000_000, 1_000).monotonicToEpochMillis(otherNanos))
+                .isEqualTo(epochMillis);
     }
 
     @Test
@@ -32,7 +33,7 @@ class MomentTest {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             Moment start = new Moment(random.nextLong(1L << 50), random.nextLong(1L << 42));
             Moment later = start.plusNanos(random.nextLong(1L << 50));
-            assertThat(later.epochMillisOf(start.nanos())).isEqualTo(start.epochMillis());
+            assertThat(later.monotonicToEpochMillis(start.nanos())).isEqualTo(start.epochMillis());
         });
     }
 }

@@ -1,8 +1,8 @@
 package dev.freno.bench.change;
 
-import dev.freno.bench.change.JobTestCase.ConditionInput;
 import dev.freno.bench.change.JobTestCase.JobAction;
 import dev.freno.bench.change.JobTestCase.JobArguments;
+import dev.freno.bench.change.JobTestCase.WhereClauseKind;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +15,7 @@ record ChangeArgumentsGenerator(
         SeededRandom dice,
         TestSchema schema,
         JobAction action,
-        ConditionInput reads,
+        WhereClauseKind reads,
         String condition,
         String assignments) {
     static final String NO_ITEMS = "not exists (select 1 from items where items.ordered = orders.n)";
@@ -32,13 +32,12 @@ record ChangeArgumentsGenerator(
         // If the WHERE condition of an archiving job reads the table being archived, freno requires the option
         // --move-to. So generate options more often than SQL for such jobs.
         boolean prefersOptions =
-                action == JobAction.MOVE && reads == ConditionInput.ITS_OWN_TABLE && !dice.chanceOneIn(4);
+                action == JobAction.MOVE && reads == WhereClauseKind.ITS_OWN_TABLE && !dice.chanceOneIn(4);
         if (hasOptions && (dice.chanceOneIn(3) || prefersOptions)) {
-            return argumentsExpectedToPass(optionArguments());
+            return validJobArguments(argumentsInOptionForm());
         }
         if (action == JobAction.DELETE_WITH_ITEMS && schema.supportsChildrenFirstDelete() && !dice.chanceOneIn(4)) {
-            return argumentsExpectedToPass(
-                    List.of("--delete-from", "orders", "--where", condition, "--children-first"));
+            return validJobArguments(List.of("--delete-from", "orders", "--where", condition, "--children-first"));
         }
         // Deleting items and then orders as two separate jobs would violate the foreign key if another session inserts
         // an item in between.
@@ -48,17 +47,17 @@ record ChangeArgumentsGenerator(
         // generate such jobs more often as SQL with the {chunk} placeholder.
         if (needsOneTransaction || dice.chanceOneIn(3) || (condition.contains(" limit ") && !dice.chanceOneIn(4))) {
             List<String> statements = buildSqlStatements(" where (" + whereConditionSql() + ") and {chunk}");
-            return argumentsExpectedToPass(
+            return validJobArguments(
                     action == JobAction.COPY ? List.of("--table", "orders", statements.getFirst()) : statements);
         }
-        return plainSqlCommand();
+        return argumentsInSqlForm();
     }
 
-    private static JobArguments argumentsExpectedToPass(List<String> arguments) {
+    private static JobArguments validJobArguments(List<String> arguments) {
         return new JobArguments(arguments, false);
     }
 
-    private List<String> optionArguments() {
+    private List<String> argumentsInOptionForm() {
         if (action == JobAction.UPDATE) {
             return List.of("--update", "orders", "--set", assignments, "--where", condition);
         }
@@ -69,7 +68,7 @@ record ChangeArgumentsGenerator(
 
     /** Wraps a condition that reads the job's own table in a derived table, because MySQL rejects it otherwise. */
     private String whereConditionSql() {
-        return reads == ConditionInput.ITS_OWN_TABLE && schema.server() == DatabaseProduct.MYSQL
+        return reads == WhereClauseKind.ITS_OWN_TABLE && schema.server() == DatabaseProduct.MYSQL
                 ? "n in (select n from (select n from orders where " + condition + ") found)"
                 : condition;
     }
@@ -87,12 +86,12 @@ record ChangeArgumentsGenerator(
         };
     }
 
-    private JobArguments plainSqlCommand() {
+    private JobArguments argumentsInSqlForm() {
         String where = whereConditionSql();
         boolean isOneStatement = action == JobAction.DELETE || action == JobAction.UPDATE;
         String join = isOneStatement ? buildJoinSql() : "";
         if (!join.isEmpty()) {
-            return argumentsExpectedToPass(List.of(join));
+            return validJobArguments(List.of(join));
         }
         if (isOneStatement && condition.equals("true")) {
             return new JobArguments(buildSqlStatements(""), true);
@@ -100,8 +99,8 @@ record ChangeArgumentsGenerator(
         if (isOneStatement && !schema.isPostgres() && dice.chanceOneIn(8)) {
             return new JobArguments(buildSqlStatements(" where " + where + " limit 10"), true);
         }
-        if (isOneStatement && schema.isPostgres() && reads == ConditionInput.ITS_OWN_TABLE && dice.chanceOneIn(3)) {
-            return argumentsExpectedToPass(List.of("with found as (select n from orders where " + where + ") "
+        if (isOneStatement && schema.isPostgres() && reads == WhereClauseKind.ITS_OWN_TABLE && dice.chanceOneIn(3)) {
+            return validJobArguments(List.of("with found as (select n from orders where " + where + ") "
                     + buildSqlStatements(" where n in (select n from found)").getFirst()));
         }
         String settings = "";
@@ -110,7 +109,7 @@ record ChangeArgumentsGenerator(
             settings = (schema.isPostgres() ? "set app.bound = " : "set @bound = ") + bound.group() + "; ";
             where = bound.replaceFirst(schema.isPostgres() ? "current_setting('app.bound')::int" : "@bound");
         }
-        return argumentsExpectedToPass(
+        return validJobArguments(
                 List.of(settings + String.join("; /* next; */ ", buildSqlStatements(" where " + where)) + ";"));
     }
 

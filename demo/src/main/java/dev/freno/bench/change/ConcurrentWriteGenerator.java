@@ -41,17 +41,17 @@ final class ConcurrentWriteGenerator {
      * position.
      */
     String generateKeyUpdate(TablesSnapshot now) {
-        int n = now.orders().isEmpty() ? 0 : pickOrder(now).intValue("n");
+        int n = now.orders().isEmpty() ? 0 : pickRandomOrderRow(now).intValue("n");
         return "update orders set stage = '" + rows.randomValue("stage") + "' where n = " + n;
     }
 
     private String generateOrdersWrite(TablesSnapshot now) {
-        TableRow target = pickOrder(now);
+        TableRow target = pickRandomOrderRow(now);
         String column = dice.pickElement(dice.chanceOneIn(5) ? COLUMNS : readColumns);
         // Copy the column value from another row that matches the job's WHERE condition. The updated row then moves
         // within the index, but continues to match.
         TableRow changed = target.withValue(
-                column, dice.chanceOneIn(2) ? pickOrder(now).columnValue(column) : rows.randomValue(column));
+                column, dice.chanceOneIn(2) ? pickRandomOrderRow(now).columnValue(column) : rows.randomValue(column));
         return switch (dice.nextIntBetween(1, 8)) {
             case 1 ->
                 RowGenerator.insertOrders(List.of(rows.generateOrder().withValue("follows", target.columnValue("n"))));
@@ -67,7 +67,7 @@ final class ConcurrentWriteGenerator {
     }
 
     private String generateItemsWrite(TablesSnapshot now) {
-        int order = pickOrder(now).intValue("n");
+        int order = pickRandomOrderRow(now).intValue("n");
         return switch (dice.nextIntBetween(1, 4)) {
             case 1 ->
                 "delete from items where ordered = "
@@ -84,12 +84,12 @@ final class ConcurrentWriteGenerator {
             case 1 -> "delete from shops where id = " + id;
             case 2 ->
                 "insert into shops values " + rows.generateShopValues(RowGenerator.SHOPS + dice.nextIntBetween(1, 2));
-            default -> dice.fillRandomTemplate("update shops set region = ?, quota = ~ where id = " + id);
+            default -> dice.pickTemplateAndFillInNumbers("update shops set region = ?, quota = ~ where id = " + id);
         };
     }
 
     /** Picks a random row of {@code orders}, usually one that matches the job's condition. */
-    private TableRow pickOrder(TablesSnapshot now) {
+    private TableRow pickRandomOrderRow(TablesSnapshot now) {
         List<TableRow> matching = now.orders().values().stream()
                 .filter(order -> now.matching().contains(order.intValue("n")))
                 .toList();

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 record JobTestCase(
         TestSchema schema,
         JobAction action,
-        ConditionInput reads,
+        WhereClauseKind reads,
         String condition,
         String assignments,
         JobArguments command,
@@ -44,7 +44,7 @@ record JobTestCase(
     }
 
     /** The kind of data that the job's WHERE condition reads. */
-    enum ConditionInput {
+    enum WhereClauseKind {
         THE_ROW,
         AN_INDEX,
         OTHER_TABLES,
@@ -72,13 +72,13 @@ record JobTestCase(
      * Returns whether the job's own changes can affect whether another row matches the condition. A condition that
      * calls a stored function counts too, because a job must assume that the function reads the changed rows.
      */
-    boolean mayAffectOwnCondition() {
+    boolean mayChangeWhichRowsMatch() {
         boolean changesItems = action == JobAction.DELETE_WITH_ITEMS
                 || (deletesOrders()
                         && (schema.items() == TestSchema.ForeignKey.CASCADE
                                 || schema.items() == TestSchema.ForeignKey.SET_NULL));
         boolean changesFollows = deletesOrders() && schema.follows() != TestSchema.ForeignKey.NONE;
-        return reads == ConditionInput.ITS_OWN_TABLE
+        return reads == WhereClauseKind.ITS_OWN_TABLE
                 || condition.contains("count_items")
                 || (changesItems && condition.contains("items"))
                 || (changesFollows && condition.contains("follows"));
@@ -86,8 +86,8 @@ record JobTestCase(
 
     /** Returns whether the job is allowed to stop halfway, because finishing could lose rows or values. */
     boolean isAllowedToFail() {
-        return reads == ConditionInput.CHANCE
-                || (deletesOrders() && schema.preventsSomeDeletes())
+        return reads == WhereClauseKind.CHANCE
+                || (deletesOrders() && schema.hasDeleteBlockingTriggerOrPolicy())
                 || (copiesOrders() && schema.quirk() == TestSchema.SpecialFeature.NARROW_ARCHIVE);
     }
 

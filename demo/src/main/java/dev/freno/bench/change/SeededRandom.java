@@ -28,7 +28,7 @@ final class SeededRandom {
      * Picks a random line of the templates, and replaces each {@code ~} by a number from 10 to 89, and each {@code ?}
      * by a number from 1 to 5.
      */
-    String fillRandomTemplate(String templates) {
+    String pickTemplateAndFillInNumbers(String templates) {
         return pickElement(templates.lines().toList())
                 .replace("~", Integer.toString(nextIntBetween(10, 89)))
                 .replace("?", Integer.toString(nextIntBetween(1, 5)));

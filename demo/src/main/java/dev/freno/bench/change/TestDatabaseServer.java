@@ -72,7 +72,7 @@ final class TestDatabaseServer implements AutoCloseable {
                         .withSetting("innodb-doublewrite", "OFF")
                         .withSetting("innodb-stats-auto-recalc", "OFF")
                         .withSetting("debug-no-sync", "ON"));
-                cluster.heartbeat().pause();
+                cluster.heartbeatWriter().pause();
                 yield new TestDatabaseServer(kind, cluster.primary(), cluster::close);
             }
             case MYSQL -> {

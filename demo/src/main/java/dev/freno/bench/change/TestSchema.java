@@ -108,7 +108,7 @@ record TestSchema(
         return server == DatabaseProduct.POSTGRESQL;
     }
 
-    boolean hasTenants() {
+    boolean hasTenantRowLevelSecurity() {
         return quirk == SpecialFeature.TENANTS_BY_ROLE || quirk == SpecialFeature.TENANTS_BY_SETTING;
     }
 
@@ -120,7 +120,7 @@ record TestSchema(
         return (items == ForeignKey.CASCADE || items == ForeignKey.RESTRICT) && follows == ForeignKey.NONE;
     }
 
-    boolean preventsSomeDeletes() {
+    boolean hasDeleteBlockingTriggerOrPolicy() {
         return quirk == SpecialFeature.TRIGGER_KEEPS_ROWS || quirk == SpecialFeature.POLICY_KEEPS_ROWS;
     }
 

@@ -14,10 +14,10 @@
  * step 2:        deletes the orders 12 and 15
  * </pre>
  *
- * <p>Before step 2, order 12 matched in neither database, so that step violates {@link ChangeGuarantee#STILL_MATCHING}.
+ * <p>Before step 2, order 12 matched in neither database, so that step violates {@link BulkJobGuarantee#STILL_MATCHING}.
  *
- * <p>{@link JobCaseGenerator} generates a test case, {@link JobCaseRunner} executes the case, and {@link GuaranteeChecker} verifies
- * each step. Only {@link SimulatedChangeRun} imports the implementation of {@code freno change}.
+ * <p>{@link JobTestCaseGenerator} generates a test case, {@link JobTestCaseRunner} executes the case, and {@link BulkJobVerifier} verifies
+ * each step. Only {@link StepwiseJobRunner} imports the implementation of {@code freno change}.
  */
 @NullMarked
 package dev.freno.bench.change;

@@ -1,7 +1,7 @@
 package dev.freno.bench.faults;
 
 import dev.freno.bench.FrenoNodeGroup;
-import dev.freno.bench.FrenoNodeGroup.ProxyLink;
+import dev.freno.bench.FrenoNodeGroup.InterNodeProxy;
 import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.faults.FaultPlan.PlannedFault;
 import dev.freno.lab.LabException;
@@ -22,13 +22,13 @@ final class FaultInjector {
     private final RequestJournal journal;
     private boolean hasDatabaseFault;
     private long storeBadFromNanos;
-    private List<StallPeriod> stallPeriods = new ArrayList<>();
+    private List<ReplicaStallPeriod> stallPeriods = new ArrayList<>();
 
     /**
      * A period in which a stalled or frozen replica applied no transactions. It starts at the first write on the
      * primary that the replica missed.
      */
-    record StallPeriod(long fromNanos, long untilNanos) {
+    record ReplicaStallPeriod(long fromNanos, long untilNanos) {
         /**
          * Returns true if freno wrongly allowed this check: the check was made during this stall of the replica, after
          * the lag had certainly exceeded the threshold.
@@ -62,11 +62,11 @@ final class FaultInjector {
         switch (fault.kind()) {
             case FREEZE_STORE -> {
                 lab.freezeReplica(SHAKY_REPLICA);
-                storeBadFromNanos = lab.heartbeat().awaitNextHeartbeat();
+                storeBadFromNanos = lab.heartbeatWriter().awaitNextHeartbeat();
             }
             case STALL_STORE -> {
                 lab.stopReplicaSqlThread(SHAKY_REPLICA);
-                storeBadFromNanos = lab.heartbeat().awaitNextHeartbeat();
+                storeBadFromNanos = lab.heartbeatWriter().awaitNextHeartbeat();
             }
             case FAIL_OVER_STORE -> {
                 lab.killPrimary();
@@ -94,11 +94,11 @@ final class FaultInjector {
         FrenoNodeProcess victim =
                 fault.leader() || followers.isEmpty() ? leader : followers.get(fault.pick() % followers.size());
         int number = victim.nodeNumber();
-        List<ProxyLink> wires = group.proxyLinksOf(number);
+        List<InterNodeProxy> wires = group.proxiesOfNode(number);
         // For the faults that break a single network link, pick one peer of the affected node. Both can still reach the
         // third node.
         int other = 1 + (number + fault.pick() % 2) % group.nodes().size();
-        List<ProxyLink> link = wires.stream()
+        List<InterNodeProxy> link = wires.stream()
                 .filter(wire -> wire.from() == other || wire.to() == other)
                 .toList();
         Duration delay = Duration.ofMillis(fault.pick() % 300);
@@ -110,14 +110,14 @@ final class FaultInjector {
             case KILL_ALL -> group.nodes().forEach(FrenoNodeProcess::kill);
             case ISOLATE -> wires.forEach(wire -> wire.proxy().closeAndRefuseConnections());
             case UNPLUG -> wires.forEach(wire -> wire.proxy().blockTraffic());
-            case MUTE -> wires.forEach(wire -> wire.trafficFrom(number).dropTraffic());
-            case DEAFEN -> wires.forEach(wire -> wire.trafficTo(number).dropTraffic());
+            case MUTE -> wires.forEach(wire -> wire.outgoingTrafficOf(number).dropTraffic());
+            case DEAFEN -> wires.forEach(wire -> wire.incomingTrafficOf(number).dropTraffic());
             case CUT_LINK -> link.forEach(wire -> wire.proxy().closeAndRefuseConnections());
             case HANG_LINK -> link.forEach(wire -> wire.proxy().blockTraffic());
             case SLOW ->
                 wires.forEach(wire -> {
-                    wire.trafficFrom(number).setLatency(delay);
-                    wire.trafficTo(number).setLatency(delay);
+                    wire.outgoingTrafficOf(number).setLatency(delay);
+                    wire.incomingTrafficOf(number).setLatency(delay);
                 });
             case RESET -> wires.forEach(wire -> wire.proxy().resetConnections());
             case FREEZE_STORE, STALL_STORE, FAIL_OVER_STORE, SWITCH_OVER_STORE ->
@@ -129,8 +129,8 @@ final class FaultInjector {
     /** Repairs all injected faults as far as possible. Stopped nodes are restarted, but may not be ready on return. */
     void repairAllFaults() {
         group.clearNetworkFaults();
-        group.nodes().forEach(node -> journal.runSuiteStep("thaw " + node.name(), node::resumeProcess));
-        journal.runSuiteStep("heal the store", this::repairDatabases);
+        group.nodes().forEach(node -> journal.runAndRecordErrors("thaw " + node.name(), node::resumeProcess));
+        journal.runAndRecordErrors("heal the store", this::repairDatabases);
         for (FrenoNodeProcess node : group.nodes()) {
             if (!node.shouldBeRunning()) {
                 try {
@@ -139,7 +139,7 @@ final class FaultInjector {
                     journal.recordViolation(node.name() + " does not end when it is told to", List.of(node.logTail()));
                 }
             }
-            journal.runSuiteStep("start " + node.name(), node::startWithoutWaiting);
+            journal.runAndRecordErrors("start " + node.name(), node::startWithoutWaiting);
         }
     }
 
@@ -149,7 +149,7 @@ final class FaultInjector {
      */
     private void repairDatabases() {
         if (storeBadFromNanos != 0) {
-            stallPeriods.add(new StallPeriod(storeBadFromNanos, System.nanoTime()));
+            stallPeriods.add(new ReplicaStallPeriod(storeBadFromNanos, System.nanoTime()));
             storeBadFromNanos = 0;
         }
         if (hasDatabaseFault) {
@@ -159,8 +159,8 @@ final class FaultInjector {
     }
 
     /** Returns and clears the recorded periods in which the replica was stalled or frozen. */
-    List<StallPeriod> drainReplicaStallPeriods() {
-        List<StallPeriod> taken = stallPeriods;
+    List<ReplicaStallPeriod> drainReplicaStallPeriods() {
+        List<ReplicaStallPeriod> taken = stallPeriods;
         stallPeriods = new ArrayList<>();
         return taken;
     }

@@ -85,7 +85,7 @@ public final class FaultSuite implements AutoCloseable {
     /** Returns the JSON configuration of the stores "steady" and "shaky", both with the default lag metric. */
     public static String storesJson(MariaDbCluster lab) {
         List<String> hosts = StoresConfigJson.hostAddresses(lab.replicas());
-        return StoresConfigJson.databaseTypeSection(
+        return StoresConfigJson.jsonForDatabaseType(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": " + THRESHOLD.toSeconds() + ", ",
@@ -110,9 +110,9 @@ public final class FaultSuite implements AutoCloseable {
                 runRound(plan.nextRound());
             }
             working.forEach(ThrottleRuleClient::close);
-            verifyFinalRules();
-            verifyLeadersAndChecks();
-        } while (shouldContinue(end) && removeAllRules());
+            verifyFinalThrottleRules();
+            verifySafetyInvariants();
+        } while (shouldContinue(end) && removeAllThrottleRules());
         // A run without an acknowledged command or a leader has tested nothing, and must not pass.
         if (journal.acknowledgedCommandCount() == 0 || watch.leadershipClaimCount() == 0) {
             journal.recordViolation("nothing to judge: no command acknowledged, or no leader seen", List.of());
@@ -134,7 +134,7 @@ public final class FaultSuite implements AutoCloseable {
         rounds++;
         List<String> done = new ArrayList<>();
         for (FaultPlan.PlannedFault fault : round.faults()) {
-            journal.runSuiteStep(fault.kind().toString(), () -> done.add(injector.injectFault(fault)));
+            journal.runAndRecordErrors(fault.kind().toString(), () -> done.add(injector.injectFault(fault)));
             journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
             LockSupport.parkNanos(fault.time().toNanos());
         }
@@ -151,7 +151,7 @@ public final class FaultSuite implements AutoCloseable {
         reportCrashedNodes();
         long recovered = System.nanoTime();
         LockSupport.parkNanos(round.pauseAfterRepair().toNanos());
-        verifyLeadersAndChecks();
+        verifySafetyInvariants();
         out.printf(
                 Locale.ROOT,
                 "round %3d  %-40s all well %5d ms after healing, %d leader changes, %d commands acknowledged, %d"
@@ -176,10 +176,10 @@ public final class FaultSuite implements AutoCloseable {
      * Verifies that no two nodes were leader at once, and that no check was allowed while a replica of its store lagged
      * by more than the threshold.
      */
-    private void verifyLeadersAndChecks() {
+    private void verifySafetyInvariants() {
         watch.drainSplitBrainEvidence().forEach(proof -> journal.recordViolation("two leaders at once", proof));
-        List<FaultInjector.StallPeriod> stallPeriods = injector.drainReplicaStallPeriods();
-        journal.runSuiteStep("read the databases", trueLag::awaitFreshReadings);
+        List<FaultInjector.ReplicaStallPeriod> stallPeriods = injector.drainReplicaStallPeriods();
+        journal.runAndRecordErrors("read the databases", trueLag::awaitFreshReadings);
         for (RecordedRequest call : journal.drainAllowedChecks()) {
             stallPeriods.stream()
                     .filter(period -> period.wasCheckWronglyAllowed(call))
@@ -194,7 +194,7 @@ public final class FaultSuite implements AutoCloseable {
     }
 
     /** Verifies that all nodes have the same rules, and that the clients' commands can explain those rules. */
-    private void verifyFinalRules() {
+    private void verifyFinalThrottleRules() {
         try {
             List<Map<String, Double>> rules = Eventually.eventually(
                     "the same rules on all nodes",
@@ -204,7 +204,7 @@ public final class FaultSuite implements AutoCloseable {
                             .distinct()
                             .toList(),
                     all -> all.size() == 1);
-            findUnexplainedRules(rules.getFirst(), journal.possibleRuleStates())
+            findUnexpectedThrottleRules(rules.getFirst(), journal.possibleThrottleStates())
                     .forEach(subject -> journal.recordViolation(
                             "at the end " + subject + " is in a state that no order of its calls leads to",
                             journal.logLinesFor(subject)));
@@ -220,7 +220,7 @@ public final class FaultSuite implements AutoCloseable {
      * @param ratios the throttle ratio of each rule that the nodes list
      * @param possible the permitted states of each app or host; any other app or host must have no rule
      */
-    static Set<String> findUnexplainedRules(Map<String, Double> ratios, Map<String, Set<RequestKind>> possible) {
+    static Set<String> findUnexpectedThrottleRules(Map<String, Double> ratios, Map<String, Set<RequestKind>> possible) {
         Set<String> subjects = new TreeSet<>(ratios.keySet());
         subjects.addAll(possible.keySet());
         subjects.removeIf(subject -> {
@@ -235,7 +235,7 @@ public final class FaultSuite implements AutoCloseable {
      * Removes all throttles and skipped hosts from the group, because a node stores at most 10,000 rules. Returns false
      * if the rules could not be removed.
      */
-    private boolean removeAllRules() {
+    private boolean removeAllThrottleRules() {
         try {
             Eventually.eventually(RECOVERY_LIMIT, () -> {
                 FrenoNodeProcess leader = group.awaitLeader();
@@ -250,7 +250,7 @@ public final class FaultSuite implements AutoCloseable {
                     }
                 }
             });
-            journal.clearRulesAndRotateLog();
+            journal.resetExpectedStateAndRotateLog();
             return true;
         } catch (AssertionError e) {
             journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logTails()));

@@ -31,7 +31,7 @@ final class LinearizabilityChecker {
     private record Linearization(RequestKind state, Set<RecordedRequest> pending) {}
 
     /** The start or end of a request. At equal times starts sort first, so that the requests count as concurrent. */
-    private record RequestBoundary(long nanos, boolean isEnd, RecordedRequest call) {}
+    private record RequestStartOrEnd(long nanos, boolean isEnd, RecordedRequest call) {}
 
     /**
      * Returns the states that the rule may finally have after the given requests; {@link RequestKind#LIFT} means no rule.
@@ -40,18 +40,18 @@ final class LinearizabilityChecker {
      * @param history all requests about one app or host that initially had no rule, in any order
      */
     static Set<RequestKind> possibleFinalStates(List<RecordedRequest> history) {
-        List<RequestBoundary> events = new ArrayList<>();
+        List<RequestStartOrEnd> events = new ArrayList<>();
         for (RecordedRequest call : history) {
             if (call.outcome() != RequestOutcome.NOTHING && call.outcome() != RequestOutcome.NOTHING_LEARNED) {
-                events.add(new RequestBoundary(call.startNanos(), false, call));
+                events.add(new RequestStartOrEnd(call.startNanos(), false, call));
                 if (call.outcome() != RequestOutcome.UNKNOWN) {
-                    events.add(new RequestBoundary(call.endNanos(), true, call));
+                    events.add(new RequestStartOrEnd(call.endNanos(), true, call));
                 }
             }
         }
-        events.sort(Comparator.comparingLong(RequestBoundary::nanos).thenComparing(RequestBoundary::isEnd));
+        events.sort(Comparator.comparingLong(RequestStartOrEnd::nanos).thenComparing(RequestStartOrEnd::isEnd));
         Set<Linearization> possible = Set.of(new Linearization(RequestKind.LIFT, Set.of()));
-        for (RequestBoundary event : events) {
+        for (RequestStartOrEnd event : events) {
             possible = event.isEnd
                     ? applyPendingRequests(possible).stream()
                             .filter(linearization -> !linearization.pending.contains(event.call))
@@ -78,7 +78,7 @@ final class LinearizabilityChecker {
             for (RecordedRequest call : linearization.pending) {
                 if (isConsistentWithState(call, linearization.state)) {
                     Linearization next = new Linearization(
-                            call.action().isCommand() ? call.action() : linearization.state,
+                            call.action().changesThrottleRule() ? call.action() : linearization.state,
                             linearization.pending.stream()
                                     .filter(other -> !other.equals(call))
                                     .collect(Collectors.toUnmodifiableSet()));

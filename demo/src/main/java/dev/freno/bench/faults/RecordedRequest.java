@@ -57,7 +57,7 @@ record RecordedRequest(
                 action,
                 answer.sentNanos(),
                 answer.endNanos(),
-                action.isCommand() ? classifyCommandResponse(answer) : classifyCheckResponse(answer, reason),
+                action.changesThrottleRule() ? classifyCommandResponse(answer) : classifyCheckResponse(answer, reason),
                 answer.status() + " " + (reason.isEmpty() ? answer.body().strip() : reason));
     }
 

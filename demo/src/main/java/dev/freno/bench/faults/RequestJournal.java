@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Logs all requests of the fault suite to a file, and checks the completed history of each app or host for
- * linearizability. Memory and files stay bounded if {@link #clearRulesAndRotateLog} is called whenever {@link #isFull} returns
+ * linearizability. Memory and files stay bounded if {@link #resetExpectedStateAndRotateLog} is called whenever {@link #isFull} returns
  * true. Thread-safe.
  */
 final class RequestJournal implements AutoCloseable {
@@ -35,7 +35,7 @@ final class RequestJournal implements AutoCloseable {
 
     private final Path path;
     private BufferedWriter file;
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private final List<String> suiteErrors = new ArrayList<>();
     private final Map<String, Set<RequestKind>> possibleRules = new TreeMap<>();
     private final Map<String, Long> counts = new TreeMap<>();
@@ -48,7 +48,7 @@ final class RequestJournal implements AutoCloseable {
 
     synchronized void recordRequest(RecordedRequest call) {
         appendLine(call.toString());
-        counts.merge((call.action().isCommand() ? "commands " : "checks ") + call.outcome(), 1L, Long::sum);
+        counts.merge((call.action().changesThrottleRule() ? "commands " : "checks ") + call.outcome(), 1L, Long::sum);
         if (call.outcome() == RequestOutcome.ALLOWED) {
             allowedChecks.add(call);
         }
@@ -99,7 +99,7 @@ final class RequestJournal implements AutoCloseable {
     synchronized void recordViolation(String what, List<?> proof) {
         counts.merge("violations", 1L, Long::sum);
         if (violations.size() < MAX_KEPT) {
-            violations.add(new Violation(what, proof));
+            violations.add(new GuaranteeViolation(what, proof));
         }
     }
 
@@ -107,7 +107,7 @@ final class RequestJournal implements AutoCloseable {
      * Runs one of the suite's own steps, such as repairing a database. If the step fails, the error is recorded for the
      * report but is not a violation by freno, and the run continues.
      */
-    void runSuiteStep(String what, Runnable step) {
+    void runAndRecordErrors(String what, Runnable step) {
         try {
             step.run();
         } catch (RuntimeException | AssertionError e) {
@@ -123,7 +123,7 @@ final class RequestJournal implements AutoCloseable {
     }
 
     /** Returns the first {@link #MAX_KEPT} violations of freno's guarantees. */
-    synchronized List<Violation> violations() {
+    synchronized List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }
 
@@ -136,7 +136,7 @@ final class RequestJournal implements AutoCloseable {
      * Returns the possible final states (such as throttled or not throttled) of each app or host that may have a rule.
      * Several states are possible if the outcome of a command is unknown.
      */
-    synchronized Map<String, Set<RequestKind>> possibleRuleStates() {
+    synchronized Map<String, Set<RequestKind>> possibleThrottleStates() {
         return Map.copyOf(possibleRules);
     }
 
@@ -146,7 +146,7 @@ final class RequestJournal implements AutoCloseable {
     }
 
     /** Clears the expected rules and rotates the request log. Call this after removing all rules from the nodes. */
-    synchronized void clearRulesAndRotateLog() {
+    synchronized void resetExpectedStateAndRotateLog() {
         possibleRules.clear();
         try {
             file.close();

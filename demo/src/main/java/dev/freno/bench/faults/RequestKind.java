@@ -19,7 +19,7 @@ enum RequestKind {
     static final String HOST_PREFIX = "host-";
     private static final int YEAR_MINUTES = 525_600;
 
-    boolean isCommand() {
+    boolean changesThrottleRule() {
         return compareTo(LIFT) <= 0;
     }
 

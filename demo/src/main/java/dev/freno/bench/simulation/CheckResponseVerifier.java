@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>HTTP 200 is wrong if a listed server that is not skipped has lacked a transaction of the primary for longer
  *       than the threshold. The exceptions cover changes that freno cannot have observed yet:
- *       {@link #canFrenoIdentifyPrimary}, {@link #mayBeMistakenForPrimary} and {@link #hasOperatorChosenAnotherPrimary}.
+ *       {@link #canFrenoIdentifyPrimary}, {@link #mayBeMistakenForPrimary} and {@link #isPrimarySkippedInFavorOfAnother}.
  *   <li>A refusal is wrong if everything was repaired at least {@link #RECOVERY_NANOS} ago.
  * </ul>
  */
@@ -33,7 +33,7 @@ final class CheckResponseVerifier {
     private final SimulatedHostDiscovery discovery;
     private final SimulatedFrenoNode node;
     private final double strictness;
-    private final NeedlessRefusalStats needless = new NeedlessRefusalStats();
+    private final FalseThrottlingStats needless = new FalseThrottlingStats();
 
     private boolean expectsAllowed;
     /**
@@ -75,7 +75,7 @@ final class CheckResponseVerifier {
         return refusals;
     }
 
-    NeedlessRefusalStats needlessRefusals() {
+    FalseThrottlingStats needlessRefusals() {
         return needless;
     }
 
@@ -108,12 +108,12 @@ final class CheckResponseVerifier {
                                 && world.trueLagNanos(server) < NEGLIGIBLE_LAG_NANOS);
     }
 
-    void startExpectingAllowed() {
+    void beginHealthyPeriod() {
         expectsAllowed = true;
         allowedChecks = 0;
     }
 
-    void stopExpectingAllowed() {
+    void endHealthyPeriod() {
         expectsAllowed = false;
         if (allowedChecks == 0) {
             reportWrongAnswer("a job has waited for a second, although all is well");
@@ -130,10 +130,10 @@ final class CheckResponseVerifier {
             return;
         }
         if (expectsAllowed) {
-            expectAllowed();
+            verifyCheckIsAllowed();
         }
         for (SimulatedServer server : world.servers) {
-            if (!mustLagAffectChecks(server)) {
+            if (!isPastDiscoveryGracePeriod(server)) {
                 server.leftOutNanos = world.scheduler.nowNanos();
             }
         }
@@ -141,7 +141,7 @@ final class CheckResponseVerifier {
         double worstLag = strictness * SimulatedFrenoNode.StoreSettings.SMALLEST_THRESHOLD;
         for (SimulatedServer server : world.servers) {
             double lag = world.trueLagNanos(server) / NANOS;
-            if (lag > worstLag && mustLagAffectChecks(server) && !mayBeMistakenForPrimary(server)) {
+            if (lag > worstLag && isPastDiscoveryGracePeriod(server) && !mayBeMistakenForPrimary(server)) {
                 worst = server;
                 worstLag = lag;
             }
@@ -153,10 +153,10 @@ final class CheckResponseVerifier {
 
     private void expectRefusalAboveThreshold(SimulatedServer server, double lag) {
         double threshold = strictness * node.currentThreshold();
-        if (lag <= threshold || hasOperatorChosenAnotherPrimary()) {
+        if (lag <= threshold || isPrimarySkippedInFavorOfAnother()) {
             return;
         }
-        CheckVerdict verdict = node.checkUnlessStillRefused();
+        CheckVerdict verdict = node.checkUnlessRefusalIsCached();
         if (verdict == null) {
             return;
         }
@@ -166,7 +166,7 @@ final class CheckResponseVerifier {
         }
         // freno cannot extrapolate Seconds_Behind_Source, and uses such a reading until it expires. So tolerate that
         // much extra lag while freno relies on that value.
-        if (lag > threshold + node.maxReadingAgeNanos() / NANOS || !node.usesLagReportedByReplicas()) {
+        if (lag > threshold + node.maxMetricAgeNanos() / NANOS || !node.usesLagReportedByReplicas()) {
             reportWrongAnswer(String.format(
                     Locale.ROOT,
                     "a job may write, although %s has lacked a write for %.3f s, and the threshold is %.3f s",
@@ -187,7 +187,7 @@ final class CheckResponseVerifier {
             return true;
         }
         boolean isPrimaryProbed = isServerProbed(world.primary);
-        if (!isPrimaryProbed && !isReplicaOfPrimaryProbed()) {
+        if (!isPrimaryProbed && !isAnyDirectReplicaProbed()) {
             primaryHiddenNanos = now;
         }
         if (now - Math.max(primaryHiddenNanos, world.promotedNanos) > STATUS_PROBE_NANOS) {
@@ -196,7 +196,7 @@ final class CheckResponseVerifier {
         return isPrimaryProbed || noticedPromotionNanos == world.promotedNanos;
     }
 
-    private boolean isReplicaOfPrimaryProbed() {
+    private boolean isAnyDirectReplicaProbed() {
         for (SimulatedServer server : world.servers) {
             if (server.source == world.primary && isServerProbed(server)) {
                 return true;
@@ -206,18 +206,20 @@ final class CheckResponseVerifier {
     }
 
     private boolean isServerProbed(SimulatedServer server) {
-        return !world.scheduler.isNodeFrozen() && server.isReachable() && hasHostBeenListedFor(server, DISCOVERY_NANOS);
+        return !world.scheduler.isNodeFrozen()
+                && server.isReachable()
+                && isHostMonitoredLongerThan(server, DISCOVERY_NANOS);
     }
 
     /**
      * Returns whether the server's lag must affect checks. A newly listed host is exempt until freno has had time for a
      * first reading.
      */
-    private boolean mustLagAffectChecks(SimulatedServer server) {
-        return hasHostBeenListedFor(server, node.maxReadingAgeNanos() + DISCOVERY_NANOS);
+    private boolean isPastDiscoveryGracePeriod(SimulatedServer server) {
+        return isHostMonitoredLongerThan(server, node.maxMetricAgeNanos() + DISCOVERY_NANOS);
     }
 
-    private boolean hasHostBeenListedFor(SimulatedServer server, long nanos) {
+    private boolean isHostMonitoredLongerThan(SimulatedServer server, long nanos) {
         return world.scheduler.nowNanos() - discovery.discoveredSinceNanos(server) > nanos && !isHostSkipped(server);
     }
 
@@ -246,7 +248,7 @@ final class CheckResponseVerifier {
      * Returns whether an operator has excluded the true primary with {@code skip-host} while another server looks like
      * a primary. freno then measures lag against that other server.
      */
-    private boolean hasOperatorChosenAnotherPrimary() {
+    private boolean isPrimarySkippedInFavorOfAnother() {
         return isHostSkipped(world.primary)
                 && world.servers.stream()
                         .anyMatch(server -> server != world.primary
@@ -256,7 +258,7 @@ final class CheckResponseVerifier {
                                         || mayBeMistakenForPrimary(server)));
     }
 
-    private void expectAllowed() {
+    private void verifyCheckIsAllowed() {
         CheckVerdict verdict = node.check();
         if (verdict != null && verdict.isAllowed()) {
             allowedChecks++;

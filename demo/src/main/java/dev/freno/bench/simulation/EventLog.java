@@ -22,16 +22,16 @@ final class EventLog {
         }
     }
 
-    void addWorldEvent(long atNanos, String sentence) {
+    void addClusterEvent(long atNanos, String sentence) {
         lines.add(new LoggedEvent(atNanos, false, () -> sentence));
     }
 
-    void addNodeEvent(long atNanos, Supplier<String> sentence) {
+    void addFrenoNodeEvent(long atNanos, Supplier<String> sentence) {
         lines.add(new LoggedEvent(atNanos, true, sentence));
     }
 
     /** Returns the logged incidents and operator actions, without the events that the freno node itself emitted. */
-    List<String> worldEvents() {
+    List<String> clusterEvents() {
         return lines.stream()
                 .filter(line -> !line.isOfNode())
                 .map(LoggedEvent::text)

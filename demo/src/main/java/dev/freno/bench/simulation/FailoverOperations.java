@@ -16,10 +16,10 @@ final class FailoverOperations {
     private static final int CATCH_UP_ATTEMPTS = 200;
 
     private final SimulatedCluster world;
-    private final IncidentFollowUps followUps;
+    private final IncidentStepScheduler followUps;
     private final ReplicationOperations channels;
 
-    FailoverOperations(SimulatedCluster world, IncidentFollowUps followUps, ReplicationOperations channels) {
+    FailoverOperations(SimulatedCluster world, IncidentStepScheduler followUps, ReplicationOperations channels) {
         this.world = world;
         this.followUps = followUps;
         this.channels = channels;

@@ -14,18 +14,18 @@ final class IncidentGenerator {
 
     private final SimulatedCluster world;
     private final SimulatedHostDiscovery discovery;
-    private final IncidentFollowUps followUps;
+    private final IncidentStepScheduler followUps;
     private final ReplicationOperations channels;
     private final FailoverOperations failovers;
-    private final NodeIncidents operations;
+    private final FrenoNodeFaultInjector operations;
 
     IncidentGenerator(SimulatedCluster world, SimulatedHostDiscovery discovery, SimulatedFrenoNode node) {
         this.world = world;
         this.discovery = discovery;
-        this.followUps = new IncidentFollowUps(world);
+        this.followUps = new IncidentStepScheduler(world);
         this.channels = new ReplicationOperations(world, followUps);
         this.failovers = new FailoverOperations(world, followUps, channels);
-        this.operations = new NodeIncidents(world, followUps, discovery, node);
+        this.operations = new FrenoNodeFaultInjector(world, followUps, discovery, node);
         if (world.randomInt(3) == 0) {
             channels.pointReplicaToRelay(world.servers.getLast());
         }
@@ -50,7 +50,7 @@ final class IncidentGenerator {
             case 15 -> runIncident("another node leads", () -> operations.loseLeadership(millis));
             case 16 -> runIncident("a host is skipped", () -> operations.skipHostTemporarily(server, millis));
             case 17 -> runIncident("host discovery fails", () -> operations.disruptHostDiscovery(millis));
-            case 18 -> runIncident("a host is not listed", () -> operations.omitHostTemporarily(server, 2 * millis));
+            case 18 -> runIncident("a host is not listed", () -> operations.hideHostFromDiscovery(server, 2 * millis));
             case 19 -> runIncident("a server is renamed", () -> operations.changeServerAddress(server));
             case 20 -> runIncident("no job sends checks", () -> operations.pauseChecks(millis));
             case 21 -> runIncident("replication is stopped", () -> channels.stopReplication(server, millis));
@@ -84,8 +84,8 @@ final class IncidentGenerator {
         switch (world.randomInt(5)) {
             case 0, 1 -> operations.reloadWithRandomThreshold();
             case 2 -> {
-                if (server != world.primary && isAnotherReplicaListed(server)) {
-                    operations.omitHostTemporarily(server, 1_000);
+                if (server != world.primary && isAnotherReplicaInInventory(server)) {
+                    operations.hideHostFromDiscovery(server, 1_000);
                 }
             }
             case 3 -> operations.disruptHostDiscovery(1_000);
@@ -94,12 +94,12 @@ final class IncidentGenerator {
         }
     }
 
-    private boolean isAnotherReplicaListed(SimulatedServer replica) {
+    private boolean isAnotherReplicaInInventory(SimulatedServer replica) {
         return world.servers.stream()
                 .anyMatch(other -> other != replica
                         && other != world.primary
                         && other != world.underMaintenance
-                        && discovery.isListed(other));
+                        && discovery.isInInventory(other));
     }
 
     private void stallReplicaApplier(SimulatedServer server, int millis) {
@@ -164,8 +164,8 @@ final class IncidentGenerator {
                 world.failServer(underMaintenance, ServerHealth.SHUTTING_DOWN);
             }
         }
-        repairAllExcept(underMaintenance);
-        if (isPrimaryAmbiguousUntilItWrites()) {
+        repairAllServersExcept(underMaintenance);
+        if (needsWriteToIdentifyPrimary()) {
             followUps.scheduleAfter(1_500, () -> {
                 world.logEvent("the application sends one transaction to " + world.primary);
                 world.writeOnPrimary();
@@ -182,7 +182,7 @@ final class IncidentGenerator {
      * has transactions of its own. And a relay that wrote its heartbeat while the primary was down looks as if it had
      * been promoted.
      */
-    private boolean isPrimaryAmbiguousUntilItWrites() {
+    private boolean needsWriteToIdentifyPrimary() {
         boolean hasDeadSource = world.underMaintenance != null && world.primary.sourceAddress != null;
         return (hasDeadSource && !world.hasPrimaryEverWritten())
                 || world.servers.stream().anyMatch(server -> server.heartbeatDomain != null);
@@ -194,7 +194,7 @@ final class IncidentGenerator {
      */
     private @Nullable SimulatedServer chooseServerForMaintenance() {
         List<SimulatedServer> candidates = world.servers.stream()
-                .filter(server -> server != world.primary && isAnotherReplicaListed(server))
+                .filter(server -> server != world.primary && isAnotherReplicaInInventory(server))
                 .filter(server -> !server.isRunning() || server.address.equals(world.primary.sourceAddress))
                 .toList();
         return candidates.isEmpty() ? null : world.pickRandom(candidates);
@@ -203,11 +203,11 @@ final class IncidentGenerator {
     /** Brings back the server that was down for maintenance, if there is one. */
     void endMaintenance() {
         if (world.underMaintenance != null) {
-            repairAllExcept(null);
+            repairAllServersExcept(null);
         }
     }
 
-    private void repairAllExcept(@Nullable SimulatedServer underMaintenance) {
+    private void repairAllServersExcept(@Nullable SimulatedServer underMaintenance) {
         world.underMaintenance = underMaintenance;
         for (SimulatedServer server : world.servers) {
             if (server != underMaintenance) {

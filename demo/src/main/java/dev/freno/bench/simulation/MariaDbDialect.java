@@ -13,7 +13,7 @@ final class MariaDbDialect implements SimulatedDialect {
     private long highestNumber;
 
     @Override
-    public boolean sendsAllMissingTransactions() {
+    public boolean sourceFillsGtidGaps() {
         return false;
     }
 
@@ -23,7 +23,7 @@ final class MariaDbDialect implements SimulatedDialect {
     }
 
     @Override
-    public String gtidOrigin(SimulatedServer server, String domain) {
+    public String gtidPrefix(SimulatedServer server, String domain) {
         return domain + "-" + serverId(server);
     }
 
@@ -50,7 +50,7 @@ final class MariaDbDialect implements SimulatedDialect {
     public ReplicationPosition replicaPosition(SimulatedServer server) {
         ReplicationPosition position = server.cachedPosition;
         if (position == null) {
-            position = toPosition(server.lastApplied, server);
+            position = toGtidPosition(server.lastApplied, server);
             server.cachedPosition = position;
         }
         return position;
@@ -60,7 +60,7 @@ final class MariaDbDialect implements SimulatedDialect {
     public WritePosition primaryPosition(SimulatedServer server) {
         MariaDbPosition logged = server.lastLogged.equals(server.lastApplied)
                 ? (MariaDbPosition) replicaPosition(server)
-                : toPosition(server.lastLogged, server);
+                : toGtidPosition(server.lastLogged, server);
         String writer = server.sourceAddress == null ? "" : serverId(server);
         return new WritePosition(
                 new MariaDbPosition(
@@ -74,7 +74,7 @@ final class MariaDbDialect implements SimulatedDialect {
                 server.isReadOnly);
     }
 
-    private static MariaDbPosition toPosition(
+    private static MariaDbPosition toGtidPosition(
             Map<String, SimulatedTransaction> lastOfEachDomain, SimulatedServer server) {
         StringBuilder text = new StringBuilder();
         for (SimulatedTransaction last : lastOfEachDomain.values()) {

@@ -11,7 +11,7 @@ final class MySqlDialect implements SimulatedDialect {
     }
 
     @Override
-    public String gtidOrigin(SimulatedServer server, String domain) {
+    public String gtidPrefix(SimulatedServer server, String domain) {
         return serverId(server);
     }
 

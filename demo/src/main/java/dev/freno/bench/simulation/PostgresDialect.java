@@ -32,7 +32,7 @@ final class PostgresDialect implements SimulatedDialect {
     }
 
     @Override
-    public String gtidOrigin(SimulatedServer server, String domain) {
+    public String gtidPrefix(SimulatedServer server, String domain) {
         return "";
     }
 

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** Simulates what operators do to replication channels: stop them, set up relays, and point replicas to the primary. */
 final class ReplicationOperations {
     private final SimulatedCluster world;
-    private final IncidentFollowUps followUps;
+    private final IncidentStepScheduler followUps;
 
-    ReplicationOperations(SimulatedCluster world, IncidentFollowUps followUps) {
+    ReplicationOperations(SimulatedCluster world, IncidentStepScheduler followUps) {
         this.world = world;
         this.followUps = followUps;
     }
@@ -114,13 +114,13 @@ final class ReplicationOperations {
             world.logEvent(server + " replicates from " + primary);
         } else {
             world.logEvent(server + " is rebuilt from " + primary);
-            server.rebuildFrom(primary);
+            server.restoreFromBackupOf(primary);
         }
         world.setReplicationSource(server, primary);
     }
 
     private boolean shouldReplicaStayWritable(SimulatedServer replica) {
-        return replica.heartbeatDomain != null || (world.isPassiveWritable && replica == world.passivePrimary());
+        return replica.heartbeatDomain != null || (world.isPassiveWritable && replica == world.passiveCoPrimary());
     }
 
     /**
@@ -157,10 +157,10 @@ final class ReplicationOperations {
                 pointToPrimary(replica);
             }
         }
-        SimulatedServer passive = world.passivePrimary();
+        SimulatedServer passive = world.passiveCoPrimary();
         if (passive != null) {
             if (passive.isRunning() && !world.dialect.canReplicate(primary, passive)) {
-                passive.rebuildFrom(primary);
+                passive.restoreFromBackupOf(primary);
             }
             world.setReplicationSource(primary, passive);
         }

@@ -134,7 +134,7 @@ final class SimulatedCluster {
     }
 
     void logEvent(String sentence) {
-        events.addWorldEvent(scheduler.nowNanos(), sentence);
+        events.addClusterEvent(scheduler.nowNanos(), sentence);
     }
 
     private void addSecondCluster() {
@@ -185,7 +185,7 @@ final class SimulatedCluster {
     /** Returns whether the primary has any transaction with its own {@code server_uuid} or {@code server_id}. */
     boolean hasPrimaryEverWritten() {
         return primary.log.stream()
-                .anyMatch(write -> write.writer().equals(dialect.gtidOrigin(primary, write.domain())));
+                .anyMatch(write -> write.writer().equals(dialect.gtidPrefix(primary, write.domain())));
     }
 
     /** Commits an errant transaction on a replica despite {@code read_only}, as {@code ANALYZE TABLE} does. */
@@ -206,7 +206,7 @@ final class SimulatedCluster {
     }
 
     private void commit(SimulatedServer server, String domain, boolean isLocal) {
-        String writer = dialect.gtidOrigin(server, domain);
+        String writer = dialect.gtidPrefix(server, domain);
         long number = dialect.nextSequenceNumber(server, domain);
         server.commit(new SimulatedTransaction(writes++, domain, writer, number, scheduler.nowNanos(), isLocal));
     }
@@ -258,7 +258,7 @@ final class SimulatedCluster {
     }
 
     /** Returns the server of the master-master pair that is not the primary; null if there is no such pair. */
-    @Nullable SimulatedServer passivePrimary() {
+    @Nullable SimulatedServer passiveCoPrimary() {
         return hasMasterMasterPair ? servers.get(primary == servers.getFirst() ? 1 : 0) : null;
     }
 
@@ -299,7 +299,7 @@ final class SimulatedCluster {
      * MariaDB, an errant transaction may never be delivered.
      */
     boolean willTransactionReachAllReplicas(SimulatedTransaction write) {
-        return !write.isLocal() || dialect.sendsAllMissingTransactions();
+        return !write.isLocal() || dialect.sourceFillsGtidGaps();
     }
 
     /**

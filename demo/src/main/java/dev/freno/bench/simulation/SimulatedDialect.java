@@ -25,7 +25,7 @@ interface SimulatedDialect {
      * Returns whether a replication source sends every transaction that a replica lacks. MariaDB sends only those after
      * the replica's last GTID, so an old errant transaction of a promoted server never reaches the other replicas.
      */
-    default boolean sendsAllMissingTransactions() {
+    default boolean sourceFillsGtidGaps() {
         return true;
     }
 
@@ -39,11 +39,11 @@ interface SimulatedDialect {
      * Returns the GTID without its sequence number for the transactions that a server commits: MySQL's
      * {@code server_uuid}, or MariaDB's domain and {@code server_id}.
      */
-    String gtidOrigin(SimulatedServer server, String domain);
+    String gtidPrefix(SimulatedServer server, String domain);
 
     /** Returns the sequence number for the next transaction that a server commits. */
     default long nextSequenceNumber(SimulatedServer server, String domain) {
-        return server.ranges.highestSequenceNumber(gtidOrigin(server, domain)) + 1;
+        return server.ranges.highestSequenceNumber(gtidPrefix(server, domain)) + 1;
     }
 
     /**

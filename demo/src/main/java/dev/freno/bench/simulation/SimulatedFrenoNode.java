@@ -8,7 +8,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -28,17 +28,17 @@ import dev.freno.server.group.MemberStatus;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostInventory;
-import dev.freno.server.stores.GroupChangeDispatcher;
+import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
-import dev.freno.server.stores.probe.HostCheckObserver;
+import dev.freno.server.stores.probe.HttpCheckCounters;
+import dev.freno.server.stores.probe.ManualProbeScheduler;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ServerSettings.LagMethod;
-import dev.freno.server.stores.probe.SteppedProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
 import java.net.InetAddress;
@@ -71,13 +71,13 @@ final class SimulatedFrenoNode implements AutoCloseable {
     private double configuredThreshold;
     private boolean isLeading = true;
     private Rules rules = Rules.NONE;
-    private NodeProcess process;
+    private InMemoryState process;
 
     /** Whether the simulated jobs currently send checks to this freno node. */
     boolean receivesChecks = true;
 
     /** The randomly chosen configuration of the simulated store. */
-    record StoreSettings(double threshold, LagMethod lag, ProbeSettings probe, DormancySettings dormancy) {
+    record StoreSettings(double threshold, LagMethod lag, ProbeSettings probe, IdleStoreSettings dormancy) {
         static final double SMALLEST_THRESHOLD = 0.2;
 
         static StoreSettings random(SimulatedCluster world) {
@@ -91,7 +91,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
                             Duration.ZERO,
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(sleeps ? 3 : 0)),
-                    new DormancySettings(Duration.ofSeconds(2), DormancySettings.WAKE_LIMIT, false));
+                    new IdleStoreSettings(Duration.ofSeconds(2), IdleStoreSettings.WAKE_LIMIT, false));
         }
 
         static double randomThreshold(SimulatedCluster world) {
@@ -100,9 +100,9 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     /** The in-memory state of the freno node, which a simulated restart discards. */
-    private final class NodeProcess {
+    private final class InMemoryState {
         final StoreRegistry stores = new StoreRegistry(Set.of(key.type()), List.of());
-        final GroupChangeDispatcher group = new GroupChangeDispatcher(SimulatedFrenoNode.this::logEvent, moments);
+        final NodeGroupEventDispatcher group = new NodeGroupEventDispatcher(SimulatedFrenoNode.this::logEvent, moments);
         final Checker checker = new Checker(stores, new SingleNodeGroup(), moments, random);
         final HostInventory inventory;
         final RunningStores running;
@@ -118,7 +118,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
 
         boolean wasLeading;
 
-        NodeProcess() {
+        InMemoryState() {
             SimulatedExecutor storeThread = new SimulatedExecutor(world.scheduler, false);
             inventory = new HostInventory(
                     SimulatedFrenoNode.this::logEvent,
@@ -126,13 +126,13 @@ final class SimulatedFrenoNode implements AutoCloseable {
                     random,
                     new BackgroundWorker("inventory", moments, new SimulatedExecutor(world.scheduler, false)),
                     new SimulatedExecutor(world.scheduler, true));
-            running = new RunningStores(new RunningStores.Services(
+            running = new RunningStores(new RunningStores.StoreDependencies(
                     stores,
                     settings.dormancy(),
                     inventory,
                     source -> discovery,
                     group,
-                    new RunningStore.Services(
+                    new RunningStore.SharedServices(
                             new SimulatedProbeThreads(moments),
                             ProbeObserver.NONE,
                             new NoOpHostCheckObserver(),
@@ -171,17 +171,17 @@ final class SimulatedFrenoNode implements AutoCloseable {
         this.moments =
                 () -> new Moment(world.scheduler.nowNanos(), world.scheduler.nowNanos() / SimulatedCluster.MILLI);
         this.key = new StoreKey(world.dialect.storeType(), NAME);
-        this.request = CheckRequest.writeCheck("job", key.type(), NAME);
-        this.freshnessNanos = settings.probe().defaultFreshness(true).toNanos();
+        this.request = CheckRequest.forWriteCheck("job", key.type(), NAME);
+        this.freshnessNanos = settings.probe().defaultMaxReadingAge(true).toNanos();
         this.configuredThreshold = settings.threshold();
-        this.process = new NodeProcess();
+        this.process = new InMemoryState();
     }
 
     private StoreConfig storeConfig() {
         MetricSpec lag = new MetricSpec(
                 "lag", configuredThreshold, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.REPLICAS);
         return new StoreConfig(
-                new StoreSpec(key, List.of(lag), IgnoreRules.NONE),
+                new StoreSpec(key, List.of(lag), HostIgnoreRules.NONE),
                 new SimulatedNetwork(
                         world, random, settings.lag(), settings.probe().deadline()),
                 settings.probe(),
@@ -191,14 +191,14 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     private void logEvent(Event event) {
-        world.events.addNodeEvent(world.scheduler.nowNanos(), event::text);
+        world.events.addFrenoNodeEvent(world.scheduler.nowNanos(), event::text);
     }
 
     /**
      * Returns for how long a reading stays valid, which is also how long freno waits for the first reading of a new
      * host.
      */
-    long maxReadingAgeNanos() {
+    long maxMetricAgeNanos() {
         return freshnessNanos;
     }
 
@@ -210,7 +210,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
     void restart() {
         close();
         discovery.onNodeRestart();
-        process = new NodeProcess();
+        process = new InMemoryState();
     }
 
     boolean isLeader() {
@@ -242,7 +242,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     private RuleOrigin ruleOrigin() {
-        return RuleOrigin.ofTime(moments.now().epochMillis());
+        return RuleOrigin.ofTimestampOnly(moments.now().epochMillis());
     }
 
     private void applyRuleCommand(RuleCommand command) {
@@ -273,7 +273,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
      * Sends a check like {@link #check}. To save time, returns null instead if the previous check was refused and the
      * store's state is unchanged, because that check would be refused again.
      */
-    @Nullable CheckVerdict checkUnlessStillRefused() {
+    @Nullable CheckVerdict checkUnlessRefusalIsCached() {
         LiveStore served = process.stores.findStore(key);
         StoreState state = served == null ? null : served.state();
         if (state != null && state.equals(process.refusedState) && isLeading == process.wasLeading) {
@@ -322,13 +322,13 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     /** Runs the probe loops in simulated time. */
-    private final class SimulatedProbeThreads extends SteppedProbeThreads {
+    private final class SimulatedProbeThreads extends ManualProbeScheduler {
         SimulatedProbeThreads(TimeSource moments) {
             super(moments);
         }
 
         @Override
-        protected void registerLoop(SteppedLoop loop) {
+        protected void registerLoop(ManualProbeLoop loop) {
             world.scheduler.addRepeatingTask(new SimulationScheduler.RepeatingTask() {
                 @Override
                 public long dueNanos() {
@@ -362,7 +362,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<CommandResult> submit(RuleCommand command) {
+        public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
             throw new UnsupportedOperationException();
         }
 
@@ -384,7 +384,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     /** An observer that counts nothing, because the simulated store has no HTTP checks of hosts. */
-    private static final class NoOpHostCheckObserver implements HostCheckObserver {
+    private static final class NoOpHostCheckObserver implements HttpCheckCounters {
         @Override
         public void countAnswered(int status) {}
 

@@ -75,11 +75,11 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
     }
 
     /** Returns whether the simulated proxy lists the server while no incident affects the proxy. */
-    boolean isListed(SimulatedServer server) {
+    boolean isInInventory(SimulatedServer server) {
         return server != neverListed;
     }
 
-    void retireAddress(InstanceKey address) {
+    void markAddressObsolete(InstanceKey address) {
         retiredAddresses.add(address);
     }
 
@@ -136,7 +136,7 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
         Set<InstanceKey> removed = new HashSet<>(world.isRepaired ? retiredAddresses : Set.of());
         world.secondCluster.forEach(server -> hosts.add(server.address));
         for (SimulatedServer server : world.servers) {
-            if (!isListed(server)) {
+            if (!isInInventory(server)) {
                 continue;
             }
             DiscoveredHost last = listings.get(server);

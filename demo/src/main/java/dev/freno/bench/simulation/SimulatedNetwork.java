@@ -5,8 +5,8 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -59,7 +59,8 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
         }
         SimulatedSession session = new SimulatedSession(server);
         boolean isGreeted = session.sendProbe(() -> true);
-        while (!isGreeted && LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean()) {
+        while (!isGreeted
+                && TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean()) {
             isGreeted = session.sendProbe(() -> true);
         }
         if (!isGreeted) {
@@ -112,7 +113,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
         }
 
         @Override
-        public WritePosition readLatestWrite() throws ServerException {
+        public WritePosition readPrimaryWritePosition() throws ServerException {
             return Objects.requireNonNull(runProbe(
                     () -> isShuttingDown() ? WritePosition.failed(SHUTDOWN) : world.dialect.primaryPosition(server)));
         }

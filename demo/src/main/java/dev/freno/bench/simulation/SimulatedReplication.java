@@ -49,7 +49,7 @@ final class SimulatedReplication {
         if (replica == world.primary) {
             world.recordTransactionOnPrimary(write);
         }
-        replica.applyReplicated(write);
+        replica.applyReplicatedTransaction(write);
     }
 
     private @Nullable SimulatedServer tryConnectToSource(SimulatedServer replica) {

@@ -156,21 +156,21 @@ final class SimulatedServer {
 
     /** Commits a transaction that a client has sent to this server. */
     void commit(SimulatedTransaction write) {
-        appendToLog(write);
+        appendToTransactionLog(write);
         if (!write.isLocal()) {
             lastApplied.put(write.domain(), write);
         }
     }
 
     /** Applies a replicated transaction, unless the server has executed it before. */
-    void applyReplicated(SimulatedTransaction write) {
+    void applyReplicatedTransaction(SimulatedTransaction write) {
         if (!hasExecutedTransaction(write)) {
-            appendToLog(write);
+            appendToTransactionLog(write);
             lastApplied.put(write.domain(), write);
         }
     }
 
-    private void appendToLog(SimulatedTransaction write) {
+    private void appendToTransactionLog(SimulatedTransaction write) {
         executed.set(write.index());
         log.add(write);
         ranges.add(write.writer(), write.number());
@@ -179,14 +179,14 @@ final class SimulatedServer {
     }
 
     /** Replaces all data of this server with a backup of another server. */
-    void rebuildFrom(SimulatedServer original) {
+    void restoreFromBackupOf(SimulatedServer original) {
         log = new ArrayList<>();
         executed = new BitSet();
         ranges = new ExecutedGtidRanges();
         lastLogged = new TreeMap<>();
         lastApplied = new TreeMap<>();
         cachedPosition = null;
-        original.log.forEach(this::applyReplicated);
+        original.log.forEach(this::applyReplicatedTransaction);
         timeline = original.timeline;
         verifiedPrefix = 0;
         restartWithNewUuid();
@@ -203,7 +203,7 @@ final class SimulatedServer {
      * {@code auto.cnf}.
      */
     void cloneDiskOf(SimulatedServer original) {
-        rebuildFrom(original);
+        restoreFromBackupOf(original);
         uuid = original.uuid;
     }
 

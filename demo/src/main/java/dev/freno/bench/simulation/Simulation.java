@@ -23,8 +23,8 @@ public final class Simulation implements AutoCloseable {
     private final AtomicLong next;
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
-    private final AtomicReference<@Nullable WrongAnswer> failure = new AtomicReference<>();
-    private final NeedlessRefusalStats needless = new NeedlessRefusalStats();
+    private final AtomicReference<@Nullable WrongCheckResponse> failure = new AtomicReference<>();
+    private final FalseThrottlingStats needless = new FalseThrottlingStats();
     private final double strictness;
 
     /**
@@ -33,7 +33,7 @@ public final class Simulation implements AutoCloseable {
      * @param seed the seed that reproduces the run
      * @param events the events of the run, one on each line
      */
-    public record WrongAnswer(long seed, String what, String events) {}
+    public record WrongCheckResponse(long seed, String what, String events) {}
 
     /** @param seed the seed of the first simulation run; each further run uses the next number */
     public Simulation(long seed) {
@@ -52,7 +52,7 @@ public final class Simulation implements AutoCloseable {
     }
 
     /** Returns how often freno refused a check while a replica truly lagged by more than the threshold. */
-    public long correctRefusals() {
+    public long correctlyRefusedCheckCount() {
         return refusals.get();
     }
 
@@ -71,7 +71,7 @@ public final class Simulation implements AutoCloseable {
      *
      * @return the first wrong answer; null if there was none
      */
-    public @Nullable WrongAnswer run(long histories, Duration limit) throws InterruptedException {
+    public @Nullable WrongCheckResponse run(long histories, Duration limit) throws InterruptedException {
         long end = next.get() + histories;
         long endNanos = System.nanoTime() + limit.toNanos();
         Callable<Void> series = () -> {
@@ -103,7 +103,8 @@ public final class Simulation implements AutoCloseable {
         if (result.wrongAnswer() != null) {
             failure.compareAndSet(
                     null,
-                    new WrongAnswer(seed, result.wrongAnswer(), result.events().toString()));
+                    new WrongCheckResponse(
+                            seed, result.wrongAnswer(), result.events().toString()));
         }
     }
 

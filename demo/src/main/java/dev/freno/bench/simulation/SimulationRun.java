@@ -33,7 +33,7 @@ final class SimulationRun {
      * @param refusals how often freno correctly refused a check because of replication lag
      */
     record RunOutcome(
-            @Nullable String wrongAnswer, int refusals, NeedlessRefusalStats needlessRefusals, EventLog events) {}
+            @Nullable String wrongAnswer, int refusals, FalseThrottlingStats needlessRefusals, EventLog events) {}
 
     private SimulationRun(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
         SplittableRandom worldRandom = new SplittableRandom(worldSeed);
@@ -47,7 +47,7 @@ final class SimulationRun {
         incidents = new IncidentGenerator(world, discovery, node);
         oracle = new CheckResponseVerifier(world, discovery, node, strictness);
         roundsLeft = 1 + world.randomInt(2);
-        scheduler.setBeforeEachStep(oracle::verifyAnswer);
+        scheduler.setPreStepHook(oracle::verifyAnswer);
         sendChecksPeriodically();
         scheduler.scheduleAfter(CheckResponseVerifier.RECOVERY_NANOS, this::startHealthyPeriod);
     }
@@ -81,7 +81,7 @@ final class SimulationRun {
     }
 
     private void startHealthyPeriod() {
-        oracle.startExpectingAllowed();
+        oracle.beginHealthyPeriod();
         for (int left = world.randomInt(3); left > 0; left--) {
             scheduler.scheduleAfter(world.randomInt(500) * SimulatedCluster.MILLI, incidents::startHarmlessEvent);
         }
@@ -89,7 +89,7 @@ final class SimulationRun {
     }
 
     private void startIncidentRound() {
-        oracle.stopExpectingAllowed();
+        oracle.endHealthyPeriod();
         if (roundsLeft == 0) {
             node.close();
             scheduler.stop();

@@ -119,7 +119,7 @@ final class SimulationScheduler {
     }
 
     /** Sets a task that runs before each step, when the clock has advanced but nothing else has changed yet. */
-    void setBeforeEachStep(Runnable task) {
+    void setPreStepHook(Runnable task) {
         beforeEach = task;
     }
 
@@ -212,7 +212,7 @@ final class SimulationScheduler {
             runAssignedTask(self);
         }
         while (true) {
-            ScheduledStep next = takeNextStep();
+            ScheduledStep next = dequeueNextStep();
             if (next == own && own != null) {
                 return;
             }
@@ -273,7 +273,7 @@ final class SimulationScheduler {
         isOver = true;
     }
 
-    private @Nullable ScheduledStep takeNextStep() {
+    private @Nullable ScheduledStep dequeueNextStep() {
         while (true) {
             if (isOver) {
                 frozenUntilNanos = 0;

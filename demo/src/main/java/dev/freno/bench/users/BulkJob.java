@@ -10,18 +10,18 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A background job that updates its table chunk by chunk in an endless loop, until the job is stopped. */
 final class BulkJob {
-    private final BenchPrimary primary;
-    private final JobPacing.Pause pause;
+    private final LatencyBenchDatabase primary;
+    private final JobPacing.PauseBeforeChunk pause;
     private final AtomicLong rows = new AtomicLong();
     private final FutureTask<Void> work = new FutureTask<>(this::updateChunks, null);
     private final Thread thread = Thread.ofPlatform().daemon().name("job").unstarted(work);
 
-    private BulkJob(BenchPrimary primary, JobPacing.Pause pause) {
+    private BulkJob(LatencyBenchDatabase primary, JobPacing.PauseBeforeChunk pause) {
         this.primary = primary;
         this.pause = pause;
     }
 
-    static BulkJob start(BenchPrimary primary, JobPacing.Pause pause) {
+    static BulkJob start(LatencyBenchDatabase primary, JobPacing.PauseBeforeChunk pause) {
         BulkJob job = new BulkJob(primary, pause);
         job.thread.start();
         return job;
@@ -32,7 +32,9 @@ final class BulkJob {
                 PreparedStatement change =
                         connection.prepareStatement("update bench.old_rows set changes = changes + 1 where part = ?")) {
             Duration lastChunk = Duration.ZERO;
-            for (int part = 0; !Thread.currentThread().isInterrupted(); part = (part + 1) % BenchPrimary.PARTS) {
+            for (int part = 0;
+                    !Thread.currentThread().isInterrupted();
+                    part = (part + 1) % LatencyBenchDatabase.PARTS) {
                 pause.awaitNextChunk(lastChunk);
                 long begin = System.nanoTime();
                 change.setInt(1, part);

@@ -24,7 +24,7 @@ final class BusySessionMonitor implements AutoCloseable {
     private volatile double average;
     private volatile boolean running = true;
 
-    BusySessionMonitor(BenchPrimary primary) throws SQLException {
+    BusySessionMonitor(LatencyBenchDatabase primary) throws SQLException {
         connection = primary.connect();
         query = primary.busySessionsQuery();
         thread.start();

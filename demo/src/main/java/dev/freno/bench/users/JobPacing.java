@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param name the label in tables and charts
  * @param pause the wait before each chunk
  */
-public record JobPacing(String name, PacingKind kind, Pause pause) {
+public record JobPacing(String name, PacingKind kind, PauseBeforeChunk pause) {
     /** The benchmark's baseline, in which no bulk job runs. Every pacing strategy is compared with it. */
     public static final JobPacing NO_JOB = new JobPacing("no job", PacingKind.NO_JOB, _ -> {});
 
@@ -24,7 +24,7 @@ public record JobPacing(String name, PacingKind kind, Pause pause) {
 
     /** Blocks until the bulk job may start its next chunk. */
     @FunctionalInterface
-    public interface Pause {
+    public interface PauseBeforeChunk {
         void awaitNextChunk(Duration lastChunk) throws InterruptedException;
     }
 

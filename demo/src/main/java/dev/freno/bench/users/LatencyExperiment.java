@@ -19,7 +19,7 @@ import java.util.concurrent.FutureTask;
 public final class LatencyExperiment implements AutoCloseable {
     private static final Duration LAG_INTERVAL = Duration.ofMillis(100);
 
-    private final BenchPrimary primary;
+    private final LatencyBenchDatabase primary;
     private final LoadScenario scenario;
     private final Duration time;
     private final SimulatedUsers users;
@@ -30,7 +30,7 @@ public final class LatencyExperiment implements AutoCloseable {
      *
      * @param time the duration of each run
      */
-    public LatencyExperiment(BenchPrimary primary, LoadScenario scenario, Duration time) throws SQLException {
+    public LatencyExperiment(LatencyBenchDatabase primary, LoadScenario scenario, Duration time) throws SQLException {
         this.primary = primary;
         this.scenario = scenario;
         this.time = time;
@@ -47,7 +47,7 @@ public final class LatencyExperiment implements AutoCloseable {
      * Returns a pacing strategy that pauses the bulk job while more than this many database sessions are busy,
      * including the job's own session.
      */
-    public JobPacing paceByBusySessions(double sessions) {
+    public JobPacing throttleOnActiveSessions(double sessions) {
         return new JobPacing(
                 String.format(Locale.ROOT, "busy ≤ %.2f", sessions),
                 JobPacing.PacingKind.BUSY,

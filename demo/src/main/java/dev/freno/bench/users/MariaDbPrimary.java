@@ -14,7 +14,7 @@ import java.time.Duration;
  * A MariaDB primary for the latency benchmark. The redo log is large enough to postpone flushing dirty pages, and
  * commits do not wait for the disk.
  */
-public final class MariaDbPrimary extends BenchPrimary {
+public final class MariaDbPrimary extends LatencyBenchDatabase {
     private static final double SLOW = 0.2;
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
 
@@ -30,7 +30,7 @@ public final class MariaDbPrimary extends BenchPrimary {
                 .withSetting("innodb-buffer-pool-size", "512M")
                 .withSetting("innodb-log-file-size", "2G")
                 .withSetting("max-binlog-size", "1G"));
-        lab.heartbeat().setInterval(HEARTBEAT);
+        lab.heartbeatWriter().setInterval(HEARTBEAT);
         MariaDbPrimary primary = new MariaDbPrimary(lab);
         primary.createTables(scenario);
         return primary;
@@ -50,7 +50,7 @@ public final class MariaDbPrimary extends BenchPrimary {
     @Override
     public String storesJson() {
         return lab.replicas().isEmpty()
-                ? StoresConfigJson.singleStoreSection(
+                ? StoresConfigJson.jsonForSingleStore(
                         "MySQL",
                         lab.probeUser(),
                         "\"MetricQuery\": \"threads-running\", \"ThrottleThreshold\": 40, ",

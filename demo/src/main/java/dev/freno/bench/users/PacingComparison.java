@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class PacingComparison {
     private final ScenarioResults results;
 
-    private record FixedSleepPoint(double rows, double latency) {}
+    private record FixedSleepMeasurement(double rows, double latency) {}
 
     public PacingComparison(ScenarioResults results) {
         this.results = results;
@@ -30,28 +30,28 @@ public final class PacingComparison {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < results.runs(pacing).size(); round++) {
             double rows = results.runs(pacing).get(round).rowsPerSecond();
-            ratios.add(results.latencyRatio(pacing, round, LatencyRunResult::p95)
+            ratios.add(results.latencyRatioToBaseline(pacing, round, LatencyRunResult::p95)
                     / interpolateFixedSleepLatency(rows, round));
         }
         return new Percentiles(ratios);
     }
 
     private double interpolateFixedSleepLatency(double rows, int round) {
-        List<FixedSleepPoint> sleeps = Stream.concat(
-                        Stream.of(new FixedSleepPoint(0, 1)),
-                        results.pacingsExceptBaseline().stream()
+        List<FixedSleepMeasurement> sleeps = Stream.concat(
+                        Stream.of(new FixedSleepMeasurement(0, 1)),
+                        results.strategiesExceptBaseline().stream()
                                 .filter(pacing -> pacing.kind() == JobPacing.PacingKind.FIXED_SLEEP)
-                                .map(pacing -> new FixedSleepPoint(
+                                .map(pacing -> new FixedSleepMeasurement(
                                         results.runs(pacing).get(round).rowsPerSecond(),
-                                        results.latencyRatio(pacing, round, LatencyRunResult::p95))))
-                .sorted(Comparator.comparingDouble(FixedSleepPoint::rows))
+                                        results.latencyRatioToBaseline(pacing, round, LatencyRunResult::p95))))
+                .sorted(Comparator.comparingDouble(FixedSleepMeasurement::rows))
                 .toList();
         int next = 1;
         while (next < sleeps.size() - 1 && sleeps.get(next).rows < rows) {
             next++;
         }
-        FixedSleepPoint slower = sleeps.get(next - 1);
-        FixedSleepPoint faster = sleeps.get(next);
+        FixedSleepMeasurement slower = sleeps.get(next - 1);
+        FixedSleepMeasurement faster = sleeps.get(next);
         double share = rows < faster.rows ? (rows - slower.rows) / (faster.rows - slower.rows) : 1;
         return slower.latency + share * (faster.latency - slower.latency);
     }
@@ -61,7 +61,7 @@ public final class PacingComparison {
      * would have paced the bulk job better.
      */
     List<String> formatReportLines() {
-        return busySessionPacings()
+        return strategiesUsingActiveSessions()
                 .map(pacing -> pacing + ": " + TextReport.formatQuartiles("%.2f", latencyRelativeToFixedSleep(pacing))
                         + ", so " + describeComparison(pacing))
                 .toList();
@@ -76,13 +76,13 @@ public final class PacingComparison {
                 A metric `busy` is worth having only if no fixed sleep is better in both directions, rows a second and
                 users' latency, when the users' load changes. Here,
                 """
-                + busySessionPacings()
+                + strategiesUsingActiveSessions()
                         .map(pacing -> "  for " + pacing + ", " + describeComparison(pacing))
                         .collect(Collectors.joining("\n"));
     }
 
-    private Stream<JobPacing> busySessionPacings() {
-        return results.pacingsExceptBaseline().stream().filter(pacing -> pacing.kind() == JobPacing.PacingKind.BUSY);
+    private Stream<JobPacing> strategiesUsingActiveSessions() {
+        return results.strategiesExceptBaseline().stream().filter(pacing -> pacing.kind() == JobPacing.PacingKind.BUSY);
     }
 
     private String describeComparison(JobPacing pacing) {

@@ -12,7 +12,7 @@ import java.time.Duration;
  * A PostgreSQL primary for the latency benchmark. No checkpoint or autovacuum runs during a measurement, and commits do
  * not wait for the disk.
  */
-public final class PostgresPrimary extends BenchPrimary {
+public final class PostgresPrimary extends LatencyBenchDatabase {
     private static final double SLOW = 0.05;
 
     private final PostgresCluster lab;
@@ -58,7 +58,7 @@ public final class PostgresPrimary extends BenchPrimary {
 
     @Override
     public String storesJson() {
-        return StoresConfigJson.singleStoreSection("PostgreSQL", lab.probeUser(), "", lab.servers());
+        return StoresConfigJson.jsonForSingleStore("PostgreSQL", lab.probeUser(), "", lab.servers());
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class ScenarioResults {
     }
 
     /** Returns all pacing strategies of the benchmark, except the baseline that runs no bulk job. */
-    List<JobPacing> pacingsExceptBaseline() {
+    List<JobPacing> strategiesExceptBaseline() {
         return runs.keySet().stream()
                 .filter(pacing -> pacing.kind() != JobPacing.PacingKind.NO_JOB)
                 .toList();
@@ -45,30 +45,30 @@ public final class ScenarioResults {
     }
 
     /** Returns how many processors were used by unrelated programs, with one value per run. */
-    Percentiles otherProgramsCpu() {
+    Percentiles cpuUsageOfOtherProcesses() {
         return Percentiles.of(
                 runs.values().stream().flatMap(List::stream).toList(), LatencyRunResult::otherProgramsCpu);
     }
 
     /** Returns, for each round, the users' latency under this pacing divided by their latency without a bulk job. */
-    Percentiles latencyRatios(JobPacing pacing, ToDoubleFunction<LatencyRunResult> latency) {
+    Percentiles latencyRatiosToBaseline(JobPacing pacing, ToDoubleFunction<LatencyRunResult> latency) {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < runs(pacing).size(); round++) {
-            ratios.add(latencyRatio(pacing, round, latency));
+            ratios.add(latencyRatioToBaseline(pacing, round, latency));
         }
         return new Percentiles(ratios);
     }
 
-    double latencyRatio(JobPacing pacing, int round, ToDoubleFunction<LatencyRunResult> latency) {
+    double latencyRatioToBaseline(JobPacing pacing, int round, ToDoubleFunction<LatencyRunResult> latency) {
         return latency.applyAsDouble(runs(pacing).get(round))
                 / latency.applyAsDouble(runs(JobPacing.NO_JOB).get(round));
     }
 
     /** Returns a chart point for each pacing, except for the baseline that runs no bulk job. */
     List<ChartPoint> chartPoints() {
-        return pacingsExceptBaseline().stream()
+        return strategiesExceptBaseline().stream()
                 .map(pacing -> {
-                    Percentiles latencies = latencyRatios(pacing, LatencyRunResult::p95);
+                    Percentiles latencies = latencyRatiosToBaseline(pacing, LatencyRunResult::p95);
                     double rows = percentilesOf(pacing, LatencyRunResult::rowsPerSecond)
                             .median();
                     return new ChartPoint(

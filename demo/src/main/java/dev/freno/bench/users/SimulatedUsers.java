@@ -31,7 +31,7 @@ final class SimulatedUsers implements AutoCloseable {
 
     private record Session(Connection connection, PreparedStatement read, PreparedStatement change)
             implements OpenLoopLoad.Transaction {
-        static Session open(BenchPrimary primary) throws SQLException {
+        static Session open(LatencyBenchDatabase primary) throws SQLException {
             Connection connection = primary.connect();
             connection.setAutoCommit(false);
             return new Session(
@@ -42,7 +42,7 @@ final class SimulatedUsers implements AutoCloseable {
 
         @Override
         public void run() throws SQLException {
-            int account = ThreadLocalRandom.current().nextInt(ROWS_READ, BenchPrimary.ACCOUNTS);
+            int account = ThreadLocalRandom.current().nextInt(ROWS_READ, LatencyBenchDatabase.ACCOUNTS);
             read.setInt(1, account - ROWS_READ);
             read.setInt(2, account);
             try (ResultSet row = read.executeQuery()) {
@@ -54,7 +54,7 @@ final class SimulatedUsers implements AutoCloseable {
         }
     }
 
-    SimulatedUsers(BenchPrimary primary) throws SQLException {
+    SimulatedUsers(LatencyBenchDatabase primary) throws SQLException {
         for (int i = 0; i < CONNECTIONS; i++) {
             sessions.add(Session.open(primary));
         }

@@ -29,7 +29,7 @@ public final class TextReport {
                 "",
                 "| | between chunks | rows/s | p50 | p95 | p99 | busy sessions | replica behind |",
                 "|---|---|---|---|---|---|---|---|"));
-        List<JobPacing> jobs = results.pacingsExceptBaseline();
+        List<JobPacing> jobs = results.strategiesExceptBaseline();
         for (int i = 0; i < jobs.size(); i++) {
             JobPacing pacing = jobs.get(i);
             lines.add(String.format(
@@ -47,7 +47,7 @@ public final class TextReport {
         }
         lines.add("");
         lines.add("Medians, and in parentheses the middle half of the rounds. Meanwhile, other programs used "
-                + formatQuartiles("%.1f", results.otherProgramsCpu()) + " processors.");
+                + formatQuartiles("%.1f", results.cpuUsageOfOtherProcesses()) + " processors.");
         lines.add("Rows a second across, users' p95 up:");
         lines.add("");
         lines.addAll(TextChart.renderLines(results.chartPoints()));
@@ -58,7 +58,7 @@ public final class TextReport {
     }
 
     private String formatLatencyRatio(JobPacing pacing, ToDoubleFunction<LatencyRunResult> latency) {
-        return formatQuartiles("%.2f", results.latencyRatios(pacing, latency));
+        return formatQuartiles("%.2f", results.latencyRatiosToBaseline(pacing, latency));
     }
 
     /** Formats a sample as its median, followed by the interquartile range in parentheses. */

@@ -27,12 +27,12 @@ class BusyDatabaseOracleIT {
     }
 
     static void runJobs(DatabaseProduct kind, int jobs) throws SQLException {
-        try (ChangeOracle oracle = new ChangeOracle(kind, Path.of(System.getProperty("mysql.root", "/")))) {
+        try (BulkJobFuzzer oracle = new BulkJobFuzzer(kind, Path.of(System.getProperty("mysql.root", "/")))) {
             List<String> violations = new ArrayList<>();
             for (long seed : LongStream.concat(
                             LongStream.rangeClosed(1, jobs), LongStream.of(SEED_OF_A_FALSE_CONDITION))
                     .toArray()) {
-                ChangeOracle.Result result = oracle.run(seed);
+                BulkJobFuzzer.TestCaseResult result = oracle.run(seed);
                 if (result.isViolation()) {
                     violations.add(result.caseLog());
                 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class FaultSuiteTest {
     @Test
     void differences_whenEveryStateIsPossible_areNone() {
-        assertThat(FaultSuite.findUnexplainedRules(
+        assertThat(FaultSuite.findUnexpectedThrottleRules(
                         Map.of("a", 1.0, "c", 0.0),
                         Map.of(
                                 "a",
@@ -23,7 +23,8 @@ class FaultSuiteTest {
 
     @Test
     void differences_nameLostRulesAndThoseThatAreBack() {
-        assertThat(FaultSuite.findUnexplainedRules(Map.of("back", 1.0), Map.of("lost", Set.of(RequestKind.DENY))))
+        assertThat(FaultSuite.findUnexpectedThrottleRules(
+                        Map.of("back", 1.0), Map.of("lost", Set.of(RequestKind.DENY))))
                 .containsExactly("back", "lost");
     }
 }

@@ -2,7 +2,7 @@ package dev.freno.bench.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.bench.BuiltFreno;
+import dev.freno.bench.FrenoCommandLines;
 import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class FaultsIT {
 
     @Test
     void group_whenHurtAgainAndAgain_keepsItsPromises() throws Exception {
-        List<List<String>> nodes = Collections.nCopies(3, BuiltFreno.serveCommand());
+        List<List<String>> nodes = Collections.nCopies(3, FrenoCommandLines.serveCommand());
         try (FaultSuite suite = new FaultSuite(SharedTestCluster.reset(), nodes, SEED, directory, System.out)) {
             var _ = suite.run(TIME);
             assertThat(suite.journal.violations()).isEmpty();

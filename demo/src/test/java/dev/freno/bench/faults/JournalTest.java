@@ -40,8 +40,8 @@ class JournalTest {
         try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
             journal.verifyHistory("app", List.of(THROTTLE));
             journal.verifyHistory("gone", List.of());
-            assertThat(journal.possibleRuleStates()).containsOnlyKeys("app");
-            assertThat(journal.possibleRuleStates().get("app")).isEqualTo(Set.of(RequestKind.DENY));
+            assertThat(journal.possibleThrottleStates()).containsOnlyKeys("app");
+            assertThat(journal.possibleThrottleStates().get("app")).isEqualTo(Set.of(RequestKind.DENY));
         }
     }
 
@@ -59,8 +59,8 @@ class JournalTest {
             for (int i = 0; !journal.isFull(); i++) {
                 journal.verifyHistory("app-" + i, List.of(THROTTLE));
             }
-            assertThat(journal.possibleRuleStates()).hasSize(RequestJournal.MAX_RULES + 1);
-            journal.clearRulesAndRotateLog();
+            assertThat(journal.possibleThrottleStates()).hasSize(RequestJournal.MAX_RULES + 1);
+            journal.resetExpectedStateAndRotateLog();
             assertThat(journal.isFull()).isFalse();
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -71,9 +71,9 @@ class JournalTest {
     @Test
     void attempt_whenAToolFailsAgainAndAgain_keepsTheFirstAndCountsTheOthers() throws IOException {
         try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
-            journal.runSuiteStep("do what works", () -> {});
+            journal.runAndRecordErrors("do what works", () -> {});
             for (int i = 0; i < 2 * RequestJournal.MAX_KEPT; i++) {
-                journal.runSuiteStep("heal the store", () -> {
+                journal.runAndRecordErrors("heal the store", () -> {
                     throw new AssertionError("not within 10 s");
                 });
             }

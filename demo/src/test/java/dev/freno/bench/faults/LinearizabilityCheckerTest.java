@@ -1,10 +1,10 @@
 package dev.freno.bench.faults;
 
-import static dev.freno.bench.faults.Calls.allowed;
-import static dev.freno.bench.faults.Calls.call;
-import static dev.freno.bench.faults.Calls.denied;
-import static dev.freno.bench.faults.Calls.throttle;
-import static dev.freno.bench.faults.Calls.unthrottle;
+import static dev.freno.bench.faults.RecordedRequests.acknowledgedThrottle;
+import static dev.freno.bench.faults.RecordedRequests.acknowledgedUnthrottle;
+import static dev.freno.bench.faults.RecordedRequests.allowedCheck;
+import static dev.freno.bench.faults.RecordedRequests.deniedCheck;
+import static dev.freno.bench.faults.RecordedRequests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
@@ -24,66 +24,96 @@ class LinearizabilityCheckerTest {
 
     @Test
     void history_whenInOrder_endsAsTheLastCommandSays() {
-        assertThat(ends(allowed(0, 1), throttle(2, 3), denied(4, 5), unthrottle(6, 7), allowed(8, 9)))
+        assertThat(ends(
+                        allowedCheck(0, 1),
+                        acknowledgedThrottle(2, 3),
+                        deniedCheck(4, 5),
+                        acknowledgedUnthrottle(6, 7),
+                        allowedCheck(8, 9)))
                 .containsExactly(RequestKind.LIFT);
         assertThat(ends(
-                        throttle(0, 1),
-                        denied(2, 3),
-                        call(RequestKind.ALLOW, 4, 5, RequestOutcome.ACKNOWLEDGED),
-                        allowed(6, 7)))
+                        acknowledgedThrottle(0, 1),
+                        deniedCheck(2, 3),
+                        request(RequestKind.ALLOW, 4, 5, RequestOutcome.ACKNOWLEDGED),
+                        allowedCheck(6, 7)))
                 .containsExactly(RequestKind.ALLOW);
     }
 
     @Test
     void acknowledgedRule_whenLaterNotSeen_isAViolation() {
-        assertThat(ends(throttle(0, 1), allowed(2, 3))).isEmpty();
-        assertThat(ends(throttle(0, 1), denied(2, 3), allowed(4, 5))).isEmpty();
-        assertThat(ends(throttle(0, 1), call(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.HELD_BY_STORE)))
+        assertThat(ends(acknowledgedThrottle(0, 1), allowedCheck(2, 3))).isEmpty();
+        assertThat(ends(acknowledgedThrottle(0, 1), deniedCheck(2, 3), allowedCheck(4, 5)))
+                .isEmpty();
+        assertThat(ends(
+                        acknowledgedThrottle(0, 1),
+                        request(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.HELD_BY_STORE)))
                 .isEmpty();
     }
 
     @Test
     void liftedRule_whenItComesBack_isAViolation() {
-        assertThat(ends(throttle(0, 1), unthrottle(2, 3), denied(4, 5))).isEmpty();
-        assertThat(ends(throttle(0, 1), unthrottle(2, 3), allowed(4, 5), denied(6, 7)))
+        assertThat(ends(acknowledgedThrottle(0, 1), acknowledgedUnthrottle(2, 3), deniedCheck(4, 5)))
+                .isEmpty();
+        assertThat(ends(
+                        acknowledgedThrottle(0, 1),
+                        acknowledgedUnthrottle(2, 3),
+                        allowedCheck(4, 5),
+                        deniedCheck(6, 7)))
                 .isEmpty();
     }
 
     @Test
     void ruleNeverSent_whenSeen_isAViolation() {
-        assertThat(ends(denied(0, 1))).isEmpty();
-        assertThat(ends(call(RequestKind.DENY, 0, 1, RequestOutcome.NOTHING), denied(2, 3)))
+        assertThat(ends(deniedCheck(0, 1))).isEmpty();
+        assertThat(ends(request(RequestKind.DENY, 0, 1, RequestOutcome.NOTHING), deniedCheck(2, 3)))
                 .isEmpty();
     }
 
     @Test
     void callsAtOneTime_mayActInAnyOrder_butInOne() {
-        assertThat(ends(throttle(0, 10), allowed(1, 2), denied(3, 4))).containsExactly(RequestKind.DENY);
-        assertThat(ends(throttle(0, 10), denied(1, 2), allowed(3, 4))).isEmpty();
-        assertThat(ends(throttle(0, 10), unthrottle(0, 10)))
+        assertThat(ends(acknowledgedThrottle(0, 10), allowedCheck(1, 2), deniedCheck(3, 4)))
+                .containsExactly(RequestKind.DENY);
+        assertThat(ends(acknowledgedThrottle(0, 10), deniedCheck(1, 2), allowedCheck(3, 4)))
+                .isEmpty();
+        assertThat(ends(acknowledgedThrottle(0, 10), acknowledgedUnthrottle(0, 10)))
                 .containsExactlyInAnyOrder(RequestKind.DENY, RequestKind.LIFT);
     }
 
     @Test
     void unknownCommand_mayActLateOrNever_butOnce() {
-        RecordedRequest lost = call(RequestKind.LIFT, 2, 3, RequestOutcome.UNKNOWN);
-        assertThat(ends(throttle(0, 1), lost)).containsExactlyInAnyOrder(RequestKind.DENY, RequestKind.LIFT);
-        assertThat(ends(throttle(0, 1), lost, denied(4, 5), allowed(6, 7))).containsExactly(RequestKind.LIFT);
-        assertThat(ends(throttle(0, 1), lost, throttle(4, 5), denied(6, 7), allowed(8, 9)))
+        RecordedRequest lost = request(RequestKind.LIFT, 2, 3, RequestOutcome.UNKNOWN);
+        assertThat(ends(acknowledgedThrottle(0, 1), lost))
+                .containsExactlyInAnyOrder(RequestKind.DENY, RequestKind.LIFT);
+        assertThat(ends(acknowledgedThrottle(0, 1), lost, deniedCheck(4, 5), allowedCheck(6, 7)))
                 .containsExactly(RequestKind.LIFT);
-        assertThat(ends(throttle(0, 1), lost, allowed(4, 5), throttle(6, 7), allowed(8, 9)))
+        assertThat(ends(
+                        acknowledgedThrottle(0, 1),
+                        lost,
+                        acknowledgedThrottle(4, 5),
+                        deniedCheck(6, 7),
+                        allowedCheck(8, 9)))
+                .containsExactly(RequestKind.LIFT);
+        assertThat(ends(
+                        acknowledgedThrottle(0, 1),
+                        lost,
+                        allowedCheck(4, 5),
+                        acknowledgedThrottle(6, 7),
+                        allowedCheck(8, 9)))
                 .isEmpty();
-        assertThat(ends(throttle(0, 1), allowed(2, 3), call(RequestKind.LIFT, 4, 5, RequestOutcome.UNKNOWN)))
+        assertThat(ends(
+                        acknowledgedThrottle(0, 1),
+                        allowedCheck(2, 3),
+                        request(RequestKind.LIFT, 4, 5, RequestOutcome.UNKNOWN)))
                 .isEmpty();
     }
 
     @Test
     void uninformativeCalls_areLeftOut() {
         assertThat(ends(
-                        throttle(0, 1),
-                        call(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.NOTHING_LEARNED),
-                        call(RequestKind.LIFT, 4, 5, RequestOutcome.NOTHING),
-                        denied(6, 7)))
+                        acknowledgedThrottle(0, 1),
+                        request(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.NOTHING_LEARNED),
+                        request(RequestKind.LIFT, 4, 5, RequestOutcome.NOTHING),
+                        deniedCheck(6, 7)))
                 .containsExactly(RequestKind.DENY);
     }
 }

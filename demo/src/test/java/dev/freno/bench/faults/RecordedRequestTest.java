@@ -3,7 +3,7 @@ package dev.freno.bench.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.bench.TimedResponse;
-import dev.freno.bench.faults.FaultInjector.StallPeriod;
+import dev.freno.bench.faults.FaultInjector.ReplicaStallPeriod;
 import dev.freno.bench.faults.RecordedRequest.RequestOutcome;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,7 @@ class RecordedRequestTest {
     @Test
     void badPeriod_forbidsAllowedChecksFromTheThresholdOnUntilItIsHealed() {
         long threshold = FaultSuite.THRESHOLD.toNanos();
-        StallPeriod period = new StallPeriod(100, threshold + 200);
+        ReplicaStallPeriod period = new ReplicaStallPeriod(100, threshold + 200);
         assertThat(period.wasCheckWronglyAllowed(shaky(threshold + 101, RequestOutcome.ALLOWED)))
                 .isTrue();
         assertThat(period.wasCheckWronglyAllowed(shaky(threshold + 101, RequestOutcome.HELD_BY_STORE)))
@@ -59,11 +59,11 @@ class RecordedRequestTest {
                 .isFalse();
         assertThat(period.wasCheckWronglyAllowed(shaky(threshold + 199, RequestOutcome.ALLOWED)))
                 .isFalse();
-        assertThat(period.wasCheckWronglyAllowed(Calls.allowed(threshold + 101, threshold + 102)))
+        assertThat(period.wasCheckWronglyAllowed(RecordedRequests.allowedCheck(threshold + 101, threshold + 102)))
                 .isFalse();
     }
 
     private static RecordedRequest shaky(long start, RequestOutcome outcome) {
-        return Calls.call(RequestKind.CHECK_SHAKY, start, start + 1, outcome);
+        return RecordedRequests.request(RequestKind.CHECK_SHAKY, start, start + 1, outcome);
     }
 }

@@ -28,7 +28,7 @@ class SimulationTest {
         try (Simulation simulation = new Simulation(0)) {
             assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));
             assertThat(simulation.completedRuns()).isEqualTo(HISTORIES);
-            assertThat(simulation.correctRefusals()).isGreaterThan(HISTORIES);
+            assertThat(simulation.correctlyRefusedCheckCount()).isGreaterThan(HISTORIES);
         }
     }
 
@@ -48,7 +48,7 @@ class SimulationTest {
         }
     }
 
-    private static void assertNoWrongAnswer(Simulation.WrongAnswer failure) {
+    private static void assertNoWrongAnswer(Simulation.WrongCheckResponse failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()
                         + "\n" + failure.what() + "\n" + failure.events())
@@ -64,9 +64,9 @@ class SimulationTest {
             for (long seed = 0; seed < 20; seed++) {
                 EventLog one = SimulationRun.run(seed, seed, 1, fetcher).events();
                 EventLog other = SimulationRun.run(seed, seed + 1, 1, fetcher).events();
-                assertThat(other.worldEvents()).isEqualTo(one.worldEvents());
+                assertThat(other.clusterEvents()).isEqualTo(one.clusterEvents());
                 assertThat(other.toString()).as("with the node's events").isNotEqualTo(one.toString());
-                events.addAll(one.worldEvents());
+                events.addAll(one.clusterEvents());
             }
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();
@@ -85,7 +85,7 @@ class SimulationTest {
     /** The oracle must catch a node that reports only three quarters of each lag. */
     @Test
     void run_whenMoreIsDemandedThanTheNodePromises_reportsTheWrongAnswer() throws InterruptedException {
-        Simulation.WrongAnswer failure;
+        Simulation.WrongCheckResponse failure;
         try (Simulation simulation = new Simulation(0, 0.75)) {
             failure = simulation.run(HISTORIES, NO_LIMIT);
         }

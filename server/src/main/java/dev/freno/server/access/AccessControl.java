@@ -36,7 +36,7 @@ public final class AccessControl implements AutoCloseable {
         record RateLimited() implements LoginResult {}
 
         /** The password was not verified, because too many other logins are waiting for verification. */
-        record VerifierBusy() implements LoginResult {}
+        record PasswordVerifierBusy() implements LoginResult {}
     }
 
     /** The credentials that a client sends: a user name and a password, or a token, whose name is optional. */
@@ -75,18 +75,18 @@ public final class AccessControl implements AutoCloseable {
     /** Switches to new access settings. Clients are authenticated against the new settings from now on. */
     public void applySettings(AccessSettings settings) {
         identities = new ConfiguredLogins(settings, localToken);
-        passwords.retainUsers(settings.users().keySet());
+        passwords.evictRemovedUsersFromCache(settings.users().keySet());
     }
 
     /**
-     * Returns the token that commands on this machine read from the state directory (see {@link LocalAccessFile}). The
+     * Returns the token that commands on this machine read from the state directory (see {@link LocalLoginFile}). The
      * token grants at least the access level {@code observe}, until this node stops.
      */
-    public String localToken() {
+    public String tokenForLocalCli() {
         return localToken;
     }
 
-    public ConfiguredLogins identities() {
+    public ConfiguredLogins configuredLogins() {
         return identities;
     }
 
@@ -94,14 +94,14 @@ public final class AccessControl implements AutoCloseable {
      * Returns the request's {@code Authorization} header if the header must be verified, otherwise null. If no users or
      * tokens are configured, only a header with the {@link #localToken} is verified.
      */
-    public @Nullable String authorizationToVerify(@Nullable String authorization) {
+    public @Nullable String authHeaderIfVerificationNeeded(@Nullable String authorization) {
         return authorization == null || identities.hasLogins() || authenticateWithoutBlocking(authorization) != null
                 ? authorization
                 : null;
     }
 
     /** Returns the user name in an {@code Authorization} header, or null if the header has none. */
-    public static @Nullable String userNameIn(String authorization) {
+    public static @Nullable String userNameFromAuthHeader(String authorization) {
         SentCredentials login = SentCredentials.parse(authorization);
         return login == null ? null : login.name;
     }
@@ -154,7 +154,7 @@ public final class AccessControl implements AutoCloseable {
                         : new LoginResult.Authenticated(current.createCaller(name, user));
             case WRONG -> new LoginResult.WrongCredentials();
             case TOO_MANY_TRIES -> new LoginResult.RateLimited();
-            case BUSY -> new LoginResult.VerifierBusy();
+            case BUSY -> new LoginResult.PasswordVerifierBusy();
         });
     }
 
@@ -213,7 +213,7 @@ public final class AccessControl implements AutoCloseable {
             this.users = settings.users();
             this.certificates = settings.certificates();
             this.logins = settings.hasLogins();
-            this.decoyHash = Credentials.decoyHash(users.values().stream()
+            this.decoyHash = Credentials.dummyBcryptHash(users.values().stream()
                     .mapToInt(user -> Credentials.bcryptCost(user.hash().reveal()))
                     .max()
                     .orElse(Credentials.COST));

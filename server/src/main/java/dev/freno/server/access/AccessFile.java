@@ -57,7 +57,7 @@ public final class AccessFile {
      */
     public void putUser(String name, String hash, AccessLevel level) {
         getOrCreateSection(USERS)
-                .put(name, new JsonObject().put("password", hash).put("level", levelName(level)));
+                .put(name, new JsonObject().put("password", hash).put("level", accessLevelName(level)));
     }
 
     /**
@@ -67,7 +67,7 @@ public final class AccessFile {
      * @param apps the only app names that the token may use; empty to allow all
      */
     public void putToken(String name, String hash, AccessLevel level, Collection<String> apps) {
-        JsonObject token = new JsonObject().put("sha256", hash).put("level", levelName(level));
+        JsonObject token = new JsonObject().put("sha256", hash).put("level", accessLevelName(level));
         if (!apps.isEmpty()) {
             token.put("apps", List.copyOf(apps));
         }
@@ -75,7 +75,7 @@ public final class AccessFile {
     }
 
     /** Removes the user, token or certificate of this name; returns whether there was one. */
-    public boolean remove(String name) {
+    public boolean removeLogin(String name) {
         boolean found = false;
         for (String kind : List.of(USERS, TOKENS, "client_certificates")) {
             found |= findSection(kind)
@@ -85,7 +85,7 @@ public final class AccessFile {
         return found;
     }
 
-    private static String levelName(AccessLevel level) {
+    private static String accessLevelName(AccessLevel level) {
         return level == AccessLevel.OPEN ? "none" : level.text();
     }
 

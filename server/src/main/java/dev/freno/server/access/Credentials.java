@@ -51,7 +51,7 @@ public final class Credentials {
     }
 
     /** Returns a bcrypt hash that matches no password, but takes as long to verify as a real hash of this cost. */
-    static String decoyHash(int cost) {
+    static String dummyBcryptHash(int cost) {
         return String.format(Locale.ROOT, "$2y$%02d$%s", cost, ".".repeat(53));
     }
 

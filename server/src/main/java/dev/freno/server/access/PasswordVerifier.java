@@ -115,7 +115,7 @@ final class PasswordVerifier implements AutoCloseable {
                 verifications.invalidate(cacheKey);
             }
             if (result == VerificationResult.RIGHT || result == VerificationResult.BUSY) {
-                attemptLimiter.refundLoginAttempt(name, address);
+                attemptLimiter.decrementFailedLoginCount(name, address);
             }
         });
     }
@@ -128,7 +128,7 @@ final class PasswordVerifier implements AutoCloseable {
         return VerificationResult.RIGHT;
     }
 
-    void retainUsers(Set<String> names) {
+    void evictRemovedUsersFromCache(Set<String> names) {
         verifiedByUser.keySet().retainAll(names);
     }
 
@@ -178,8 +178,8 @@ final class PasswordVerifier implements AutoCloseable {
          * Counts a login attempt for a user name and an address. Returns false if the address has used up its quota.
          */
         boolean tryAcquireLoginAttempt(String name, String address) {
-            AtomicInteger ofAddress = counterFor(addresses, rateLimitKey(address));
-            AtomicInteger ofName = counterFor(names, name);
+            AtomicInteger ofAddress = failedLoginCounterFor(addresses, rateLimitKey(address));
+            AtomicInteger ofName = failedLoginCounterFor(names, name);
             int maxAttempts = ofName.get() < PER_NAME ? PER_ADDRESS : PER_ADDRESS_FOR_ATTACKED_NAME;
             if (ofAddress.get() >= maxAttempts) {
                 return false;
@@ -192,13 +192,14 @@ final class PasswordVerifier implements AutoCloseable {
         /**
          * Takes a login attempt off the count of failed logins, because its password was correct or was never verified.
          */
-        void refundLoginAttempt(String name, String address) {
-            for (AtomicInteger count : List.of(counterFor(addresses, rateLimitKey(address)), counterFor(names, name))) {
+        void decrementFailedLoginCount(String name, String address) {
+            for (AtomicInteger count : List.of(
+                    failedLoginCounterFor(addresses, rateLimitKey(address)), failedLoginCounterFor(names, name))) {
                 count.updateAndGet(before -> Math.max(0, before - 1));
             }
         }
 
-        private static AtomicInteger counterFor(Cache<String, AtomicInteger> counters, String key) {
+        private static AtomicInteger failedLoginCounterFor(Cache<String, AtomicInteger> counters, String key) {
             return counters.get(key, fresh -> new AtomicInteger());
         }
 

@@ -236,15 +236,16 @@ public final class ConfigKeys {
                 .flatMap(table -> table.keys().stream())
                 .map(KeyDescription::name)
                 .toList();
-        safetyKeys = Stream.concat(keysWithMark("guards").stream(), Stream.of("Prometheus"))
+        safetyKeys = Stream.concat(keysMarkedInDocumentation("guards").stream(), Stream.of("Prometheus"))
                 .toList();
         securityKeys = Stream.concat(
-                        keysWithMark("protects").stream().map(name -> name.substring(name.lastIndexOf('.') + 1)),
+                        keysMarkedInDocumentation("protects").stream()
+                                .map(name -> name.substring(name.lastIndexOf('.') + 1)),
                         Stream.of("apps", "level")) // The two keys that restrict what a user or a token may do.
                 .toList();
     }
 
-    public List<KeyTable> tables() {
+    public List<KeyTable> documentationTables() {
         return tables;
     }
 
@@ -347,7 +348,7 @@ public final class ConfigKeys {
         return clusterOnlyKeys.contains(key);
     }
 
-    List<String> keysWithMark(String mark) {
+    List<String> keysMarkedInDocumentation(String mark) {
         return tables.stream()
                 .flatMap(table -> table.keys().stream())
                 .filter(key -> key.marks().contains(mark))
@@ -355,7 +356,7 @@ public final class ConfigKeys {
                 .toList();
     }
 
-    List<String> keysInObject(String object) {
+    List<String> keysAllowedInSection(String object) {
         return keysByObject.getOrDefault(object, List.of());
     }
 

@@ -47,10 +47,10 @@ public final class ConfigLoader {
             context.reportWarning(new ConfigLocation(name, 0, ""), "no file found, looked for " + searchedPaths);
         }
         addAccessFile(sources, context);
-        sources.addAll(flags.toJsonSources(context));
+        sources.addAll(flags.flagsToJsonObjects(context));
 
         ConfigSection root = ConfigSection.root(sources, name, context);
-        NodeConfig config = NodeConfig.read(root, plugins, GroupSettings::read);
+        NodeConfig config = NodeConfig.read(root, plugins, NodeGroupSettings::read);
         root.warnOfUnknownKeys();
         return context.problems().isEmpty()
                 ? new ConfigResult.Loaded(config, context.warnings())
@@ -70,7 +70,9 @@ public final class ConfigLoader {
                 FlagOverrides.flagAsJson(context, "--http-host", "ListenHost", host),
                 FlagOverrides.flagAsJson(context, "--http-port", "ListenPort", port));
         NodeConfig config = NodeConfig.read(
-                ConfigSection.root(flags, "configuration", context), plugins, (_, _) -> new GroupSettings.InMemory());
+                ConfigSection.root(flags, "configuration", context),
+                plugins,
+                (_, _) -> new NodeGroupSettings.InMemory());
         if (!context.problems().isEmpty()) {
             throw new IllegalArgumentException(context.problems().getFirst().toString());
         }
@@ -129,7 +131,7 @@ public final class ConfigLoader {
      * Returns the settings that a local command needs to reach the node, even if the configuration is invalid or partly
      * unreadable.
      */
-    public static LocalSettings loadLocalSettings(ConfigSources from, Map<String, String> environment) {
+    public static LocalNodeSettings loadLocalSettings(ConfigSources from, Map<String, String> environment) {
         ConfigReadContext context = new ConfigReadContext(environment, from.stateDirectory(), ConfigKeys.CORE);
         List<ConfigValue> sources = readConfigFiles(from, context);
         String name = sources.isEmpty() ? "" : sources.getLast().place().source();
@@ -138,7 +140,7 @@ public final class ConfigLoader {
         addAccessFile(sources, context);
         ConfigSection root = ConfigSection.root(sources, name, context);
         String file = root.locationOf("ListenPort").source();
-        return new LocalSettings(
+        return new LocalNodeSettings(
                 file.isEmpty() ? null : Path.of(file),
                 unreadable.isEmpty() ? null : unreadable.getFirst(),
                 WebSettings.read(root),
@@ -150,7 +152,7 @@ public final class ConfigLoader {
         return from.files().stream()
                 .map(file -> JsonFile.read(file, from.mustExist(), context))
                 .filter(Objects::nonNull)
-                .map(TlsKeyTranslator::translate)
+                .map(TlsOptionTranslator::translate)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -209,7 +211,7 @@ public final class ConfigLoader {
          * Converts each flag that is set into a JSON object with one key, so that it is merged like a configuration
          * file.
          */
-        private List<ConfigValue> toJsonSources(ConfigReadContext context) {
+        private List<ConfigValue> flagsToJsonObjects(ConfigReadContext context) {
             List<String> nodes = Stream.of(raftNodes == null ? new String[0] : raftNodes.split(","))
                     .map(String::strip)
                     .filter(node -> !node.isEmpty())
@@ -269,7 +271,7 @@ public final class ConfigLoader {
      * @param unreadable why a file could not be read; null if all files were read
      * @param dataDirectory the state directory; null if none is configured and there is no default
      */
-    public record LocalSettings(
+    public record LocalNodeSettings(
             @Nullable Path file,
             @Nullable ConfigProblem unreadable,
             WebSettings web,
@@ -283,21 +285,22 @@ public final class ConfigLoader {
      * @param readable whether this process may read the file
      * @param identity the file key (device and inode) of the link's target; null if the file system has none
      */
-    public record FileStamp(
+    public record FileFingerprint(
             long size,
             long modifiedMillis,
             boolean readable,
             @Nullable Object identity) {
         /** Returns the size and modification time of each file, omitting files that are missing or inaccessible. */
-        public static Map<Path, FileStamp> of(Collection<Path> files) {
-            Map<Path, FileStamp> found = new HashMap<>();
+        public static Map<Path, FileFingerprint> of(Collection<Path> files) {
+            Map<Path, FileFingerprint> found = new HashMap<>();
             for (Path file : files) {
                 try {
                     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
                     long modified = attributes.lastModifiedTime().toMillis();
                     found.put(
                             file,
-                            new FileStamp(attributes.size(), modified, Files.isReadable(file), attributes.fileKey()));
+                            new FileFingerprint(
+                                    attributes.size(), modified, Files.isReadable(file), attributes.fileKey()));
                 } catch (IOException missing) {
                     found.remove(file);
                 }

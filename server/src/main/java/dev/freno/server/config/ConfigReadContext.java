@@ -49,7 +49,7 @@ final class ConfigReadContext {
      */
     ConfigReadContext(Map<String, String> environment, @Nullable Path stateDirectory, ConfigKeys keys) {
         this.keys = keys;
-        this.reloadableKeys = keys.keysWithMark("live");
+        this.reloadableKeys = keys.keysMarkedInDocumentation("live");
         this.stateDirectory = stateDirectory;
         this.environment = environment;
     }

@@ -90,7 +90,7 @@ public final class ConfigSection {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    ConfigLocation place() {
+    ConfigLocation location() {
         return place;
     }
 
@@ -159,7 +159,7 @@ public final class ConfigSection {
      * Creates an empty configuration section at {@code key.name} that inherits all values from this section. Used for
      * an object that the files omit, such as a store's default metric.
      */
-    public ConfigSection implicitSubsection(String key, String name) {
+    public ConfigSection emptyInheritingSubsection(String key, String name) {
         return new ConfigSection(place.withChildKey(key).withChildKey(name), "", List.of(), this, context);
     }
 
@@ -286,7 +286,7 @@ public final class ConfigSection {
     }
 
     /** Reads a JSON object that maps user-chosen names to lists of strings, keeping their order. */
-    public Map<String, List<String>> readNamedLists(String key) {
+    public Map<String, List<String>> readMapOfStringLists(String key) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         for (ConfigValue list : readValue(key, ConfigValue::members, List.<ConfigValue>of())) {
             List<String> items = list.convertOrReport(value -> value.items(text -> text));
@@ -359,12 +359,12 @@ public final class ConfigSection {
     /** Merges JSON objects into one section. A value that is not an object is reported as a problem. */
     private ConfigSection mergeObjects(
             String key, ConfigLocation otherwise, List<ConfigValue> values, @Nullable ConfigSection inherited) {
-        List<ConfigValue> found = keepJsonObjects(values);
+        List<ConfigValue> found = rejectNonObjectValues(values);
         return new ConfigSection(
                 found.isEmpty() ? otherwise : found.getFirst().place(), key, found, inherited, context);
     }
 
-    private static List<ConfigValue> keepJsonObjects(List<ConfigValue> values) {
+    private static List<ConfigValue> rejectNonObjectValues(List<ConfigValue> values) {
         return values.stream()
                 .filter(value -> value.convertOrReport(ConfigValue::members) != null)
                 .toList();
@@ -382,7 +382,8 @@ public final class ConfigSection {
             String key, @Nullable ConfigSection inherited, @Nullable String shorthandKey) {
         return namedSections.computeIfAbsent(key, family -> {
             Map<String, List<ConfigValue>> byName = new LinkedHashMap<>();
-            for (ConfigValue source : keepJsonObjects(valuesFromAllSources(key)).reversed()) {
+            for (ConfigValue source :
+                    rejectNonObjectValues(valuesFromAllSources(key)).reversed()) {
                 indexMembers(source, false)
                         .forEach((name, value) -> byName.computeIfAbsent(name, first -> new ArrayList<>())
                                 .addFirst(
@@ -392,7 +393,7 @@ public final class ConfigSection {
             }
             Map<String, ConfigSection> members = new LinkedHashMap<>();
             byName.forEach((name, values) -> {
-                List<ConfigValue> found = keepJsonObjects(values);
+                List<ConfigValue> found = rejectNonObjectValues(values);
                 if (!found.isEmpty()) {
                     members.put(name, mergeObjects("", place, found, inherited));
                 }

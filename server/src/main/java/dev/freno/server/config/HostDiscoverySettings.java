@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Configures the host discovery of a store. No {@code toString} shows the credentials that a URL may contain. */
 public sealed interface HostDiscoverySettings {
     /** Returns the files, such as a CA certificate, that host discovery reads besides the configuration. */
-    default List<Path> files() {
+    default List<Path> referencedFiles() {
         return List.of();
     }
 
@@ -41,7 +41,7 @@ public sealed interface HostDiscoverySettings {
         kinds.forEach((key, kind) -> {
             ConfigSection settings = cluster.subsection(key);
             // Read every key, so that none is reported as unknown.
-            long set = cluster.context().keys().keysInObject(key).stream()
+            long set = cluster.context().keys().keysAllowedInSection(key).stream()
                     .filter(settings::hasNonEmptyValue)
                     .count();
             // ProxySQL's HostgroupID 0 is ambiguous: it is a common hostgroup, but also what a JSON encoder writes for
@@ -201,8 +201,8 @@ public sealed interface HostDiscoverySettings {
         }
 
         @Override
-        public List<Path> files() {
-            return tls.files();
+        public List<Path> referencedFiles() {
+            return tls.certificateFiles();
         }
     }
 
@@ -222,9 +222,8 @@ public sealed interface HostDiscoverySettings {
             URI api;
             if (settings.hasNonEmptyValue("GRPCAddress")) {
                 if (!isInsecure) {
-                    String why =
-                            "must be true where GRPCAddress is set: freno connects to vtctld without TLS,"
-                                    + " and cannot verify its identity";
+                    String why = "must be true where GRPCAddress is set: freno connects to vtctld without TLS,"
+                            + " and cannot verify its identity";
                     settings.reportError("GRPCInsecure", why);
                 }
                 if (settings.hasNonEmptyValue("API")) {

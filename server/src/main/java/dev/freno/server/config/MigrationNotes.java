@@ -46,7 +46,7 @@ public final class MigrationNotes {
 
     private MigrationNotes(ConfigKeys catalog) {
         this.newKeys = Stream.concat(
-                        catalog.tables().stream()
+                        catalog.documentationTables().stream()
                                 .flatMap(table -> table.keys().stream())
                                 .filter(key -> !key.marks().contains("original"))
                                 .map(ConfigKeys.KeyDescription::name),
@@ -157,8 +157,10 @@ public final class MigrationNotes {
             if (cluster.findValue(key) != null
                     && !cluster.hasNonEmptyValue(key)
                     && clusterDefaults.hasNonEmptyValue(key)) {
-                cluster.reportWarning(key, "an empty value or 0 is used as written; the original inherits the value"
-                        + " of Stores.MySQL instead");
+                cluster.reportWarning(
+                        key,
+                        "an empty value or 0 is used as written; the original inherits the value"
+                                + " of Stores.MySQL instead");
             }
         }
         if (cluster.hasNonEmptyValue("StaticHostsSettings")) {

@@ -30,11 +30,11 @@ public record NodeConfig(
         int listenPort,
         @Nullable InstanceKey httpAdvertise,
         WebSettings web,
-        BrowserProtection browsers,
+        CsrfProtection browsers,
         AccessSettings access,
         TrustedProxies proxies,
         NodeIdentity identity,
-        GroupSettings group,
+        NodeGroupSettings group,
         List<StoreConfig> stores,
         FollowerSettings followerSettings,
         Duration defaultThrottleTtl,
@@ -57,7 +57,7 @@ public record NodeConfig(
     static NodeConfig read(
             ConfigSection root,
             ConfigPlugins plugins,
-            BiFunction<ConfigSection, NodeIdentity, GroupSettings> groupReader) {
+            BiFunction<ConfigSection, NodeIdentity, NodeGroupSettings> groupReader) {
         int port = root.readInt("ListenPort");
         NodeIdentity identity = NodeIdentity.read(root);
         // EnableProfiling is a key of the original freno. It has no effect here, but its type is checked.
@@ -67,7 +67,7 @@ public record NodeConfig(
                 root.parseOptional(
                         "HttpAdvertise", text -> requireReachableAddress(InstanceKey.parse(text, Math.max(1, port)))),
                 WebSettings.read(root),
-                new BrowserProtection(
+                new CsrfProtection(
                         Set.copyOf(root.readList("Hosts", NodeConfig::parseHostWithoutPort)),
                         root.readBoolean("MutatingGet")),
                 AccessSettings.read(root),
@@ -125,8 +125,8 @@ public record NodeConfig(
 
     private static String parseHostWithoutPort(String text) {
         if (!InstanceKey.parse(text, 1).host().equals(text)) {
-            throw new IllegalArgumentException("'" + text + "' must be a host name without a port: the name is"
-                    + " accepted with any port");
+            throw new IllegalArgumentException(
+                    "'" + text + "' must be a host name without a port: the name is accepted with any port");
         }
         return text.toLowerCase(Locale.ROOT);
     }
@@ -147,16 +147,16 @@ public record NodeConfig(
     }
 
     /** Returns a warning if anonymous clients on other machines may throttle apps and skip hosts; otherwise null. */
-    public @Nullable String openAccessWarning() {
-        return openAccessWarning(access.anonymous());
+    public @Nullable String anonymousAccessWarning() {
+        return anonymousAccessWarning(access.anonymous());
     }
 
     /**
      * Returns a warning if the given access level would let anonymous clients on other machines throttle apps;
      * otherwise null.
      */
-    public @Nullable String openAccessWarning(AccessLevel anonymous) {
-        return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopbackAddress(web.host())
+    public @Nullable String anonymousAccessWarning(AccessLevel anonymous) {
+        return anonymous.compareTo(AccessLevel.OPERATE) < 0 || NodeGroupSettings.isLoopbackAddress(web.host())
                 ? null
                 : "everybody who reaches this node may throttle apps and skip hosts:"
                         + " \"Anonymous\": \"ask\" in the configuration prevents that";
@@ -188,12 +188,12 @@ public record NodeConfig(
      *
      * @param hosts the allowed names in the {@code Host} header, in lower case and without ports; empty to allow all
      */
-    public record BrowserProtection(Set<String> hosts, boolean mutatingGet) {
+    public record CsrfProtection(Set<String> hosts, boolean mutatingGet) {
         /**
          * Turns off the protection against browser attacks: any {@code Host} header is accepted, and commands may be
          * sent with GET, as in the original freno.
          */
-        public static final BrowserProtection DEFAULT = new BrowserProtection(Set.of(), true);
+        public static final CsrfProtection DEFAULT = new CsrfProtection(Set.of(), true);
     }
 
     /**

@@ -64,7 +64,7 @@ public record StoreConfig(
      * Returns why freno cannot monitor a replica that its primary lists, for example because the replica refuses the
      * login. Returns null for a host that freno connects to.
      */
-    public @Nullable String unmonitoredReason(InstanceKey host) {
+    public @Nullable String reasonHostIsUnmonitored(InstanceKey host) {
         return source instanceof HostDiscoverySettings.StaticList fixed
                 ? fixed.unwatchable().get(host)
                 : null;
@@ -106,7 +106,7 @@ public record StoreConfig(
          * plus one second, plus {@code CacheMillis}. For a lag metric, {@code MaxProbeMillis} is added, because a host
          * with little lag is probed less often.
          */
-        public Duration defaultFreshness(boolean isAge) {
+        public Duration defaultMaxReadingAge(boolean isAge) {
             return interval.multipliedBy(4).plusSeconds(1).plus(cache).plus(isAge ? maxInterval : Duration.ZERO);
         }
     }

@@ -1,6 +1,6 @@
 package dev.freno.server.config;
 
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.MetricUnitKind;
@@ -42,7 +42,7 @@ final class StoreConfigReader {
             ProbeTarget.ELSEWHERE,
             Double.NaN,
             HttpMetricSettings.MIN_FETCH_INTERVAL,
-            MetricDefaults.RefusalPolicy.ALWAYS,
+            MetricDefaults.MetricBlockingPolicy.ALWAYS,
             null);
 
     /**
@@ -98,7 +98,7 @@ final class StoreConfigReader {
             List<StoreConfig> aliased = stores.context()
                     .readLeniently(
                             () -> new StoreConfigReader(kind, stores.subsection(kind.sectionAlias()), plugins)
-                                    .readAliasSection(main),
+                                    .readStoresUnderAliasKey(main),
                             "So all stores of Stores." + kind.sectionAlias() + " are ignored");
             all.addAll(aliased == null ? List.of() : aliased);
         }
@@ -109,7 +109,7 @@ final class StoreConfigReader {
      * Reads the stores under an alternative section name, such as {@code Stores.MariaDB}. They get the same URLs as the
      * stores under {@code Stores.MySQL}, so conflicts between the two sections are reported.
      */
-    private List<StoreConfig> readAliasSection(StoreConfigReader main) {
+    private List<StoreConfig> readStoresUnderAliasKey(StoreConfigReader main) {
         List<StoreConfig> stores = readStores();
         clusters.forEach((name, cluster) -> {
             if (main.clusters.containsKey(name)) {
@@ -203,7 +203,7 @@ final class StoreConfigReader {
         httpMetrics.values().removeIf(metric -> !HttpMetricSettings.isHttpMetric(metric));
         httpMetrics.forEach((metric, section) -> signals.put(metric, HttpMetricSettings.read(section)));
         named.keySet().removeAll(httpMetrics.keySet());
-        Map<String, ConfigSection> metrics = new LinkedHashMap<>(kind.metricSections(store, named));
+        Map<String, ConfigSection> metrics = new LinkedHashMap<>(kind.metricConfigSections(store, named));
         metrics.keySet().removeAll(httpMetrics.keySet());
         DatabaseSettings settings = kind.readSettings(store, metrics);
         List<MetricSpec> specs = new ArrayList<>(readMetrics(store, metrics, probe, settings::metricDefaults));
@@ -218,7 +218,7 @@ final class StoreConfigReader {
         List<String> ignored = readIgnoredHosts(store);
         StoreConfig.HttpCheck httpCheck = readHttpCheck(store);
         List<FeatureSettings> features = plugins.readFeatureSettings(feature -> feature.readStoreSettings(store));
-        IgnoreRules ignore = readIgnoreRules(store);
+        HostIgnoreRules ignore = readIgnoreRules(store);
         long joinGraceNanos =
                 Duration.ofSeconds(store.readInt("JoinGraceSeconds")).toNanos();
         StoreSpec.RecoveryPeriod recovery = readRecovery(store, specs);
@@ -242,7 +242,7 @@ final class StoreConfigReader {
             store.reportError(
                     "DormantProbeMillis",
                     dormant.toMillis() + " is less than ProbeIntervalMillis, which is " + interval.toMillis() + " in "
-                            + store.place().path());
+                            + store.location().path());
         }
         return new ProbeSettings(
                 interval,
@@ -252,8 +252,8 @@ final class StoreConfigReader {
                 dormant);
     }
 
-    private static IgnoreRules readIgnoreRules(ConfigSection store) {
-        return new IgnoreRules(
+    private static HostIgnoreRules readIgnoreRules(ConfigSection store) {
+        return new HostIgnoreRules(
                 store.readInt("IgnoreHostsCount"),
                 store.readNumber("IgnoreHostsThreshold"),
                 store.readBoolean("IgnoreDialTcpErrors"));
@@ -309,7 +309,7 @@ final class StoreConfigReader {
                     && !metric.readBoolean("Watch")) {
                 metric.reportWarning("refuses writes above " + metric.readNumber("ThrottleThreshold")
                         + ", the ThrottleThreshold of "
-                        + definingSection.place().path()
+                        + definingSection.location().path()
                         + ", which is usually meant for the lag: give this metric a ThrottleThreshold of its own");
             }
             if (defaults.warning() != null) {
@@ -334,7 +334,8 @@ final class StoreConfigReader {
         boolean foresight = metric.readBoolean("Foresight");
         if (foresight && !isAge && metric.hasOwnValue("Foresight")) {
             metric.reportWarning(
-                    "Foresight", "has no effect on " + name + ": freno can predict only a metric that is an age,"
+                    "Foresight",
+                    "has no effect on " + name + ": freno can predict only a metric that is an age,"
                             + " such as the lag");
         }
         double threshold = readThreshold(metric, defaults, isFirst);
@@ -346,14 +347,14 @@ final class StoreConfigReader {
         return new MetricSpec(
                 name,
                 threshold,
-                readFreshness(metric, probe, isAge)
+                readMaxReadingAge(metric, probe, isAge)
                         .plus(defaults.minProbeInterval().multipliedBy(PROBES_PER_FRESHNESS))
                         .toNanos(),
                 defaults.measure(),
                 foresight && isAge,
                 readProbeTargets(name, metric, defaults),
                 metric.findValue("Watch") == null
-                        ? isWatchOnlyByDefault(metric, defaults, isFirst)
+                        ? isMetricNonBlockingByDefault(metric, defaults, isFirst)
                         : metric.readBoolean("Watch"));
     }
 
@@ -374,7 +375,8 @@ final class StoreConfigReader {
         return ask;
     }
 
-    private static boolean isWatchOnlyByDefault(ConfigSection metric, MetricDefaults defaults, boolean isFirst) {
+    private static boolean isMetricNonBlockingByDefault(
+            ConfigSection metric, MetricDefaults defaults, boolean isFirst) {
         return switch (defaults.refusalPolicy()) {
             case ALWAYS -> false;
             case WITH_THRESHOLD -> !hasThreshold(metric, defaults, isFirst);
@@ -403,15 +405,15 @@ final class StoreConfigReader {
         if (definingSection == null || definingSection == metric) {
             return definingSection != null;
         }
-        return defaults.refusalPolicy() == MetricDefaults.RefusalPolicy.WITH_THRESHOLD
+        return defaults.refusalPolicy() == MetricDefaults.MetricBlockingPolicy.WITH_THRESHOLD
                 ? definingSection.readString("MetricQuery").strip().equalsIgnoreCase("busy")
                 : isFirst;
     }
 
-    private static Duration readFreshness(ConfigSection metric, ProbeSettings probe, boolean isAge) {
+    private static Duration readMaxReadingAge(ConfigSection metric, ProbeSettings probe, boolean isAge) {
         Duration freshness = metric.readMillis("FreshnessMillis");
         if (freshness.isZero()) {
-            return probe.defaultFreshness(isAge);
+            return probe.defaultMaxReadingAge(isAge);
         }
         if (freshness.compareTo(probe.interval()) <= 0) {
             metric.reportWarning(
@@ -442,14 +444,14 @@ final class StoreConfigReader {
                     "RecoveryDurationMillis", "has no effect: recovery uses the first metric, which is only watched");
         } else if (duration.isZero() && isGiven) {
             store.reportWarning("RecoveryThreshold", "has no effect without RecoveryDurationMillis");
-        } else if (isGiven && metrics.size() > 1 && !metrics.getFirst().measuresAgeOfLastWrite()) {
+        } else if (isGiven && metrics.size() > 1 && !metrics.getFirst().isTimeLagMetric()) {
             store.reportWarning(
                     "RecoveryThreshold",
                     "is compared only with " + metrics.getFirst().name()
                             + ", the first metric: if it is meant for the lag, put that first");
         } else if (isGiven
                 && !metrics.isEmpty()
-                && metrics.getFirst().measuresAgeOfLastWrite()
+                && metrics.getFirst().isTimeLagMetric()
                 && threshold < MIN_REACHABLE_RECOVERY_SECONDS) {
             store.reportWarning(
                     "RecoveryThreshold",

@@ -46,7 +46,7 @@ public interface StoreKind {
      *
      * @param named the metrics that the configuration lists
      */
-    default Map<String, ConfigSection> metricSections(ConfigSection store, Map<String, ConfigSection> named) {
+    default Map<String, ConfigSection> metricConfigSections(ConfigSection store, Map<String, ConfigSection> named) {
         return named.isEmpty() ? Map.of(MetricSpec.DEFAULT_NAME, store) : named;
     }
 
@@ -56,7 +56,7 @@ public interface StoreKind {
      */
     interface DatabaseSettings {
         /** Returns the files, such as a CA certificate, whose change triggers a reload of the configuration. */
-        default List<Path> files() {
+        default List<Path> referencedFiles() {
             return List.of();
         }
 
@@ -79,10 +79,10 @@ public interface StoreKind {
             ProbeTarget ask,
             double threshold,
             Duration minProbeInterval,
-            RefusalPolicy refusalPolicy,
+            MetricBlockingPolicy refusalPolicy,
             @Nullable String warning) {
         /** Selects when a metric can refuse writes, instead of only being shown and recorded. */
-        public enum RefusalPolicy {
+        public enum MetricBlockingPolicy {
             ALWAYS,
             /** The metric refuses writes only if a threshold is configured, because no default suits every server. */
             WITH_THRESHOLD,
@@ -91,7 +91,7 @@ public interface StoreKind {
 
         /** Returns the defaults for a metric that has no default threshold of its own. */
         public static MetricDefaults of(MetricUnitKind measure, ProbeTarget ask) {
-            return new MetricDefaults(measure, ask, Double.NaN, Duration.ZERO, RefusalPolicy.ALWAYS, null);
+            return new MetricDefaults(measure, ask, Double.NaN, Duration.ZERO, MetricBlockingPolicy.ALWAYS, null);
         }
     }
 }

@@ -38,7 +38,7 @@ public record TlsSettings(Mode mode, @Nullable Path ca, int caVersion) {
         }
     }
 
-    public List<Path> files() {
+    public List<Path> certificateFiles() {
         return ca == null ? List.of() : List.of(ca);
     }
 

@@ -120,7 +120,7 @@ public final class CheckCounters {
         private final LongAdder allowedUnknownStore = new LongAdder();
 
         /** Counts one answered check. */
-        public void add(CheckVerdict verdict) {
+        public void addChecks(CheckVerdict verdict) {
             if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.isAllowed()) {
                 allowedUnknownStore.increment();
             } else {
@@ -128,7 +128,7 @@ public final class CheckCounters {
             }
         }
 
-        private void add(CountsByReason other) {
+        private void addChecks(CountsByReason other) {
             for (CheckReason reason : REASONS) {
                 counts.add(reason, other.counts.get(reason));
             }
@@ -144,23 +144,23 @@ public final class CheckCounters {
         }
 
         /** Returns the count for a reason, with allowed checks of unknown stores counted as {@link CheckReason#OK}. */
-        private long effectiveCount(CheckReason reason) {
+        private long countWithAllowedUnknownStoresAsOk(CheckReason reason) {
             return counts.get(reason) + (reason == CheckReason.OK ? allowedUnknownStore.sum() : 0);
         }
 
         private long count(CheckOutcome outcome) {
             return Arrays.stream(REASONS)
                     .filter(reason -> CheckOutcome.of(reason) == outcome)
-                    .mapToLong(this::effectiveCount)
+                    .mapToLong(this::countWithAllowedUnknownStoresAsOk)
                     .sum();
         }
     }
 
     /** Receives the number of new checks for each app, store and reason. */
     @FunctionalInterface
-    public interface CheckCountConsumer {
+    public interface CheckCountCallback {
         /** Receives the number of new checks of one app. The store is null for all stores that are not configured. */
-        void acceptCount(String app, @Nullable StoreKey store, CheckReason reason, long checks);
+        void acceptCheckCount(String app, @Nullable StoreKey store, CheckReason reason, long checks);
     }
 
     public CheckCounters(StoreRegistry stores) {
@@ -170,7 +170,7 @@ public final class CheckCounters {
 
     /** Counts one answered check. */
     public void count(CheckRequest request, CheckVerdict verdict) {
-        countersFor(request).add(verdict);
+        countersFor(request).addChecks(verdict);
     }
 
     /** Returns the counters for this check's app and store. Callers may cache the result for at most a second. */
@@ -209,7 +209,7 @@ public final class CheckCounters {
 
     /** Removes the check counters of stores that a reload has removed. Their counts stay in the totals. */
     public synchronized void onStoresChanged() {
-        mergeIntoRetiredTotals(
+        evictCountersKeepingTotals(
                 pair -> pair.store != null && stores.findStore(pair.store) == null,
                 pair -> new AppAndStore(pair.app, REMOVED));
     }
@@ -227,7 +227,7 @@ public final class CheckCounters {
         });
         if (apps.size() >= MAX_APPS || pairs >= MAX_PAIRS) {
             apps.values().removeIf(last -> nowNanos - last.atNanos >= MIN_IDLE_TIME.toNanos());
-            mergeIntoRetiredTotals(
+            evictCountersKeepingTotals(
                     pair -> !apps.containsKey(pair.app)
                             && !Set.of(OTHER, EVICTED_APPS).contains(pair.app),
                     pair -> new AppAndStore(EVICTED_APPS, pair.store));
@@ -238,13 +238,13 @@ public final class CheckCounters {
      * Deletes the check counters of idle apps or removed stores, and carries their counts over so that no total
      * decreases.
      */
-    private void mergeIntoRetiredTotals(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
+    private void evictCountersKeepingTotals(Predicate<AppAndStore> isGone, UnaryOperator<AppAndStore> retiredKey) {
         for (Map<AppAndStore, CountsByReason> all : List.of(tallies, retired)) {
             for (Map.Entry<AppAndStore, CountsByReason> each : List.copyOf(all.entrySet())) {
                 if (isGone.test(each.getKey())) {
                     all.remove(each.getKey());
                     retired.computeIfAbsent(retiredKey.apply(each.getKey()), added -> new CountsByReason())
-                            .add(each.getValue());
+                            .addChecks(each.getValue());
                 }
             }
         }
@@ -262,17 +262,17 @@ public final class CheckCounters {
      * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
      * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
      */
-    public Consumer<CheckCountConsumer> newCountDeltaReader() {
+    public Consumer<CheckCountCallback> newCountDeltaReader() {
         Map<CountsByReason, long[]> read = new HashMap<>();
-        Consumer<CheckCountConsumer> reader = consumer -> {
+        Consumer<CheckCountCallback> reader = consumer -> {
             Map<AppAndStore, CountsByReason> present = countersByAppAndStore();
             read.keySet().retainAll(Set.copyOf(present.values()));
             present.forEach((pair, tally) -> {
                 long[] before = read.computeIfAbsent(tally, added -> new long[REASONS.length]);
                 for (int i = 0; i < REASONS.length; i++) {
-                    long now = tally.effectiveCount(REASONS[i]);
+                    long now = tally.countWithAllowedUnknownStoresAsOk(REASONS[i]);
                     if (now > before[i]) {
-                        consumer.acceptCount(pair.app, pair.store, REASONS[i], now - before[i]);
+                        consumer.acceptCheckCount(pair.app, pair.store, REASONS[i], now - before[i]);
                         before[i] = now;
                     }
                 }
@@ -287,14 +287,14 @@ public final class CheckCounters {
             String store = pair.store == null ? UNKNOWN : pair.store.toString();
             for (CheckOutcome outcome : CheckOutcome.values()) {
                 String name = outcome.name().toLowerCase(Locale.ROOT);
-                metrics.add("freno_checks_total", tally.count(outcome), pair.app, store, name);
+                metrics.addSample("freno_checks_total", tally.count(outcome), pair.app, store, name);
             }
         });
         for (CheckReason reason : REASONS) {
             long count = Stream.concat(tallies.values().stream(), retired.values().stream())
                     .mapToLong(tally -> tally.count(reason))
                     .sum();
-            metrics.add("freno_verdicts_total", count, reason.name());
+            metrics.addSample("freno_verdicts_total", count, reason.name());
         }
     }
 

@@ -33,7 +33,7 @@ public final class EnumCounter<E extends Enum<E>> {
     public void writeMetrics(MetricWriter metrics, String metric, String... firstLabel) {
         counts.forEach((constant, count) -> {
             String name = constant.name().toLowerCase(Locale.ROOT);
-            metrics.add(
+            metrics.addSample(
                     metric,
                     count.sum(),
                     firstLabel.length == 0 ? new String[] {name} : new String[] {firstLabel[0], name});

@@ -36,13 +36,13 @@ public final class ForwardedRequestMeters {
         pending.decrement();
     }
 
-    public void count(ForwardedRequestKind kind, ForwardOutcome outcome) {
+    public void countRequest(ForwardedRequestKind kind, ForwardOutcome outcome) {
         (kind == ForwardedRequestKind.CHECK ? checks : commands).add(outcome, 1);
     }
 
     public void writeMetrics(MetricWriter metrics) {
         checks.writeMetrics(metrics, "freno_forwarded_requests_total", "check");
         commands.writeMetrics(metrics, "freno_forwarded_requests_total", "command");
-        metrics.add("freno_forwarded_pending", pending.sum());
+        metrics.addSample("freno_forwarded_pending", pending.sum());
     }
 }

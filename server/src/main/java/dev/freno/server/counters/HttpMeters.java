@@ -47,11 +47,11 @@ public final class HttpMeters {
         for (int status = 0; status < STATUSES; status++) {
             long count = answers[status].sum();
             if (count > 0) {
-                metrics.add("freno_http_answers_total", count, Integer.toString(status));
+                metrics.addSample("freno_http_answers_total", count, Integer.toString(status));
             }
         }
-        metrics.add("freno_http_connections", connections.sum());
-        metrics.add("freno_http_connections_cut_total", cut.sum());
-        metrics.add("freno_http_handler_failures_total", failures.sum());
+        metrics.addSample("freno_http_connections", connections.sum());
+        metrics.addSample("freno_http_connections_cut_total", cut.sum());
+        metrics.addSample("freno_http_handler_failures_total", failures.sum());
     }
 }

@@ -10,5 +10,5 @@ public interface MetricWriter {
      * @param value the sample's value; NaN if there is none
      * @param labels the label values, in the order of the metric's declaration
      */
-    void add(String name, Number value, String... labels);
+    void addSample(String name, Number value, String... labels);
 }

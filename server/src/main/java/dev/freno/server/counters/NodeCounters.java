@@ -27,9 +27,9 @@ public final class NodeCounters implements AutoCloseable {
     private final TimeSource moments;
     private final BackgroundWorker worker;
     private final CheckCounters checks;
-    private final HealthMonitor health;
+    private final StoreHealthMonitor health;
     private final ProbeMeters probes = new ProbeMeters();
-    private final HostCheckMeters hostChecks = new HostCheckMeters();
+    private final HostHealthCheckMeters hostChecks = new HostHealthCheckMeters();
     private final HttpMeters http = new HttpMeters();
     private final ForwardedRequestMeters forwards = new ForwardedRequestMeters();
     private final RecentApps recentApps;
@@ -46,14 +46,14 @@ public final class NodeCounters implements AutoCloseable {
         this.worker = new BackgroundWorker("freno-counters", moments);
         this.lookedForLeaderNanos = moments.now().nanos();
         this.checks = new CheckCounters(stores);
-        this.health = new HealthMonitor(stores, checker, checks, moments);
+        this.health = new StoreHealthMonitor(stores, checker, checks, moments);
         this.recentApps = new RecentApps(moments);
     }
 
     /** Starts the periodic tasks: health checks, leader sampling and eviction of idle apps. Call this method once. */
     public void start() {
-        worker.runPeriodicallyAfterDelay(HealthMonitor.INTERVAL, () -> health.checkAllStores(moments.now()));
-        worker.runPeriodicallyAfterDelay(LEADER_TICK, () -> sampleLeaderlessTime(moments.now()));
+        worker.runPeriodicallyAfterDelay(StoreHealthMonitor.INTERVAL, () -> health.checkAllStores(moments.now()));
+        worker.runPeriodicallyAfterDelay(LEADER_TICK, () -> accumulateTimeWithoutLeader(moments.now()));
         worker.runPeriodicallyAfterDelay(
                 CheckCounters.EVICTION_INTERVAL,
                 () -> checks.evictIdleApps(moments.now().nanos()));
@@ -63,7 +63,7 @@ public final class NodeCounters implements AutoCloseable {
      * Adds the time since the previous call to the leaderless time, if no leader is known now. Call from one thread
      * only.
      */
-    void sampleLeaderlessTime(Moment now) {
+    void accumulateTimeWithoutLeader(Moment now) {
         if (group.status().leader() == null) {
             withoutLeaderNanos.add(now.nanos() - lookedForLeaderNanos);
         }
@@ -98,7 +98,7 @@ public final class NodeCounters implements AutoCloseable {
         return probes;
     }
 
-    public HostCheckMeters hostCheckMeters() {
+    public HostHealthCheckMeters hostHealthCheckMeters() {
         return hostChecks;
     }
 
@@ -106,7 +106,7 @@ public final class NodeCounters implements AutoCloseable {
         return http;
     }
 
-    public ForwardedRequestMeters forwardMeters() {
+    public ForwardedRequestMeters forwardedRequestMeters() {
         return forwards;
     }
 
@@ -128,7 +128,7 @@ public final class NodeCounters implements AutoCloseable {
         return recentApps;
     }
 
-    public HealthMonitor healthMonitor() {
+    public StoreHealthMonitor healthMonitor() {
         return health;
     }
 
@@ -140,8 +140,8 @@ public final class NodeCounters implements AutoCloseable {
         http.writeMetrics(metrics);
         forwards.writeMetrics(metrics);
         reloads.writeMetrics(metrics, "freno_config_reloads_total");
-        metrics.add("freno_group_leadership_changes_total", leadershipChanges.sum());
-        metrics.add("freno_group_without_leader_seconds_total", withoutLeaderNanos.sum() / 1e9);
+        metrics.addSample("freno_group_leadership_changes_total", leadershipChanges.sum());
+        metrics.addSample("freno_group_without_leader_seconds_total", withoutLeaderNanos.sum() / 1e9);
     }
 
     @Override

@@ -32,6 +32,6 @@ public final class ProbeMeters implements ProbeObserver {
 
     public void writeMetrics(MetricWriter metrics) {
         failures.writeMetrics(metrics, "freno_probe_failures_total");
-        metrics.add("freno_probes_total", successes.sum() + failures.sum());
+        metrics.addSample("freno_probes_total", successes.sum() + failures.sum());
     }
 }

@@ -31,16 +31,16 @@ public sealed interface Event {
 
     /** The result of a command, as reported to operators. */
     sealed interface CommandOutcome {
-        CommandOutcome DONE = new Done();
+        CommandOutcome DONE = new CommandApplied();
 
         /** The command has taken effect. */
-        record Done() implements CommandOutcome {}
+        record CommandApplied() implements CommandOutcome {}
 
         /** The command was not carried out, and nothing has changed. */
-        record NotDone(String why) implements CommandOutcome {}
+        record CommandNotApplied(String why) implements CommandOutcome {}
 
         /** The command may or may not take effect, for example because its response timed out. */
-        record Unknown(String why) implements CommandOutcome {}
+        record CommandOutcomeUnknown(String why) implements CommandOutcome {}
     }
 
     /** The subject area of an event. Events are filtered and rate-limited by topic. */
@@ -88,12 +88,15 @@ public sealed interface Event {
     /** Returns the coarse category of this event, for scanning and filtering lists of events. */
     default EventKind kind() {
         return switch (this) {
-            case StoreRefusesWrites it when it.cause().reason().hasValue() -> EventKind.BEHIND;
-            case UnthrottledWriter _ -> EventKind.BEHIND;
-            case StoreRefusesWrites _, HostFails _, HostCheckFails _, ConsumerAbandoned _, HostDiscoveryFailed _ ->
-                EventKind.FAILING;
+            case StoreRefusesWrites it when it.cause().reason().hasMeasuredValue() -> EventKind.BEHIND;
+            case UnthrottledWriterDetected _ -> EventKind.BEHIND;
+            case StoreRefusesWrites _,
+                    HostProbeFailed _,
+                    HostHealthCheckFailed _,
+                    ReplicationConsumerAbandoned _,
+                    HostDiscoveryFailed _ -> EventKind.FAILING;
             case StoreAllowsWrites _, HostRecovered _, HostDiscoveryRecovered _ -> EventKind.OK;
-            case StoreBecameDormant _, StoreBecameActive _, HostCheckChanged _, HostsChanged _ -> EventKind.HOSTS;
+            case StoreBecameIdle _, StoreBecameActive _, HostHealthCheckChanged _, HostsChanged _ -> EventKind.HOSTS;
             case RuleEvent _, LoginRefused _, RequestRefused _ -> EventKind.HAND;
             case ConfigurationEvent _, AccessChanged _ -> EventKind.CONFIG;
             case GroupEvent _ -> EventKind.GROUP;
@@ -104,10 +107,13 @@ public sealed interface Event {
     default Level logLevel() {
         return switch (this) {
             case ConfigurationRefused _ -> Level.ERROR;
-            case RuleCommandHandled it when !(it.outcome() instanceof CommandOutcome.Done) -> Level.WARN;
+            case RuleCommandHandled it when !(it.outcome() instanceof CommandOutcome.CommandApplied) -> Level.WARN;
             case MemberReachabilityChanged it when !it.isReachable() -> Level.WARN;
-            case StoreRefusesWrites _, UnthrottledWriter _, HostFails _, HostCheckFails _, HostDiscoveryFailed _ ->
-                Level.WARN;
+            case StoreRefusesWrites _,
+                    UnthrottledWriterDetected _,
+                    HostProbeFailed _,
+                    HostHealthCheckFailed _,
+                    HostDiscoveryFailed _ -> Level.WARN;
             case LoginRefused _, RequestRefused _ -> Level.WARN;
             case StoreEvent _,
                     HostEvent _,
@@ -127,7 +133,7 @@ public sealed interface Event {
      *
      * @param node this node's name in the group
      */
-    default String publicText(String node) {
+    default String textForJournalAndWebhooks(String node) {
         return text();
     }
 
@@ -179,7 +185,7 @@ public sealed interface Event {
     }
 
     /** No client has been checking a store, so freno now probes the store's hosts less often. */
-    record StoreBecameDormant(StoreKey store, Duration interval) implements StoreEvent {
+    record StoreBecameIdle(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
             return store + ": no client asks about it, so its hosts are asked only every "
@@ -203,8 +209,8 @@ public sealed interface Event {
      * @param share the account's share of all writes, from 0 to 1
      * @param silentFor the time for which none of these apps has sent a check
      */
-    record UnthrottledWriter(StoreKey store, String account, List<String> apps, double share, Duration silentFor)
-            implements StoreEvent {
+    record UnthrottledWriterDetected(
+            StoreKey store, String account, List<String> apps, double share, Duration silentFor) implements StoreEvent {
         @Override
         public String text() {
             return store + ": " + EventText.describeUnthrottledWriter(account, apps, share, silentFor);
@@ -219,10 +225,12 @@ public sealed interface Event {
      *
      * @param why the reason for operators, whose text may name database accounts
      */
-    record HostFails(StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, ReadingExplanation why)
+    record HostProbeFailed(
+            StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, ReadingExplanation why)
             implements HostEvent {
         /** Creates a host failure event whose reason is free text, without a known {@link KnownProblem}. */
-        public HostFails(StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, String detail) {
+        public HostProbeFailed(
+                StoreKey store, InstanceKey host, String metric, ProbeFailureKind failure, String detail) {
             this(store, host, metric, failure, ReadingExplanation.of(detail));
         }
 
@@ -241,14 +249,14 @@ public sealed interface Event {
          * it may name database accounts; only the diagnosed cause is shown.
          */
         @Override
-        public String publicText(String node) {
+        public String textForJournalAndWebhooks(String node) {
             KnownProblem cause = why.cause();
             return textWithReason(cause == null ? null : cause.descriptionAsClause());
         }
 
         private String textWithReason(@Nullable String reason) {
-            return store + ": " + host + " has no" + EventText.metricValuePhrase(metric) + ": " + failure.description()
-                    + (reason == null ? "" : " (" + reason + ")");
+            return store + ": " + host + " has no" + EventText.formatMetricValueLabel(metric) + ": "
+                    + failure.description() + (reason == null ? "" : " (" + reason + ")");
         }
     }
 
@@ -256,13 +264,14 @@ public sealed interface Event {
     record HostRecovered(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements HostEvent {
         @Override
         public String text() {
-            return store + ": " + host + " has a" + EventText.metricValuePhrase(metric) + " again after "
+            return store + ": " + host + " has a" + EventText.formatMetricValueLabel(metric) + " again after "
                     + EventText.formatDuration(failedFor);
         }
     }
 
     /** A host's HTTP health check has a new result, which includes the host in its store's metrics or excludes it. */
-    record HostCheckChanged(StoreKey store, InstanceKey host, boolean isCounted, String detail) implements HostEvent {
+    record HostHealthCheckChanged(StoreKey store, InstanceKey host, boolean isCounted, String detail)
+            implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + (isCounted ? " counts" : " does not count") + ": its HTTP check " + detail;
@@ -270,7 +279,7 @@ public sealed interface Event {
     }
 
     /** A host's HTTP health check cannot be completed, so the host stays included in its store's metrics. */
-    record HostCheckFails(StoreKey store, InstanceKey host, String detail) implements HostEvent {
+    record HostHealthCheckFailed(StoreKey store, InstanceKey host, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " counts, though its HTTP check fails: " + detail;
@@ -281,7 +290,7 @@ public sealed interface Event {
      * A consumer of a primary's changes, such as a replication slot, is treated as abandoned, and no longer blocks
      * writes.
      */
-    record ConsumerAbandoned(StoreKey store, InstanceKey host, String detail) implements HostEvent {
+    record ReplicationConsumerAbandoned(StoreKey store, InstanceKey host, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " " + detail + ". It does not count";
@@ -339,7 +348,7 @@ public sealed interface Event {
     record RuleCommandHandled(RuleCommand command, RequestSender sender, CommandOutcome outcome) implements RuleEvent {
         @Override
         public String text() {
-            return EventText.outcomePrefix(outcome)
+            return EventText.commandOutcomePrefix(outcome)
                     + EventText.describe(command)
                     + EventText.senderSuffix(command.origin());
         }
@@ -349,8 +358,8 @@ public sealed interface Event {
          * entry has in separate fields.
          */
         @Override
-        public String publicText(String node) {
-            return EventText.outcomePrefix(outcome) + EventText.describe(command);
+        public String textForJournalAndWebhooks(String node) {
+            return EventText.commandOutcomePrefix(outcome) + EventText.describe(command);
         }
     }
 
@@ -437,7 +446,7 @@ public sealed interface Event {
         }
 
         @Override
-        public String publicText(String node) {
+        public String textForJournalAndWebhooks(String node) {
             return node + (isLeader ? " leads" : " no longer leads");
         }
     }

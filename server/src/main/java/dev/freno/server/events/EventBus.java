@@ -30,7 +30,7 @@ public final class EventBus implements EventPublisher {
     private final NavigableSet<EventEntry> newest =
             new TreeSet<>(EventEntry.NEWEST_FIRST.thenComparing(EventEntry::id));
     /** The events that were published before the listener was set. */
-    private final List<EarlyEvent> early = new ArrayList<>();
+    private final List<EventAwaitingListener> early = new ArrayList<>();
 
     private volatile @Nullable Listener listener;
 
@@ -42,10 +42,10 @@ public final class EventBus implements EventPublisher {
         void onCommand(RuleCommand command, RequestSender sender) throws IOException;
 
         /** Returns true if the listener also needs events for commands that change nothing. */
-        boolean wantsNoOpCommands();
+        boolean needsEventsForNoOpCommands();
     }
 
-    private record EarlyEvent(Event event, EventEntry entry) {}
+    private record EventAwaitingListener(Event event, EventEntry entry) {}
 
     /** Creates an event bus that labels each event with {@code node}, this node's name in its group. */
     public EventBus(String node, TimeSource moments) {
@@ -67,7 +67,7 @@ public final class EventBus implements EventPublisher {
     public void publish(Event event) {
         Moment now = moments.now();
         EventEntry entry = EventEntry.of(event, idPrefix + ids.incrementAndGet(), now.epochMillis(), node);
-        addRecentEntries(List.of(entry));
+        addToRecentEvents(List.of(entry));
         try {
             log.write(event, now);
         } catch (RuntimeException e) {
@@ -78,7 +78,7 @@ public final class EventBus implements EventPublisher {
             synchronized (early) {
                 current = listener;
                 if (current == null) {
-                    early.add(new EarlyEvent(event, entry));
+                    early.add(new EventAwaitingListener(event, entry));
                     return;
                 }
             }
@@ -95,13 +95,13 @@ public final class EventBus implements EventPublisher {
     }
 
     @Override
-    public boolean wantsNoOpCommands() {
+    public boolean needsEventsForNoOpCommands() {
         Listener current = listener;
-        return current != null && current.wantsNoOpCommands();
+        return current != null && current.needsEventsForNoOpCommands();
     }
 
     /** Adds entries, for example from before a restart, to the events in memory, and keeps only the latest. */
-    public void addRecentEntries(Collection<EventEntry> entries) {
+    public void addToRecentEvents(Collection<EventEntry> entries) {
         synchronized (newest) {
             newest.addAll(entries);
             while (newest.size() > MAX_KEPT) {
@@ -111,7 +111,7 @@ public final class EventBus implements EventPublisher {
     }
 
     /** Returns the latest events that are kept in memory, the newest first. */
-    public List<EventEntry> recentEntries() {
+    public List<EventEntry> recentEvents() {
         synchronized (newest) {
             return List.copyOf(newest);
         }

@@ -7,7 +7,7 @@ import dev.freno.server.events.Event.EventKind;
 import dev.freno.server.events.Event.EventTopic;
 import dev.freno.server.events.Event.RequestSender;
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.responses.EventLine;
+import dev.freno.server.responses.EventJson;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -77,7 +77,7 @@ public record EventEntry(
             case Event.RuleExpired(SkippedHost of) -> host = of.host();
             default -> {}
         }
-        String text = event.publicText(node);
+        String text = event.textForJournalAndWebhooks(node);
         // Capitalize the sentence, unless it begins with the name of a store, host, app or node.
         String member = event instanceof Event.MemberReachabilityChanged it ? it.member() : node;
         boolean beginsWithName =
@@ -100,17 +100,17 @@ public record EventEntry(
                         : null);
     }
 
-    public long atMillis() {
+    public long timestampMillis() {
         return at.toEpochMilli();
     }
 
     /** Serializes the entry as one line of JSON, without a newline, omitting null fields. */
     public String toJson() {
-        return toEventLine().toJson();
+        return toEventJson().toJson();
     }
 
-    public EventLine toEventLine() {
-        return new EventLine(
+    public EventJson toEventJson() {
+        return new EventJson(
                 id, at.toString(), kind.toString(), topic.toString(), text, node, store, host, app, by, from, reason);
     }
 
@@ -126,7 +126,7 @@ public record EventEntry(
      * Converts a JSON object into an entry. Returns null if a required field is missing, or unknown to this version.
      */
     public static @Nullable EventEntry of(JsonFields json) {
-        EventLine line = EventLine.fromJson(json);
+        EventJson line = EventJson.fromJson(json);
         if (line.text() == null || line.node() == null) {
             return null;
         }

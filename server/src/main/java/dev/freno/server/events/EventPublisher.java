@@ -18,7 +18,7 @@ public interface EventPublisher {
     default void recordCommandBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {}
 
     /** Returns true if every command's outcome must be published, even if the command changes nothing. */
-    default boolean wantsNoOpCommands() {
+    default boolean needsEventsForNoOpCommands() {
         return false;
     }
 }

@@ -37,9 +37,9 @@ public final class EventText {
                         + (rule.origin().reason() == null
                                 ? ""
                                 : " (" + rule.origin().reason() + ")");
-            case Throttle rule -> describeEndedRule("throttled", rule.app(), rule.store()) + TIME_IS_OVER;
-            case Exemption rule -> describeEndedRule("exempt", rule.app(), rule.store()) + TIME_IS_OVER;
-            case SkippedHost rule -> describeEndedRule("skipped", rule.host(), null) + TIME_IS_OVER;
+            case Throttle rule -> describeRuleNoLongerActive("throttled", rule.app(), rule.store()) + TIME_IS_OVER;
+            case Exemption rule -> describeRuleNoLongerActive("exempt", rule.app(), rule.store()) + TIME_IS_OVER;
+            case SkippedHost rule -> describeRuleNoLongerActive("skipped", rule.host(), null) + TIME_IS_OVER;
         };
     }
 
@@ -58,17 +58,17 @@ public final class EventText {
             case RuleCommand.ThrottleApp it -> describeThrottle(it.app(), it.store(), it.ratio(), it.expiry());
             case RuleCommand.UnthrottleApp it
             when it.alert() != null -> describeEndedAlertThrottle(it.app(), it.store());
-            case RuleCommand.UnthrottleApp it -> describeEndedRule("throttled", it.app(), it.store());
+            case RuleCommand.UnthrottleApp it -> describeRuleNoLongerActive("throttled", it.app(), it.store());
             case RuleCommand.ExemptApp it -> describeExemption(it.app(), it.store(), it.expiry());
-            case RuleCommand.UnexemptApp it -> describeEndedRule("exempt", it.app(), it.store());
+            case RuleCommand.UnexemptApp it -> describeRuleNoLongerActive("exempt", it.app(), it.store());
             case RuleCommand.SkipHost it -> it.host() + " is skipped" + expirySuffix(it.expiry());
-            case RuleCommand.RecoverHost it -> describeEndedRule("skipped", it.host(), null);
+            case RuleCommand.RecoverHost it -> describeRuleNoLongerActive("skipped", it.host(), null);
             case RuleCommand.DropExpired _ -> "ended rules are deleted";
         };
     }
 
     /** Lists the stores on which an app is still throttled or exempt after a rule was removed; "" if there are none. */
-    public static String describeRemainingStores(String app, String what, List<String> stores) {
+    public static String describeStoresWhereRuleRemains(String app, String what, List<String> stores) {
         String on = formatList(" on ", stores);
         return on.isEmpty() ? "" : " " + app + " is still " + what + on + ".";
     }
@@ -146,7 +146,7 @@ public final class EventText {
                 + (store == null ? "a store" : "the store") + " is behind" + expirySuffix(expiry);
     }
 
-    private static String describeEndedRule(String what, String appOrHost, @Nullable String store) {
+    private static String describeRuleNoLongerActive(String what, String appOrHost, @Nullable String store) {
         return appOrHost + " is no longer " + what + storeSuffix(store);
     }
 
@@ -174,11 +174,11 @@ public final class EventText {
         return (sender.who() == null ? "" : " by " + sender.who()) + " from " + sender.client();
     }
 
-    static String outcomePrefix(CommandOutcome outcome) {
+    static String commandOutcomePrefix(CommandOutcome outcome) {
         return switch (outcome) {
-            case CommandOutcome.Done _ -> "";
-            case CommandOutcome.NotDone it -> "not done (" + it.why() + "): ";
-            case CommandOutcome.Unknown it -> "possibly done (" + it.why() + "): ";
+            case CommandOutcome.CommandApplied _ -> "";
+            case CommandOutcome.CommandNotApplied it -> "not done (" + it.why() + "): ";
+            case CommandOutcome.CommandOutcomeUnknown it -> "possibly done (" + it.why() + "): ";
         };
     }
 
@@ -186,7 +186,7 @@ public final class EventText {
         InstanceKey host = cause.host();
         String where = host == null ? "" : host + " ";
         ProbeFailureKind failure = cause.failure();
-        if (cause.reason().hasValue()) {
+        if (cause.reason().hasMeasuredValue()) {
             String of = isDefaultMetric(cause.metric()) ? "" : " of " + cause.metric();
             String growing = cause.reason() == CheckReason.THRESHOLD_AHEAD ? " and growing" : "";
             String threshold = formatWithUnit(cause.threshold(), unit);
@@ -203,10 +203,10 @@ public final class EventText {
                 : "";
         return failure == null
                 ? what + cause.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ')
-                : where + "has no" + metricValuePhrase(cause.metric()) + ": " + failure.description();
+                : where + "has no" + formatMetricValueLabel(cause.metric()) + ": " + failure.description();
     }
 
-    static String metricValuePhrase(String metric) {
+    static String formatMetricValueLabel(String metric) {
         return isDefaultMetric(metric) ? " value" : " value of " + metric;
     }
 

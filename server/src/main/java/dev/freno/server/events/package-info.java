@@ -3,7 +3,7 @@
  * depends on an event.
  *
  * <p>For example, when the probes of a replica begin to fail, its store publishes
- * {@link dev.freno.server.events.Event.HostFails}. The {@link dev.freno.server.events.EventBus} logs a warning,
+ * {@link dev.freno.server.events.Event.HostProbeFailed}. The {@link dev.freno.server.events.EventBus} logs a warning,
  * converts the event into an {@link dev.freno.server.events.EventEntry}, and passes both to features such as the journal and
  * webhooks.
  */

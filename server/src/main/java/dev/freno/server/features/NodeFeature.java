@@ -64,7 +64,7 @@ public interface NodeFeature extends AutoCloseable {
      * Returns extra information that this feature shows in a store's status report and on the web page, such as which
      * database accounts write to the store, or null for none. Called on any thread.
      */
-    default @Nullable StoreReportNote noteForStoreReport(StoreKey store) {
+    default @Nullable StoreReportNote extraStoreStatusInfo(StoreKey store) {
         return null;
     }
 

@@ -60,7 +60,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     @Override
-    public boolean wantsNoOpCommands() {
+    public boolean needsEventsForNoOpCommands() {
         return all.stream().anyMatch(NodeFeature::needsEventForEveryCommand);
     }
 
@@ -77,9 +77,9 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     /** Collects the extra information that the features show in a store's status report. */
-    public List<StoreReportNote> notesForStoreReport(StoreKey store) {
+    public List<StoreReportNote> collectExtraStoreStatusInfo(StoreKey store) {
         return all.stream()
-                .map(feature -> feature.noteForStoreReport(store))
+                .map(feature -> feature.extraStoreStatusInfo(store))
                 .filter(Objects::nonNull)
                 .toList();
     }

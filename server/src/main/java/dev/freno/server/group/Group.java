@@ -26,7 +26,7 @@ public interface Group extends AutoCloseable {
      * Proposes a change of the rules without blocking. The returned stage completes within a bounded time;
      * {@link CommandResult.Committed} means that the change is stored durably.
      */
-    CompletionStage<CommandResult> submit(RuleCommand command);
+    CompletionStage<CommandResult> submitCommand(RuleCommand command);
 
     /** Returns this node's role and current leader, as reported to operators and load balancers. */
     GroupStatus status();

@@ -23,4 +23,4 @@ public record GroupStatus(
         boolean leading,
         boolean healthy,
         boolean forced,
-        @Nullable DomainStatus services) {}
+        @Nullable HealthyNodesAndDomainLeaders services) {}

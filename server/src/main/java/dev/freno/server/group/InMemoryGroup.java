@@ -51,7 +51,7 @@ public final class InMemoryGroup implements Group {
     }
 
     @Override
-    public synchronized CompletionStage<CommandResult> submit(RuleCommand command) {
+    public synchronized CompletionStage<CommandResult> submitCommand(RuleCommand command) {
         Rules.ApplyResult change = rules.applyCommand(command);
         String refusal = change.refusal();
         if (refusal != null) {

@@ -80,7 +80,7 @@ public final class HttpApi {
                 config,
                 nodeProtocol,
                 moments,
-                parts.counters().forwardMeters(),
+                parts.counters().forwardedRequestMeters(),
                 LeaderForwarder.ForwardingLimits.DEFAULT);
         this.otherNodes = new PeerQueryClient(vertx, group, nodeProtocol, PeerQueryClient.PeerQueryLimits.DEFAULT);
         this.routes = new RouteTable(vertx, parts, forwarder, otherNodes);
@@ -166,7 +166,7 @@ public final class HttpApi {
     }
 
     /** Returns the memory budget for response bodies that clients have not read yet. */
-    public ResponseMemoryBudget responseBudget() {
+    public ResponseMemoryBudget responseMemoryBudget() {
         return responseBudget;
     }
 

@@ -102,7 +102,7 @@ final class HttpEventLoop extends VerticleBase {
         if (transport != null) {
             transport.registerAcceptListener(options.getPort(), eventLoop(), this::onConnectionAccepted);
         }
-        scheduleIdleSweep();
+        scheduleIdleConnectionSweep();
         return created.listen();
     }
 
@@ -114,9 +114,9 @@ final class HttpEventLoop extends VerticleBase {
      * Schedules the next sweep for idle connections. A periodic timer is not used: after a process pause it would fire
      * many times in a row and close healthy connections.
      */
-    private void scheduleIdleSweep() {
-        vertx.setTimer(api.limits.sweepInterval().toMillis(), id -> {
-            scheduleIdleSweep();
+    private void scheduleIdleConnectionSweep() {
+        vertx.setTimer(api.limits.idleConnectionCheckInterval().toMillis(), id -> {
+            scheduleIdleConnectionSweep();
             clients.closeIdleConnections();
         });
     }
@@ -132,7 +132,7 @@ final class HttpEventLoop extends VerticleBase {
 
     /** Sets up a client connection once the client has sent its first bytes or completed the TLS handshake. */
     private void onConnectionOpened(HttpConnection connection) {
-        clients.trackErrorsAndStreams(connection);
+        clients.trackErrorsAndHttp2Streams(connection);
         ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
         if (options.isSsl() && FastCheckTransport.of(vertx) != null && pipeline.get(HTTP1_DECODER) != null) {
             pipeline.addBefore(HTTP1_DECODER, null, new FastCheckHandler(fastChecks, pipeline.channel()));
@@ -177,7 +177,7 @@ final class HttpEventLoop extends VerticleBase {
             client.forceClose();
         });
         RequestContext context = new RequestContext(
-                request, body, client, api.parts.access().identities().anonymousCaller(), proxies);
+                request, body, client, api.parts.access().configuredLogins().anonymousCaller(), proxies);
         if (request.response().writeQueueFull()) {
             // This client pipelines HTTP requests without reading the responses. Delay its next request until it has
             // read them.
@@ -234,7 +234,7 @@ final class HttpEventLoop extends VerticleBase {
                     if (isCommand) {
                         writeResponse(request, response); // bypass the memory budget: the client must learn the outcome
                     } else {
-                        sendWithinBudget(request, response);
+                        sendIfMemoryBudgetAllows(request, response);
                     }
                 });
             } else {
@@ -257,13 +257,13 @@ final class HttpEventLoop extends VerticleBase {
     private void sendError(HttpServerRequest request, Throwable failure) {
         if (failure instanceof RequestRejectedException rejected) {
             ForwardingProtocol.putLeadershipHeader(request, api.parts.group().isLeader(), api.parts.group());
-            sendWithinBudget(request, rejected.errorResponse());
+            sendIfMemoryBudgetAllows(request, rejected.errorResponse());
             return;
         }
         meters.countHandlerFailure();
         api.failureLog.logRequestFailure(failure);
         if (!request.response().headWritten()) {
-            sendWithinBudget(request, HttpAnswer.INTERNAL_ERROR);
+            sendIfMemoryBudgetAllows(request, HttpAnswer.INTERNAL_ERROR);
         }
     }
 
@@ -271,7 +271,7 @@ final class HttpEventLoop extends VerticleBase {
      * Sends a response if its body fits into the memory budget for responses that clients have not read yet, and
      * otherwise sends status 503. Responses to checks do not use this method, because they are small and have priority.
      */
-    private void sendWithinBudget(HttpServerRequest request, HttpAnswer answer) {
+    private void sendIfMemoryBudgetAllows(HttpServerRequest request, HttpAnswer answer) {
         Buffer body = HttpMethod.HEAD.equals(request.method()) ? null : answer.body();
         int size = body == null ? 0 : body.length();
         if (api.responseBudget.tryReserve(size)) {
@@ -280,7 +280,7 @@ final class HttpEventLoop extends VerticleBase {
             meters.countForcedClose();
             clients.recordRequest(request.connection()).forceClose();
         } else {
-            sendWithinBudget(request, HttpAnswer.TOO_MUCH_UNREAD);
+            sendIfMemoryBudgetAllows(request, HttpAnswer.TOO_MUCH_UNREAD);
         }
     }
 
@@ -316,7 +316,7 @@ final class HttpEventLoop extends VerticleBase {
                         HttpAnswer.withMessage(HttpResponseStatus.BAD_REQUEST.code(), "not an HTTP request");
                 };
         putCommonHeaders(request).putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        sendWithinBudget(request, answer);
+        sendIfMemoryBudgetAllows(request, answer);
         request.connection().close();
     }
 }

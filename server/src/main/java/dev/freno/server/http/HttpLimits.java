@@ -52,14 +52,14 @@ public record HttpLimits(
     }
 
     /** Returns how often connections are checked for idle timeouts. */
-    Duration sweepInterval() {
+    Duration idleConnectionCheckInterval() {
         return firstRequest.dividedBy(SWEEPS_PER_FIRST_REQUEST);
     }
 
     /** Returns one event loop's share of the connection limits, if the given number of loops share the port. */
     ClientConnections.ConnectionLimits limitsPerEventLoop(int loops) {
         int share = Math.max(1, maxConnections / loops);
-        int sweepsForNext = Math.toIntExact(nextRequest.dividedBy(sweepInterval()));
+        int sweepsForNext = Math.toIntExact(nextRequest.dividedBy(idleConnectionCheckInterval()));
         return new ClientConnections.ConnectionLimits(
                 SWEEPS_PER_FIRST_REQUEST,
                 sweepsForNext,

@@ -45,7 +45,7 @@ final class RequestAuthenticator {
      */
     Future<Caller> authenticate(RequestContext context, AccessLevel requiredLevel) {
         HttpServerRequest request = context.request();
-        ConfiguredLogins identities = access.identities();
+        ConfiguredLogins identities = access.configuredLogins();
         Caller verifiedCaller;
         try {
             verifiedCaller = requiredLevel == AccessLevel.OPEN
@@ -60,7 +60,7 @@ final class RequestAuthenticator {
         if (verifiedCaller != null) {
             return Future.succeededFuture(verifiedCaller);
         }
-        String login = access.authorizationToVerify(request.getHeader(HttpHeaders.AUTHORIZATION));
+        String login = access.authHeaderIfVerificationNeeded(request.getHeader(HttpHeaders.AUTHORIZATION));
         if (login == null) {
             return Future.succeededFuture(identities.authenticateByCertificate(context.client()::certificateName));
         }
@@ -75,7 +75,7 @@ final class RequestAuthenticator {
                         failAuthentication(
                                 HttpResponseStatus.TOO_MANY_REQUESTS,
                                 "too many wrong logins from " + address + ": try again in ten minutes");
-                    case LoginResult.VerifierBusy busy ->
+                    case LoginResult.PasswordVerifierBusy busy ->
                         failAuthentication(
                                 HttpResponseStatus.SERVICE_UNAVAILABLE, "too many logins at once: ask again");
                 });
@@ -120,7 +120,7 @@ final class RequestAuthenticator {
 
     /** Returns the user name in an {@code Authorization} header, or null if the header has only a token. */
     private static @Nullable String parseUserName(@Nullable String login) {
-        String name = login == null ? null : AccessControl.userNameIn(login);
+        String name = login == null ? null : AccessControl.userNameFromAuthHeader(login);
         if (name == null) {
             return null;
         }

@@ -1,6 +1,6 @@
 package dev.freno.server.http;
 
-import dev.freno.server.config.ConfigLoader.FileStamp;
+import dev.freno.server.config.ConfigLoader.FileFingerprint;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
@@ -38,8 +38,8 @@ final class ServerTls {
     private final HttpServerTls settings;
     private final List<Path> files;
     private final ServerSSLOptions initialOptions;
-    private Map<Path, FileStamp> polledStamps;
-    private Map<Path, FileStamp> loadedStamps;
+    private Map<Path, FileFingerprint> polledStamps;
+    private Map<Path, FileFingerprint> loadedStamps;
 
     /** Reads the certificate, the private key and the client CA from their files. */
     ServerTls(HttpServerTls settings) throws PemException {
@@ -47,7 +47,7 @@ final class ServerTls {
         this.files = Stream.of(settings.certificate(), settings.key(), settings.clientCa())
                 .filter(Objects::nonNull)
                 .toList();
-        this.loadedStamps = FileStamp.of(files);
+        this.loadedStamps = FileFingerprint.of(files);
         this.polledStamps = loadedStamps;
         this.initialOptions = loadOptions();
     }
@@ -91,8 +91,8 @@ final class ServerTls {
      * files are unchanged or invalid.
      */
     synchronized @Nullable ServerSSLOptions reloadIfChanged() {
-        Map<Path, FileStamp> before = polledStamps;
-        polledStamps = FileStamp.of(files);
+        Map<Path, FileFingerprint> before = polledStamps;
+        polledStamps = FileFingerprint.of(files);
         if (!polledStamps.equals(before) || polledStamps.equals(loadedStamps)) {
             return null;
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * lengths are unreadable, and only the protocol's limit of 16 MiB applies. The socket also refuses a server whose
  * greeting requests the password in clear text.
  */
-final class GuardedSocket extends LimitedDatabaseSocket {
+final class GuardedSocket extends TimeLimitedDatabaseSocket {
     private static final int HEADER_BYTES = 4;
     /** The size limit for a MySQL server's greeting packet. A larger first packet means that the peer is not MySQL. */
     private static final int MAX_GREETING_BYTES = 1024;
@@ -68,7 +68,7 @@ final class GuardedSocket extends LimitedDatabaseSocket {
     protected boolean isPacketTooLarge(byte[] bytes, int offset, int count) throws IOException {
         boolean isTooLarge = false;
         for (int i = offset; i < offset + count && !(isEncrypted && isGreeted); i++) {
-            isTooLarge |= isTooLarge(bytes[i]);
+            isTooLarge |= exceedsPacketSizeLimit(bytes[i]);
         }
         return isTooLarge;
     }
@@ -77,7 +77,7 @@ final class GuardedSocket extends LimitedDatabaseSocket {
      * Follows the MySQL packet boundaries one byte at a time, and returns whether the current packet exceeds the size
      * limit. A packet header has three bytes for the payload's length, and one for a sequence number.
      */
-    private boolean isTooLarge(byte next) throws IOException {
+    private boolean exceedsPacketSizeLimit(byte next) throws IOException {
         if (packetBytes == 0) {
             header |= headerBytes < HEADER_BYTES - 1 ? (next & 0xff) << (8 * headerBytes) : 0;
             headerBytes++;

@@ -157,7 +157,7 @@ public final class JsonFields extends LinkedHashMap<String, @Nullable Object> {
     }
 
     /** Converts each object in an array field with {@code reader}, skipping items of other types. */
-    public <T> List<T> getRecords(String name, Function<JsonFields, T> reader) {
+    public <T> List<T> mapObjectArray(String name, Function<JsonFields, T> reader) {
         return getObjects(name).stream().map(reader).toList();
     }
 

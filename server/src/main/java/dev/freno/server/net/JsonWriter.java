@@ -35,7 +35,7 @@ public final class JsonWriter {
     }
 
     /** Starts a JSON object with the fields of a record, and leaves the object open. */
-    public static JsonWriter startObject(JsonRecord fields) {
+    public static JsonWriter startObject(JsonWritable fields) {
         JsonWriter json = startObject();
         fields.write(json);
         return json;
@@ -104,15 +104,15 @@ public final class JsonWriter {
     }
 
     /** Writes a field whose value is a JSON object. */
-    public JsonWriter putRecord(String key, JsonRecord value) {
+    public JsonWriter putRecord(String key, JsonWritable value) {
         value.write(openObject(key));
         return closeObject();
     }
 
     /** Writes a field whose value is an array of JSON objects. */
-    public JsonWriter putRecords(String key, Collection<? extends JsonRecord> values) {
+    public JsonWriter putRecords(String key, Collection<? extends JsonWritable> values) {
         openArray(key);
-        for (JsonRecord value : values) {
+        for (JsonWritable value : values) {
             value.write(openObject());
             closeObject();
         }

@@ -22,7 +22,7 @@ public final class MySqlConnection extends SqlConnection {
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
 
-    MySqlConnection(Connection driver, LimitedDatabaseSocket socket, InetAddress address) throws SQLException {
+    MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address) throws SQLException {
         super(driver, socket, address);
         this.version = ServerVersion.parse(driver.getMetaData().getDatabaseProductVersion());
     }
@@ -52,7 +52,7 @@ public final class MySqlConnection extends SqlConnection {
      * sessions needs no privilege.
      */
     @Override
-    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
+    public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
         long id = earlier.jdbcConnection()
                 .unwrap(org.mariadb.jdbc.Connection.class)
                 .getThreadId();

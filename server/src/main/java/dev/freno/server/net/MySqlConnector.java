@@ -114,7 +114,7 @@ public final class MySqlConnector {
      * @throws IOException if the host cannot be reached
      * @throws SQLException if the host was reached, but the login failed
      */
-    public MySqlConnection connectWithoutStatements(InstanceKey host) throws IOException, SQLException {
+    public MySqlConnection connectWithoutSessionSetup(InstanceKey host) throws IOException, SQLException {
         return connect(host, true);
     }
 
@@ -133,7 +133,7 @@ public final class MySqlConnector {
             TlsSettings.Mode mode =
                     login.isTlsOptional() && !negotiateTls(socket) ? TlsSettings.Mode.DISABLED : login.tls();
             Configuration options = buildDriverOptions(host, login, mode);
-            Connection jdbcConnection = ScopedValue.where(DriverSockets.NEXT, socket)
+            Connection jdbcConnection = ScopedValue.where(ConnectedSocketFactory.NEXT, socket)
                     .where(ServerLogin.CURRENT, login)
                     .call(() -> openJdbcConnection(options, withoutStatements));
             socket.markLoggedIn();
@@ -168,7 +168,7 @@ public final class MySqlConnector {
      * disconnected. MySQL can limit only {@code SELECT}.
      */
     private void setStatementTimeout(MySqlConnection connection) throws SQLException {
-        long millis = LimitedDatabaseSocket.statementTimeoutMillis(limit);
+        long millis = TimeLimitedDatabaseSocket.statementTimeoutMillis(limit);
         try {
             connection.query(
                     connection.version().mariaDb()
@@ -202,7 +202,7 @@ public final class MySqlConnector {
         Properties options = new Properties();
         options.setProperty("user", login.user());
         options.setProperty("password", login.password().reveal());
-        options.setProperty("socketFactory", DriverSockets.class.getName());
+        options.setProperty("socketFactory", ConnectedSocketFactory.class.getName());
         options.setProperty("connectTimeout", Integer.toString(timeoutMillis()));
         options.setProperty("socketTimeout", Integer.toString(timeoutMillis()));
         options.setProperty(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public class SqlConnection implements AutoCloseable {
     private final Connection jdbcConnection;
     private final Statement statement;
-    private final LimitedDatabaseSocket socket;
+    private final TimeLimitedDatabaseSocket socket;
     private final InetAddress address;
     private final FailedStatementBackoff backoff = new FailedStatementBackoff();
 
@@ -25,7 +25,7 @@ public class SqlConnection implements AutoCloseable {
      *
      * @param socket the socket that the JDBC connection uses
      */
-    public SqlConnection(Connection jdbcConnection, LimitedDatabaseSocket socket, InetAddress address)
+    public SqlConnection(Connection jdbcConnection, TimeLimitedDatabaseSocket socket, InetAddress address)
             throws SQLException {
         this.jdbcConnection = jdbcConnection;
         this.socket = socket;
@@ -65,7 +65,7 @@ public class SqlConnection implements AutoCloseable {
     }
 
     /** Lets statements that the server recently rejected be sent again at once, instead of after their retry delay. */
-    public void clearStatementBackoff() {
+    public void resetFailedStatementBackoff() {
         backoff.clear();
     }
 
@@ -75,7 +75,7 @@ public class SqlConnection implements AutoCloseable {
      *
      * @return true if the earlier session is gone, or needs no stopping
      */
-    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
+    public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
         return true;
     }
 

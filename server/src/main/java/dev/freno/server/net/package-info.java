@@ -3,7 +3,7 @@
  * resolution, reconnect back-off, rate-limited logging, JSON, and background threads. This package does not depend on
  * stores or rules.
  *
- * <p>For example, {@link dev.freno.server.net.MySqlConnector} connects over a {@link dev.freno.server.net.LimitedDatabaseSocket}
+ * <p>For example, {@link dev.freno.server.net.MySqlConnector} connects over a {@link dev.freno.server.net.TimeLimitedDatabaseSocket}
  * with a time limit of one second. If the server then sends its response one byte at a time, the query still fails
  * after one second. {@link dev.freno.server.net.MySqlFailure} classifies the error as a timeout, and selects the
  * {@link dev.freno.server.net.ReconnectPolicy} policy for reconnecting.

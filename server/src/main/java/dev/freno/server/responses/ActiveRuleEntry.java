@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public record ActiveRuleEntry(
         @Nullable Long expiryMillis,
         @Nullable String by,
         @Nullable String reason)
-        implements JsonRecord {
+        implements JsonWritable {
     static ActiveRuleEntry fromJson(JsonFields json) {
         String host = json.getStringOrNull("Host");
         return new ActiveRuleEntry(

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param ratio the share of checks that a throttle refuses, from 0 to 1; null for an exemption
  */
 public record AppRuleSummary(
-        String expireAt, @Nullable Double ratio, @Nullable String reason) implements JsonRecord {
+        String expireAt, @Nullable Double ratio, @Nullable String reason) implements JsonWritable {
     public static AppRuleSummary fromJson(JsonFields json) {
         return new AppRuleSummary(json.getString("ExpireAt"), json.getNumber("Ratio"), json.getStringOrNull("Reason"));
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ public record ConsensusStatusResponse(
         @Nullable List<String> shareDomainServicesList,
         @Nullable List<String> healthyDomainServicesList,
         @Nullable Boolean isForced)
-        implements JsonRecord {
+        implements JsonWritable {
     /** Returns whether the response comes from the original Go freno, which lacks the field {@code Forced}. */
     public boolean isFromOriginalFreno() {
         return isForced == null;

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
 
@@ -12,11 +12,11 @@ import java.util.List;
  * @param hasMore whether the request's limit cut off older matching events
  * @param missing the nodes whose events could not be fetched
  */
-public record EventsResponse(List<EventLine> events, boolean hasMore, List<MissingTimeRange> missing)
-        implements JsonRecord {
+public record EventsResponse(List<EventJson> events, boolean hasMore, List<MissingTimeRange> missing)
+        implements JsonWritable {
     public static EventsResponse fromJson(JsonFields json) {
         return new EventsResponse(
-                json.getRecords("Events", EventLine::fromJson),
+                json.mapObjectArray("Events", EventJson::fromJson),
                 json.isTrue("More"),
                 MissingTimeRange.listFromJson(json));
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 
 /**
@@ -11,7 +11,7 @@ import dev.freno.server.net.JsonWriter;
  * @param checkedAtEpoch seconds since 1970-01-01T00:00Z
  * @param minutesSinceChecked whole minutes, 0 or more
  */
-public record LastAppCheck(long checkedAtEpoch, long minutesSinceChecked) implements JsonRecord {
+public record LastAppCheck(long checkedAtEpoch, long minutesSinceChecked) implements JsonWritable {
     public static LastAppCheck fromJson(JsonFields json) {
         return new LastAppCheck(json.getLong("CheckedAtEpoch", 0), json.getLong("MinutesSinceChecked", 0));
     }

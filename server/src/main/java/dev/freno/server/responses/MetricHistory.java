@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +22,10 @@ public record MetricHistory(
         List<@Nullable Double> loads,
         List<@Nullable String> hosts,
         List<@Nullable String> reasons)
-        implements JsonRecord {
+        implements JsonWritable {
     /** Reads the array {@code Metrics} of a response. */
     public static List<MetricHistory> listFromJson(JsonFields response) {
-        return response.getRecords("Metrics", MetricHistory::fromJson);
+        return response.mapObjectArray("Metrics", MetricHistory::fromJson);
     }
 
     /** Writes the array {@code Metrics} into the open JSON object of a response. */

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.List;
  * @param to the end of the range as an ISO 8601 time
  * @param why the cause, as a phrase that follows the node's name, such as {@link #NOT_RECORDED}
  */
-public record MissingTimeRange(String node, String from, String to, String why) implements JsonRecord {
+public record MissingTimeRange(String node, String from, String to, String why) implements JsonWritable {
     /** The cause of a gap in the history of a node that is reachable now, but recorded nothing during the gap. */
     public static final String NOT_RECORDED = "has no record of that time";
 
@@ -27,7 +27,7 @@ public record MissingTimeRange(String node, String from, String to, String why) 
 
     /** Reads the array {@code Missing} of a response. */
     static List<MissingTimeRange> listFromJson(JsonFields response) {
-        return response.getRecords(
+        return response.mapObjectArray(
                 "Missing",
                 json -> new MissingTimeRange(
                         json.getString("Node"), json.getString("From"), json.getString("To"), json.getString("Why")));

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public record NodeSummary(
         boolean isForced,
         List<String> warnings,
         ConfigReloadStatus configuration)
-        implements JsonRecord {
+        implements JsonWritable {
     /** The summary of a node that has reported nothing yet: no name, no leader and no warnings. */
     public static final NodeSummary UNKNOWN = fromJson(new JsonFields());
 

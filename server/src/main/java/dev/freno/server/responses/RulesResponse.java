@@ -1,14 +1,14 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The response of {@code /rules}: all active rules, each with who set it, when and why. */
 public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHosts, List<RuleEntry> exemptions)
-        implements JsonRecord {
+        implements JsonWritable {
     /** The expiry time of a rule that never expires. The original freno writes it so, as the zero time of Go. */
     public static final String NEVER_EXPIRES = "0001-01-01T00:00:00Z";
 
@@ -34,7 +34,7 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
             @Nullable String by,
             @Nullable String from,
             @Nullable String reason)
-            implements JsonRecord {
+            implements JsonWritable {
         static RuleEntry fromJson(JsonFields json, boolean isHost) {
             return new RuleEntry(
                     isHost,
@@ -65,9 +65,9 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
 
     public static RulesResponse fromJson(JsonFields json) {
         return new RulesResponse(
-                json.getRecords("Throttles", rule -> RuleEntry.fromJson(rule, false)),
-                json.getRecords("SkippedHosts", rule -> RuleEntry.fromJson(rule, true)),
-                json.getRecords("Exemptions", rule -> RuleEntry.fromJson(rule, false)));
+                json.mapObjectArray("Throttles", rule -> RuleEntry.fromJson(rule, false)),
+                json.mapObjectArray("SkippedHosts", rule -> RuleEntry.fromJson(rule, true)),
+                json.mapObjectArray("Exemptions", rule -> RuleEntry.fromJson(rule, false)));
     }
 
     @Override

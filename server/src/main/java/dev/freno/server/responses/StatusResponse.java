@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ public record StatusResponse(
         @Nullable Integer statusCode,
         String message,
         @Nullable String done,
-        @Nullable String warning) implements JsonRecord {
+        @Nullable String warning) implements JsonWritable {
     public static StatusResponse fromJson(JsonFields json) {
         Long statusCode = json.getLong("StatusCode");
         return new StatusResponse(

@@ -1,7 +1,7 @@
 package dev.freno.server.responses;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +41,8 @@ public record StoreStatus(
         List<String> waitingApps,
         List<String> throttledApps,
         LoadHistory recentLoads,
-        List<HostRow> hosts,
-        @Nullable List<OtherHostRow> otherHosts) {
+        List<HostStatusRow> hosts,
+        @Nullable List<SecondaryMetricHostRow> otherHosts) {
     /**
      * A store's highest load in each five-second step of the last 15 minutes.
      *
@@ -50,7 +50,7 @@ public record StoreStatus(
      * @param endMillis the end of the last step in epoch milliseconds; null if the node reports no loads
      */
     public record LoadHistory(
-            List<@Nullable Double> loads, @Nullable Long endMillis) implements JsonRecord {
+            List<@Nullable Double> loads, @Nullable Long endMillis) implements JsonWritable {
         static LoadHistory fromJson(JsonFields json) {
             return new LoadHistory(json.getNumbers("Past"), json.getLong("PastTo"));
         }
@@ -69,16 +69,16 @@ public record StoreStatus(
      * @param detail further explanation of the value or of the failure
      * @param exclusion why the server's value does not count, such as {@code SKIPPED}; null if the value counts
      */
-    public record HostRow(
+    public record HostStatusRow(
             String name,
             @Nullable Double value,
             @Nullable Long ageMillis,
             @Nullable String failure,
             @Nullable String detail,
             @Nullable String exclusion)
-            implements JsonRecord {
-        static HostRow fromJson(JsonFields json) {
-            return new HostRow(
+            implements JsonWritable {
+        static HostStatusRow fromJson(JsonFields json) {
+            return new HostStatusRow(
                     json.getString("Name"),
                     json.getNumber("Value"),
                     json.getLong("AgeMillis"),
@@ -102,11 +102,11 @@ public record StoreStatus(
      * A database server as measured by one of the store's other metrics, such as a replication slot's retained WAL
      * while the lag decides the checks. Includes that metric's threshold and unit.
      */
-    public record OtherHostRow(
-            HostRow host, double threshold, @Nullable String unit) implements JsonRecord {
-        static OtherHostRow fromJson(JsonFields json) {
-            return new OtherHostRow(
-                    HostRow.fromJson(json), json.getNumber("Threshold", 0), json.getStringOrNull("Unit"));
+    public record SecondaryMetricHostRow(
+            HostStatusRow host, double threshold, @Nullable String unit) implements JsonWritable {
+        static SecondaryMetricHostRow fromJson(JsonFields json) {
+            return new SecondaryMetricHostRow(
+                    HostStatusRow.fromJson(json), json.getNumber("Threshold", 0), json.getStringOrNull("Unit"));
         }
 
         @Override
@@ -134,8 +134,8 @@ public record StoreStatus(
                 json.getStrings("Waiting"),
                 json.getStrings("Held"),
                 LoadHistory.fromJson(json),
-                json.getRecords("Hosts", HostRow::fromJson),
-                json.hasField("Followers") ? json.getRecords("Followers", OtherHostRow::fromJson) : null);
+                json.mapObjectArray("Hosts", HostStatusRow::fromJson),
+                json.hasField("Followers") ? json.mapObjectArray("Followers", SecondaryMetricHostRow::fromJson) : null);
     }
 
     /**
@@ -143,7 +143,7 @@ public record StoreStatus(
      *
      * @param notes the fields that features add to the store, such as the accounts that write to it
      */
-    public void write(JsonWriter json, JsonRecord notes) {
+    public void write(JsonWriter json, JsonWritable notes) {
         json.put("Name", name)
                 .put("Short", shortName)
                 .putIfNotNull("Metric", metric)
@@ -168,7 +168,7 @@ public record StoreStatus(
     }
 
     /** Writes a store without its measurements and hosts, as a placeholder for a store that cannot be rendered. */
-    public static void writePlaceholder(
+    public static void writePlaceholderJson(
             JsonWriter json,
             String name,
             String shortName,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one host discovery request, for example to HAProxy or DNS. The list is only a proposal:
- * {@link StoreHostMembership} decides which hosts belong to the store.
+ * {@link StoreHostList} decides which hosts belong to the store.
  *
  * <p>Immutable. A host that is given in several sets is kept only in the first of: hosts, unconfirmed, removed,
  * unlisted.

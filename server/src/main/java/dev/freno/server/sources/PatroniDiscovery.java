@@ -55,7 +55,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
     private final TimeSource moments;
 
     /** The last known server of each cluster member, by Patroni member name. */
-    private final Map<String, RememberedMember> rememberedMembers = new HashMap<>();
+    private final Map<String, PreviouslySeenMember> rememberedMembers = new HashMap<>();
 
     /** The names of members that were excluded when Patroni last listed them, for example by the noloadbalance tag. */
     private final Set<String> excludedNames = new HashSet<>();
@@ -67,7 +67,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
      * @param isUnnamed whether the server accepted a connection while Patroni did not list the member
      * @param wasNamed true if Patroni has listed the member, false if only the primary reported it as a standby
      */
-    private record RememberedMember(InstanceKey host, long seenNanos, boolean isUnnamed, boolean wasNamed) {}
+    private record PreviouslySeenMember(InstanceKey host, long seenNanos, boolean isUnnamed, boolean wasNamed) {}
 
     /**
      * The parsed response of Patroni's {@code GET /cluster}.
@@ -108,7 +108,7 @@ final class PatroniDiscovery implements HostDiscoverySource {
                     if (page.status() != OK) {
                         throw new FetchException("HTTP status " + page.status());
                     }
-                    return addUnlistedMembers(parseCluster(page.body().getBytes(), settings.port()));
+                    return addRunningUnlistedMembers(parseCluster(page.body().getBytes(), settings.port()));
                 },
                 deadline);
     }
@@ -117,18 +117,18 @@ final class PatroniDiscovery implements HostDiscoverySource {
      * Adds the members that Patroni no longer lists although their servers are running. If Patroni is stopped on a
      * standby for maintenance, applications still read from that standby, so its lag must still be measured.
      */
-    private synchronized DiscoveredHosts addUnlistedMembers(PatroniCluster cluster) {
+    private synchronized DiscoveredHosts addRunningUnlistedMembers(PatroniCluster cluster) {
         long now = moments.now().nanos();
         rememberedMembers.keySet().removeAll(cluster.names);
         excludedNames.addAll(cluster.names);
         excludedNames.removeAll(cluster.counting.keySet());
         cluster.counting.forEach(
-                (name, host) -> rememberedMembers.put(name, new RememberedMember(host, now, false, true)));
+                (name, host) -> rememberedMembers.put(name, new PreviouslySeenMember(host, now, false, true)));
         rememberedMembers.values().removeIf(member -> now - member.seenNanos >= FORGET_AFTER.toNanos());
         if (cluster.isPaused) {
             fetchStandbysOfLeader(cluster.leader, cluster.names).forEach((name, host) -> {
                 if (!cluster.names.contains(name) && !excludedNames.contains(name)) {
-                    rememberedMembers.putIfAbsent(name, new RememberedMember(host, now, false, false));
+                    rememberedMembers.putIfAbsent(name, new PreviouslySeenMember(host, now, false, false));
                 }
             });
         }
@@ -138,13 +138,13 @@ final class PatroniDiscovery implements HostDiscoverySource {
                 .filter(each -> !cluster.names.contains(each.getKey()))
                 .map(each -> each.getValue().host)
                 .toList());
-        for (Map.Entry<String, RememberedMember> each : rememberedMembers.entrySet()) {
-            RememberedMember member = each.getValue();
+        for (Map.Entry<String, PreviouslySeenMember> each : rememberedMembers.entrySet()) {
+            PreviouslySeenMember member = each.getValue();
             if (cluster.names.contains(each.getKey())) {
                 continue;
             }
             if (reachable.contains(member.host)) {
-                member = new RememberedMember(member.host, now, true, member.wasNamed);
+                member = new PreviouslySeenMember(member.host, now, true, member.wasNamed);
                 each.setValue(member);
             }
             if (member.isUnnamed && now - member.seenNanos < RESTART_GRACE_PERIOD.toNanos()) {

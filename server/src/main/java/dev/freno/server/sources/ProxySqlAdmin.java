@@ -55,7 +55,7 @@ final class ProxySqlAdmin {
     }
 
     private ConnectionPoolTable queryPoolTable() throws FetchException {
-        try (MySqlConnection connection = login.connectWithoutStatements(address)) {
+        try (MySqlConnection connection = login.connectWithoutSessionSetup(address)) {
             return new ConnectionPoolTable(connection.query(ConnectionPoolTable.SQL, ConnectionPoolTable.MAX_ROWS));
         } catch (IOException e) {
             throw new FetchException(MySqlFailure.of(e).detail());
@@ -132,7 +132,7 @@ final class ProxySqlAdmin {
         /**
          * Returns the servers of a hostgroup with their statuses. ProxySQL temporarily shows a server that it has moved
          * to another hostgroup as OFFLINE_HARD, like a server that an operator has removed. Such a server gets the
-         * status from {@link #statusOfMovedServer} instead.
+         * status from {@link #describeMoveToOtherHostgroup} instead.
          */
         Map<InstanceKey, String> serversOfHostgroup(int hostgroup) throws FetchException {
             String why = errorsByHostgroup.get(hostgroup);
@@ -140,14 +140,15 @@ final class ProxySqlAdmin {
                 throw new FetchException(why);
             }
             Map<InstanceKey, String> servers = new HashMap<>(statuses.getOrDefault(hostgroup, Map.of()));
-            servers.replaceAll((host, status) -> status.equals(OFFLINE_HARD) && statusOfMovedServer(host) != null
-                    ? statusOfMovedServer(host)
-                    : status);
+            servers.replaceAll(
+                    (host, status) -> status.equals(OFFLINE_HARD) && describeMoveToOtherHostgroup(host) != null
+                            ? describeMoveToOtherHostgroup(host)
+                            : status);
             return servers;
         }
 
         /** Returns the status "moved to hostgroup N" for a server that is in use in some hostgroup, otherwise null. */
-        @Nullable String statusOfMovedServer(InstanceKey host) {
+        @Nullable String describeMoveToOtherHostgroup(InstanceKey host) {
             Integer hostgroup = activeHostgroups.get(host);
             return hostgroup == null ? null : "moved to hostgroup " + hostgroup;
         }

@@ -44,7 +44,7 @@ final class ProxySqlDiscovery implements HostDiscoverySource {
             throws FetchException {
         Map<InstanceKey, String> servers = table.value().serversOfHostgroup(settings.hostgroup());
         for (InstanceKey host : trackedServers) {
-            String moved = table.value().statusOfMovedServer(host);
+            String moved = table.value().describeMoveToOtherHostgroup(host);
             if (moved != null) {
                 servers.putIfAbsent(host, moved);
             }

@@ -65,7 +65,7 @@ public final class StoreHostInventory {
 
     private final HostProbeStatus probeStatus = new CombinedProbeStatus();
 
-    private @Nullable StoreHostMembership members;
+    private @Nullable StoreHostList members;
     private @Nullable Long confirmedNanos;
     private @Nullable String warning;
     private @Nullable String failure;
@@ -139,7 +139,7 @@ public final class StoreHostInventory {
 
     /**
      * Takes over the store's previous hosts after a reload has changed its host discovery settings. A reachable host
-     * that the new discovery does not list is kept for up to {@link StoreHostMembership#MAX_MISSING}; a static list drops such
+     * that the new discovery does not list is kept for up to {@link StoreHostList#MAX_MISSING}; a static list drops such
      * a host at once. Must be called before the first {@link #refreshIfDue}.
      */
     void inheritHostsFrom(StoreHostInventory before) {
@@ -160,7 +160,7 @@ public final class StoreHostInventory {
     /** Starts a fetch if one is due, and drops unlisted hosts that have become unreachable. */
     void refreshIfDue(long now) {
         if (members != null && now - nowNanos > REACHABILITY_INTERVAL.toNanos()) {
-            members = members.adjustForProcessPause(now - nowNanos);
+            members = members.extendTimeoutsAfterJvmPause(now - nowNanos);
         }
         nowNanos = now;
         if (isFetching
@@ -170,7 +170,7 @@ public final class StoreHostInventory {
             recordFailure("no answer within " + source.fetchTimeout().toSeconds() + " s");
         }
         boolean hasUnconfirmedHosts =
-                members != null && !members.unconfirmedHosts().isEmpty();
+                members != null && !members.hostsMissingFromDiscovery().isEmpty();
         boolean isEarlyRefreshDue = false;
         if (members != null && !isStatic) {
             if (nowNanos - reachabilityCheckedNanos >= REACHABILITY_INTERVAL.toNanos()) {
@@ -236,11 +236,11 @@ public final class StoreHostInventory {
         if (failure != null) {
             context.events().publish(new Event.HostDiscoveryRecovered(store, source.describe()));
         }
-        if (confirmedNanos == null && members != null && !members.isAnyMemberListedIn(answer)) {
+        if (confirmedNanos == null && members != null && !members.overlapsDiscoveredHosts(answer)) {
             // After a reload, the new host discovery lists none of the store's previous hosts, so drop all of them.
             members = null;
         }
-        members = StoreHostMembership.fromDiscoveredHosts(members, answer, nowNanos);
+        members = StoreHostList.fromDiscoveredHosts(members, answer, nowNanos);
         // Date the host list from the start of the fetch, because later changes may be missing from the response.
         confirmedNanos = startedNanos - answer.age().toNanos();
         warning = answer.warning();
@@ -277,22 +277,24 @@ public final class StoreHostInventory {
         }
         members = members.dropUnreachableHosts(probeStatus, nowNanos);
         boolean isExpired = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
-        String why = isExpired ? failure + "; discovery has failed for an hour, so the list of hosts has"
-                + " expired" : failure;
-        String warnings = Stream.of(warning, members.describeKeptHosts())
+        String why =
+                isExpired ? failure + "; discovery has failed for an hour, so the list of hosts has expired" : failure;
+        String warnings = Stream.of(warning, members.describeHostsMissingFromDiscovery())
                 .filter(text -> text != null)
                 .collect(Collectors.joining("; "));
         List<InstanceKey> hosts = List.copyOf(members.hosts());
         state = new DiscoveryStatus(
                 source.describe(), hosts.size(), confirmed, warnings.isEmpty() ? null : warnings, why);
-        notifyHostListeners(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.unconfirmedHosts());
+        notifyHostListeners(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.hostsMissingFromDiscovery());
     }
 
     private void notifyHostListeners(List<InstanceKey> hosts, Set<InstanceKey> kept) {
         boolean shouldReport = !hosts.equals(reportedHosts);
         if (shouldReport || !reportedKeptHosts.containsAll(kept)) {
             List<InstanceKey> before = reportedHosts == null ? List.of() : reportedHosts;
-            String why = members == null || kept.isEmpty() ? "" : String.valueOf(members.describeKeptHosts());
+            String why = members == null || kept.isEmpty()
+                    ? ""
+                    : String.valueOf(members.describeHostsMissingFromDiscovery());
             context.events()
                     .publish(new Event.HostsChanged(
                             store, hosts.size(), subtractHosts(hosts, before), subtractHosts(before, hosts), why));

@@ -82,7 +82,7 @@ record VitessDiscovery(HostDiscoverySettings.Vitess settings, HttpFetcher fetche
         } catch (IOException broken) {
             throw UntrustedJson.toFetchException(broken);
         }
-        tablets.requireAllCells();
+        tablets.requireTabletInEachCell();
         return tablets.toDiscoveredHosts();
     }
 

@@ -76,7 +76,7 @@ final class VitessTabletCollector {
      * Fails unless each configured Vitess cell has a tablet. Over HTTP, vtctld silently omits a cell whose topology
      * server is unreachable.
      */
-    void requireAllCells() throws FetchException {
+    void requireTabletInEachCell() throws FetchException {
         List<String> missing =
                 cells.stream().filter(cell -> !cellsSeen.contains(cell)).toList();
         if (!missing.isEmpty()) {

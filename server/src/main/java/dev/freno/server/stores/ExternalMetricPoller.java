@@ -64,7 +64,7 @@ final class ExternalMetricPoller implements Runnable {
      */
     static List<ExternalMetricPoller> startAll(
             StoreConfig store,
-            RunningStore.Services services,
+            RunningStore.SharedServices services,
             BiConsumer<Integer, Map<InstanceKey, MetricReading>> readings) {
         List<ExternalMetricPoller> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();

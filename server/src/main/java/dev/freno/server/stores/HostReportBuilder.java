@@ -32,7 +32,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
      * Returns the readings of all hosts, with advice added to each failure. For a dormant store, each lag is reduced by
      * the probe interval, because rare probes of the primary make the measured lag look longer.
      */
-    List<List<HostReading>> prepareForReport(List<List<HostReading>> hosts, boolean isDormant) {
+    List<List<HostReading>> annotateReadings(List<List<HostReading>> hosts, boolean isDormant) {
         Moment now = moments.now();
         return IntStream.range(0, hosts.size())
                 .mapToObj(metric -> {
@@ -42,7 +42,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                     return hosts.get(metric).stream()
                             .map(host -> isReplicaMetricOnPrimary(host, metric)
                                     ? withReading(host, null)
-                                    : prepareForReport(host, overestimateSeconds, now))
+                                    : annotateReadings(host, overestimateSeconds, now))
                             .toList();
                 })
                 .toList();
@@ -58,7 +58,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
     }
 
     /** @param overestimateSeconds the number of seconds by which the measured lag may be too high */
-    private HostReading prepareForReport(HostReading host, double overestimateSeconds, Moment now) {
+    private HostReading annotateReadings(HostReading host, double overestimateSeconds, Moment now) {
         return switch (host.reading()) {
             case Failure failure -> {
                 String advice = adviceForFailure(host.host(), now);
@@ -94,15 +94,15 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                 && server.replicationStatus() == null
                 && server.connectionFailure() != null
                 && server.connectionFailure().kind().isLoginRefused()
-                && !servers.listedHosts().contains(host);
-        String next = describeNextLogin(host, now);
+                && !servers.discoveredHosts().contains(host);
+        String next = describeNextLoginAttempt(host, now);
         return deniesLogin
-                ? "if freno cannot get access, set Watch for the metrics of the"
-                        + " primary" + (next == null ? "" : "; " + next)
+                ? "if freno cannot get access, set Watch for the metrics of the primary"
+                        + (next == null ? "" : "; " + next)
                 : next;
     }
 
-    private @Nullable String describeNextLogin(InstanceKey host, Moment now) {
+    private @Nullable String describeNextLoginAttempt(InstanceKey host, Moment now) {
         ProbedServer server = servers.probedServers().get(host);
         long waitNanos =
                 server == null || server.connectionFailure() == null ? 0 : server.loop.nextLoginNanos() - now.nanos();

@@ -11,7 +11,7 @@ import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.HostHttpChecks;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ReplicationRoles;
@@ -48,7 +48,8 @@ final class MetricHostSelector {
      * The standbys and replication slots that each PostgreSQL primary has reported, by metric and then by primary. A
      * store can have several primaries if it lists several clusters.
      */
-    private final Map<String, Map<InstanceKey, Map<InstanceKey, ConsumerReading>>> consumersByPrimary = new HashMap<>();
+    private final Map<String, Map<InstanceKey, Map<InstanceKey, StandbyOrSlotReading>>> consumersByPrimary =
+            new HashMap<>();
 
     /**
      * For each metric, the names of its standbys, replication slots or Prometheus series. A name maps to true if freno
@@ -76,11 +77,11 @@ final class MetricHostSelector {
         this.events = events;
     }
 
-    List<InstanceKey> listedHosts() {
+    List<InstanceKey> discoveredHosts() {
         return listed;
     }
 
-    void setListedHosts(List<InstanceKey> latest) {
+    void setDiscoveredHosts(List<InstanceKey> latest) {
         listed = latest;
         soleServerByHostName =
                 latest.stream()
@@ -109,23 +110,23 @@ final class MetricHostSelector {
      * Records the consumers (standbys or replication slots) that one primary has reported, and returns the consumers of
      * all primaries. If two consumers have the same name, the worse reading counts.
      */
-    Map<InstanceKey, ConsumerReading> mergeConsumersOfPrimary(
-            MetricSpec metric, InstanceKey primary, Map<InstanceKey, ConsumerReading> latest) {
-        Map<InstanceKey, Map<InstanceKey, ConsumerReading>> byName =
+    Map<InstanceKey, StandbyOrSlotReading> mergeStandbyAndSlotReadings(
+            MetricSpec metric, InstanceKey primary, Map<InstanceKey, StandbyOrSlotReading> latest) {
+        Map<InstanceKey, Map<InstanceKey, StandbyOrSlotReading>> byName =
                 consumersByPrimary.computeIfAbsent(metric.name(), first -> new HashMap<>());
         byName.put(primary, latest);
-        Map<InstanceKey, ConsumerReading> all = new HashMap<>();
+        Map<InstanceKey, StandbyOrSlotReading> all = new HashMap<>();
         byName.values()
                 .forEach(ofPrimary -> ofPrimary.forEach(
                         (name, consumer) -> all.merge(name, consumer, MetricHostSelector::worseReadingOf)));
         return all;
     }
 
-    private static ConsumerReading worseReadingOf(ConsumerReading one, ConsumerReading other) {
-        return severity(one) >= severity(other) ? one : other;
+    private static StandbyOrSlotReading worseReadingOf(StandbyOrSlotReading one, StandbyOrSlotReading other) {
+        return readingSeverity(one) >= readingSeverity(other) ? one : other;
     }
 
-    private static double severity(ConsumerReading consumer) {
+    private static double readingSeverity(StandbyOrSlotReading consumer) {
         return consumer.isAbandoned()
                 ? Double.NEGATIVE_INFINITY
                 : consumer.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
@@ -143,7 +144,7 @@ final class MetricHostSelector {
      * Replaces the list of standbys, replication slots or Prometheus series that a metric covers. Returns true if the
      * list has changed, or if an entry has become abandoned (unused) or active again.
      */
-    boolean updateConsumers(MetricSpec metric, Map<InstanceKey, ConsumerReading> latest) {
+    boolean updateStandbysAndSlots(MetricSpec metric, Map<InstanceKey, StandbyOrSlotReading> latest) {
         Map<InstanceKey, Boolean> byName = new HashMap<>();
         latest.forEach((name, consumer) -> byName.put(name, consumer.isAbandoned()));
         Map<InstanceKey, Boolean> before = abandonedFlagsByMetric.getOrDefault(metric.name(), Map.of());
@@ -151,7 +152,8 @@ final class MetricHostSelector {
         latest.forEach((name, consumer) -> {
             boolean isNewlyAbandoned = consumer.isAbandoned() && !Boolean.TRUE.equals(before.get(name));
             if (isNewlyAbandoned && consumer.reading() instanceof Value value) {
-                events.publish(new Event.ConsumerAbandoned(config.spec().key(), name, String.valueOf(value.note())));
+                events.publish(new Event.ReplicationConsumerAbandoned(
+                        config.spec().key(), name, String.valueOf(value.note())));
             }
         });
         return !byName.equals(before);
@@ -212,7 +214,7 @@ final class MetricHostSelector {
             return HostStatus.IGNORED;
         }
         boolean isPrimary = isPrimaryServer.test(host);
-        if (isPrimary && metric.probeTarget() == ProbeTarget.ALL && isLagByPosition(metric)) {
+        if (isPrimary && metric.probeTarget() == ProbeTarget.ALL && isGtidOrLsnLagMetric(metric)) {
             return HostStatus.PRIMARY;
         }
         String store = config.spec().key().name();
@@ -246,10 +248,10 @@ final class MetricHostSelector {
         ReplicationRoles currentRoles = roles.get();
         return currentRoles.isPrimary(host)
                 || (currentRoles.primaries().isEmpty()
-                        && (metric.probeTarget() == ProbeTarget.FOLLOWERS || isOnlyHost(host)));
+                        && (metric.probeTarget() == ProbeTarget.FOLLOWERS || isOnlyHostOfStore(host)));
     }
 
-    private boolean isOnlyHost(InstanceKey host) {
+    private boolean isOnlyHostOfStore(InstanceKey host) {
         return listed.stream()
                 .filter(each -> !config.ignoresHost(each))
                 .toList()
@@ -260,7 +262,7 @@ final class MetricHostSelector {
      * Returns whether a metric is a replication lag that is computed from GTID sets or LSNs. The primary is left out of
      * such a metric: otherwise the primary's lag of 0 would allow writes while no replica has a value.
      */
-    private boolean isLagByPosition(MetricSpec metric) {
+    private boolean isGtidOrLsnLagMetric(MetricSpec metric) {
         return ServerSettings.measuresLagByPosition(
                 config, config.spec().metrics().indexOf(metric));
     }

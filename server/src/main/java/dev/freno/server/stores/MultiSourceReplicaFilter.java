@@ -17,13 +17,13 @@ record MultiSourceReplicaFilter(ProbedServers servers) {
      * replicates from an unrelated billing database, the billing primary is left out while it is down. A primary is
      * unrelated if it shares no transactions with the primary of all the store's replicas.
      */
-    Set<InstanceKey> relevantPrimaries(Set<InstanceKey> primaries) {
+    Set<InstanceKey> primariesToMeasureLagAgainst(Set<InstanceKey> primaries) {
         if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnectedToServer)) {
             return primaries;
         }
         Map<InstanceKey, Set<InstanceKey>> primariesOf = servers.roles().primariesOf();
         Set<InstanceKey> common = primaries.stream()
-                .filter(primary -> servers.listedHosts().stream()
+                .filter(primary -> servers.discoveredHosts().stream()
                         .allMatch(replica ->
                                 primariesOf.getOrDefault(replica, primaries).contains(primary)))
                 .collect(Collectors.toUnmodifiableSet());
@@ -52,7 +52,7 @@ record MultiSourceReplicaFilter(ProbedServers servers) {
         Map<InstanceKey, String> ids = servers.roles().primaries();
         return position == null
                 || otherPosition == null
-                || position.hasTransactionsOf(ids.getOrDefault(other, ""))
-                || otherPosition.hasTransactionsOf(ids.getOrDefault(one, ""));
+                || position.hasTransactionsFromServer(ids.getOrDefault(other, ""))
+                || otherPosition.hasTransactionsFromServer(ids.getOrDefault(one, ""));
     }
 }

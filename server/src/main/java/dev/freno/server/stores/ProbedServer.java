@@ -8,7 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
-import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeSchedule;
 import dev.freno.server.stores.topology.LocalWrites.ProbeContext;
 import dev.freno.server.stores.topology.ObservedServer;
@@ -84,7 +84,7 @@ final class ProbedServer implements ObservedServer {
      * Whether an unrelated database server has appeared at this address while host discovery was down, for example
      * because the IP address was reassigned. Such a server is not measured until host discovery works again.
      */
-    private boolean isUnrelatedDatabase;
+    private boolean belongsToOtherCluster;
 
     /**
      * The probes to run at once, ahead of the scheduled ones, such as the fallback to {@code Seconds_Behind_Source}.
@@ -117,10 +117,10 @@ final class ProbedServer implements ObservedServer {
     private LagBaseline primariesOfLag = LagBaseline.NONE;
 
     /** The probe results of a server that are carried over to the new store when the configuration is reloaded. */
-    record RetainedState(
+    record StateKeptOnReload(
             @Nullable ServerStatus state,
             @Nullable Boolean isReadOnly,
-            boolean isUnrelatedDatabase,
+            boolean belongsToOtherCluster,
             WriteHistory history,
             ReplicationChannelHistory channelHistory) {}
 
@@ -180,7 +180,7 @@ final class ProbedServer implements ObservedServer {
         return lastWritePosition != null && applied != null && lastWritePosition.getClass() != applied.getClass();
     }
 
-    long statusReadNanos() {
+    long lastStatusReadNanos() {
         return statusReadNanos;
     }
 
@@ -188,31 +188,31 @@ final class ProbedServer implements ObservedServer {
         return missingPositionReason;
     }
 
-    boolean isUnrelatedDatabase() {
-        return isUnrelatedDatabase;
+    boolean belongsToOtherCluster() {
+        return belongsToOtherCluster;
     }
 
     /** Returns whether a replica has a running channel to this server. */
-    boolean isActiveSourceOf(ServerStatus replica) {
+    boolean isStreamingToReplica(ServerStatus replica) {
         return hasUniqueServerId()
                 && replica.sources().stream()
                         .anyMatch(source -> source.isReceiving() && source.id().equals(serverId()));
     }
 
-    RetainedState stateToKeepOnReload() {
+    StateKeptOnReload stateToKeepOnReload() {
         return state == null
-                ? new RetainedState(
-                        stateBeforeReload, wasReadOnlyBeforeReload, isUnrelatedDatabase, history, channelHistory)
-                : new RetainedState(state, isReadOnly, isUnrelatedDatabase, history, channelHistory);
+                ? new StateKeptOnReload(
+                        stateBeforeReload, wasReadOnlyBeforeReload, belongsToOtherCluster, history, channelHistory)
+                : new StateKeptOnReload(state, isReadOnly, belongsToOtherCluster, history, channelHistory);
     }
 
     // The methods below record the results of probes.
 
     /** Inherits the probe results that were recorded for this address before a configuration reload. */
-    void inheritFrom(RetainedState before, boolean isDiscoveryDown) {
+    void inheritProbeHistory(StateKeptOnReload before, boolean isDiscoveryDown) {
         stateBeforeReload = before.state;
         wasReadOnlyBeforeReload = before.isReadOnly;
-        isUnrelatedDatabase = isDiscoveryDown && before.isUnrelatedDatabase;
+        belongsToOtherCluster = isDiscoveryDown && before.belongsToOtherCluster;
         history = before.history.recordConfigReload();
         channelHistory = before.channelHistory;
     }
@@ -221,7 +221,7 @@ final class ProbedServer implements ObservedServer {
      * Copies the write history that freno recorded for this server under another address, for example before its IP
      * address changed. The copy is not made if this address has seen a more recent write.
      */
-    void inheritFrom(@Nullable WriteHistory atOtherAddress) {
+    void inheritProbeHistory(@Nullable WriteHistory atOtherAddress) {
         if (atOtherAddress != null && atOtherAddress.lastWriteNanos() >= history.lastWriteNanos()) {
             history = atOtherAddress.recordReconnect();
         }
@@ -252,7 +252,7 @@ final class ProbedServer implements ObservedServer {
         history = failure == null ? history.recordOutage(why.atNanos()) : history;
         failure = why;
         isStopped = refusesConnections;
-        schedule.restartWarmUp();
+        schedule.useFullRateAfterReconnect();
     }
 
     /**
@@ -268,7 +268,7 @@ final class ProbedServer implements ObservedServer {
         if (state != null
                 && state.view() == null
                 && latest.refusal() == ProbeFailureKind.QUERY
-                && hasSameOrUnknownId(latest)) {
+                && hasSameOrUnknownServerId(latest)) {
             // Keep the previous replication status. A server that is shutting down answers with errors, but its
             // replication channels have not changed.
             return false;
@@ -278,13 +278,13 @@ final class ProbedServer implements ObservedServer {
         boolean isAnotherServer = last != null && !last.id().isEmpty() && !last.isFromSameServerAs(latest);
         if (last != null && isAnotherServer) {
             forgetHistory();
-            isUnrelatedDatabase |= isDiscoveryDown && latest.isFromUnrelatedDatabase(last);
+            belongsToOtherCluster |= isDiscoveryDown && latest.isFromUnrelatedDatabase(last);
         }
         channelHistory = channelHistory.recordStatus(isAnotherServer ? null : last, latest, nowNanos);
         return isAnotherServer;
     }
 
-    private boolean hasSameOrUnknownId(ServerStatus latest) {
+    private boolean hasSameOrUnknownServerId(ServerStatus latest) {
         return latest.id().isEmpty() || latest.id().equals(serverId());
     }
 
@@ -304,7 +304,7 @@ final class ProbedServer implements ObservedServer {
      * Forgets all probe results of this address after its server has moved: the address is unreachable, and the same
      * server id answers at another address.
      */
-    void forgetMovedServer() {
+    void resetAfterAddressChange() {
         state = null;
         stateBeforeReload = null;
         wasReadOnlyBeforeReload = null;
@@ -383,24 +383,25 @@ final class ProbedServer implements ObservedServer {
     void inferPositionFrom(ServerStatus replica) {
         ReplicationPosition knownPosition = history.position();
         ReplicationPosition position = Objects.requireNonNull(replica.applied());
-        if (!position.hasTransactionsOf(replica.id()) && (knownPosition == null || position.contains(knownPosition))) {
+        if (!position.hasTransactionsFromServer(replica.id())
+                && (knownPosition == null || position.contains(knownPosition))) {
             history = history.recordInferredPosition(position);
         }
     }
 
-    void recordLagBaselineAtProbe(LagBaseline baseline) {
+    void recordPrimariesAtLastProbe(LagBaseline baseline) {
         primariesAtProbe = baseline;
     }
 
-    boolean wasProbedWithLagBaseline(LagBaseline baseline) {
+    boolean hadSamePrimariesAtLastProbe(LagBaseline baseline) {
         return primariesAtProbe.equals(baseline);
     }
 
-    void recordLagBaseline(LagBaseline baseline) {
+    void recordPrimariesUsedForLag(LagBaseline baseline) {
         primariesOfLag = baseline;
     }
 
-    LagBaseline lagBaseline() {
+    LagBaseline primariesUsedForLag() {
         return primariesOfLag;
     }
 
@@ -408,7 +409,7 @@ final class ProbedServer implements ObservedServer {
         lostReplicationNanos = askedNanos;
     }
 
-    long lostReplicationNanos() {
+    long replicationLostAtNanos() {
         return lostReplicationNanos;
     }
 
@@ -416,9 +417,9 @@ final class ProbedServer implements ObservedServer {
      * Resumes measuring a server that looked like an unrelated database while host discovery was down. Host discovery
      * works again, so its list of addresses can be trusted.
      */
-    void acceptAsStoreMember() {
-        if (isUnrelatedDatabase) {
-            isUnrelatedDatabase = false;
+    void clearOtherClusterFlag() {
+        if (belongsToOtherCluster) {
+            belongsToOtherCluster = false;
             loop.retryNow();
         }
     }
@@ -466,11 +467,10 @@ final class ProbedServer implements ObservedServer {
         if (!immediateProbes.isEmpty()) {
             return immediateProbes.element();
         }
-        ProbeRequest next =
-                needsStatus ? new ProbeRequest(ProbeSubject.REPLICATION, nextStatusNanos) : ProbeRequest.NONE;
+        ProbeRequest next = needsStatus ? new ProbeRequest(ProbeType.REPLICATION, nextStatusNanos) : ProbeRequest.NONE;
         if (needsPosition) {
-            next = next.earlierOf(new ProbeRequest(ProbeSubject.PRIMARY_POSITION, nextPositionNanos));
+            next = next.earlierOf(new ProbeRequest(ProbeType.PRIMARY_POSITION, nextPositionNanos));
         }
-        return isMovedAddress ? next.earlierOf(new ProbeRequest(ProbeSubject.CONNECT_AGAIN, nextReconnectNanos)) : next;
+        return isMovedAddress ? next.earlierOf(new ProbeRequest(ProbeType.CONNECT_AGAIN, nextReconnectNanos)) : next;
     }
 }

@@ -10,9 +10,9 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.lag.ReplicaLagCalculator;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
-import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeSchedule;
-import dev.freno.server.stores.probe.ProbeSchedule.ClientDemand;
+import dev.freno.server.stores.probe.ProbeSchedule.RecentClientRequests;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ClusterServers;
 import dev.freno.server.stores.topology.ReplicationRoles;
@@ -64,7 +64,7 @@ final class ProbedServers {
 
     private final StoreConfig config;
     private final ServerSettings settings;
-    private final ClientDemand demand;
+    private final RecentClientRequests demand;
     private final TimeSource moments;
     private final Function<InstanceKey, ProbeLoop> loopStarter;
     private final boolean needsTopology;
@@ -94,7 +94,7 @@ final class ProbedServers {
      * The probe results of each server from before a configuration reload. An entry is removed when freno starts
      * probing that server again.
      */
-    private final Map<InstanceKey, ProbedServer.RetainedState> stateBeforeReload = new HashMap<>();
+    private final Map<InstanceKey, ProbedServer.StateKeptOnReload> stateBeforeReload = new HashMap<>();
 
     /**
      * The write history of each server id, saved whenever the store's host list changes. A server that comes back at a
@@ -112,7 +112,7 @@ final class ProbedServers {
      */
     ProbedServers(
             StoreConfig config,
-            ClientDemand demand,
+            RecentClientRequests demand,
             TimeSource moments,
             double firstPhase,
             Function<InstanceKey, ProbeLoop> loopStarter) {
@@ -152,7 +152,7 @@ final class ProbedServers {
         return hosts;
     }
 
-    Set<InstanceKey> listedHosts() {
+    Set<InstanceKey> discoveredHosts() {
         return listed;
     }
 
@@ -164,7 +164,7 @@ final class ProbedServers {
         return positions;
     }
 
-    long lastProbeAllNanos() {
+    long lastFullProbeRoundNanos() {
         return lastProbeAllNanos;
     }
 
@@ -260,7 +260,7 @@ final class ProbedServers {
             case REPLICAS ->
                 listed.contains(server)
                         && (!roles().isPrimaryWithoutLag(server) || isPrimaryWithAllReplicasSkipped(server, metric));
-            case PRIMARY -> roles().isPrimary(server) || isOnlyServer(server);
+            case PRIMARY -> roles().isPrimary(server) || isStandaloneServer(server);
             case FOLLOWERS -> roles().isPrimary(server);
             case ELSEWHERE -> false;
         };
@@ -270,7 +270,7 @@ final class ProbedServers {
      * Returns whether a server is the store's only host and has no replication source. freno treats such a server as a
      * primary without replicas.
      */
-    private boolean isOnlyServer(InstanceKey server) {
+    private boolean isStandaloneServer(InstanceKey server) {
         ProbedServer probed = probedServers.get(server);
         ServerStatus state = probed == null ? null : probed.replicationStatus();
         return roles().primaries().isEmpty()
@@ -286,7 +286,7 @@ final class ProbedServers {
      * from the server. While the primary is unknown, any host may be the primary, so the metrics of replication slots
      * and standbys fail, too.
      */
-    boolean outageFailsMetric(InstanceKey server, int metric) {
+    boolean doesServerOutageFailMetric(InstanceKey server, int metric) {
         return isProbedForMetric(server, metric)
                 || (config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
                         && roles().primaries().isEmpty()
@@ -297,11 +297,11 @@ final class ProbedServers {
      * Returns whether a primary-only metric cannot be read because the store has a single host, and that host has not
      * been identified as a primary.
      */
-    boolean isPrimaryMetricBlockedByUnknownRole(InstanceKey server, int metric) {
+    boolean lacksKnownPrimaryForMetric(InstanceKey server, int metric) {
         return config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.PRIMARY
                 && roles().primaries().isEmpty()
                 && listed.equals(Set.of(server))
-                && !isOnlyServer(server);
+                && !isStandaloneServer(server);
     }
 
     /** Returns the server's probe with the earliest due time. On a tie, the replication status is probed first. */
@@ -312,11 +312,11 @@ final class ProbedServers {
                 roles().movedAddresses().contains(server.key));
         for (int metric = 0; metric < config.databaseMetrics().size(); metric++) {
             if (isProbedForMetric(server.key, metric)) {
-                ProbeSubject subject = config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
-                        ? ProbeSubject.METRIC_OF_FOLLOWERS
+                ProbeType subject = config.databaseMetrics().get(metric).probeTarget() == ProbeTarget.FOLLOWERS
+                        ? ProbeType.METRIC_OF_FOLLOWERS
                         : ServerSettings.measuresLagByPosition(config, metric)
-                                ? ProbeSubject.REPLICATION
-                                : ProbeSubject.METRIC;
+                                ? ProbeType.REPLICATION
+                                : ProbeType.METRIC;
                 next = next.earlierOf(new ProbeRequest(subject, metric, server.schedule.nextProbeDueNanos(metric)));
             }
         }
@@ -327,7 +327,7 @@ final class ProbedServers {
      * Returns the lag metrics to compute from a replica's newly probed GTID set or LSN. If one lag metric is due, all
      * lag metrics are computed together, except those whose cached value is still valid.
      */
-    List<Integer> dueLagMetrics(ProbedServer server, long askedNanos) {
+    List<Integer> lagMetricsDueForUpdate(ProbedServer server, long askedNanos) {
         List<Integer> lags = IntStream.range(0, config.databaseMetrics().size())
                 .filter(metric ->
                         ServerSettings.measuresLagByPosition(config, metric) && isProbedForMetric(server.key, metric))
@@ -340,7 +340,7 @@ final class ProbedServers {
     }
 
     /** Probes all servers within the given time, spread evenly over it. Zero probes them all at once. */
-    void probeAllWithin(Duration time) {
+    void scheduleAllProbesWithin(Duration time) {
         long nowNanos = moments.now().nanos();
         lastProbeAllNanos = time.compareTo(config.probe().interval()) <= 0 ? nowNanos : lastProbeAllNanos;
         probedServers.values().forEach(server -> server.scheduleProbeWithin(time, nowNanos));
@@ -370,7 +370,7 @@ final class ProbedServers {
                 isStopped);
         if (probedServers.values().stream()
                 .anyMatch(other -> other.connectionFailure() == null && other.isSameServerAs(server))) {
-            server.forgetMovedServer();
+            server.resetAfterAddressChange();
             positions.forgetServer(server.key);
         }
         return shouldRecomputeTopology(server);
@@ -390,16 +390,16 @@ final class ProbedServers {
             positions.forgetServer(server.key);
         }
         if (isNew) {
-            server.inheritFrom(histories.get(state.serverIdentity()));
+            server.inheritProbeHistory(histories.get(state.serverIdentity()));
             probedServers.values().stream()
                     .filter(server::isSameServerAs)
                     .map(ProbedServer::writeHistory)
-                    .forEach(server::inheritFrom);
+                    .forEach(server::inheritProbeHistory);
         }
         if (state.applied() != null) {
             server.recordAppliedPosition(state.applied(), roleOf(server), nowNanos);
             probedServers.values().stream()
-                    .filter(other -> other.connectionFailure() != null && other.isActiveSourceOf(state))
+                    .filter(other -> other.connectionFailure() != null && other.isStreamingToReplica(state))
                     .forEach(source -> {
                         source.inferPositionFrom(state);
                         var _ = shouldRecomputeTopology(source);
@@ -451,7 +451,7 @@ final class ProbedServers {
         long nowNanos = moments.now().nanos();
         for (ProbedServer server : probedServers.values()) {
             if (server.connectionFailure() == null
-                    && server.statusReadNanos() >= lastProbeAllNanos
+                    && server.lastStatusReadNanos() >= lastProbeAllNanos
                     && roles().primariesOf().getOrDefault(server.key, Set.of()).contains(primary)) {
                 IntStream.range(0, config.databaseMetrics().size())
                         .filter(metric -> ServerSettings.measuresLagByPosition(config, metric))
@@ -468,7 +468,7 @@ final class ProbedServers {
         long beganNanos = moments.now().nanos();
         probedServers.forEach((address, server) -> {
             if (server.replicationStatus() != null) {
-                server.recordUpstreamServerIds(idsOfServerAndSource(address, server.replicationStatus()));
+                server.recordUpstreamServerIds(serverIdsOfHostAndItsSource(address, server.replicationStatus()));
             }
         });
         applyNewTopology(topology.recompute(clusterServers()));
@@ -484,7 +484,7 @@ final class ProbedServers {
      * a host name or address, because the same {@code server_id} can occur in unrelated clusters, but not twice on one
      * machine or at one address.
      */
-    private List<ServerId> idsOfServerAndSource(InstanceKey address, ServerStatus state) {
+    private List<ServerId> serverIdsOfHostAndItsSource(InstanceKey address, ServerStatus state) {
         List<ServerId> origins =
                 new ArrayList<>(List.of(state.serverIdentity(), new ServerId(state.id(), address.toString())));
         SourceChannel source = state.sources().size() == 1 ? state.sources().getFirst() : null;
@@ -544,10 +544,10 @@ final class ProbedServers {
      * Copies the replication topology and each server's probe results from the store that ran before a configuration
      * reload.
      */
-    void inheritFrom(ProbedServers before) {
+    void inheritStateOnReload(ProbedServers before) {
         isDiscoveryDown = before.isDiscoveryDown;
         topology = before.topology.copyForConfigReload();
-        positions.inheritFrom(before.positions);
+        positions.inheritStateOnReload(before.positions);
         before.probedServers.forEach((key, server) -> stateBeforeReload.put(key, server.stateToKeepOnReload()));
     }
 
@@ -555,9 +555,9 @@ final class ProbedServers {
      * Records whether host discovery is failing. When host discovery works again, every server at a listed address is
      * accepted as a member of the store, even if it looked like an unrelated database.
      */
-    void setDiscoveryDown(boolean isDown) {
+    void setHostDiscoveryFailing(boolean isDown) {
         if (isDiscoveryDown && !isDown) {
-            probedServers.values().forEach(ProbedServer::acceptAsStoreMember);
+            probedServers.values().forEach(ProbedServer::clearOtherClusterFlag);
         }
         isDiscoveryDown = isDown;
     }
@@ -614,9 +614,9 @@ final class ProbedServers {
                 loopStarter.apply(key),
                 new ProbeSchedule(config.databaseMetrics(), config.probe(), demand),
                 lastPhase);
-        ProbedServer.RetainedState before = stateBeforeReload.remove(key);
+        ProbedServer.StateKeptOnReload before = stateBeforeReload.remove(key);
         if (before != null) {
-            server.inheritFrom(before, isDiscoveryDown);
+            server.inheritProbeHistory(before, isDiscoveryDown);
         }
         return server;
     }

@@ -10,7 +10,7 @@ import dev.freno.server.events.Event;
 import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.sources.StoreHostInventory;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
@@ -54,7 +54,7 @@ public final class RunningStores implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningStores.class);
     private static final long TICK_MILLIS = 20;
 
-    private final Services services;
+    private final StoreDependencies services;
     /** The stores that answer checks. Reports read this map without the lock. */
     private final Map<StoreKey, StartedStore> serving = new ConcurrentHashMap<>();
 
@@ -72,13 +72,13 @@ public final class RunningStores implements AutoCloseable {
      * @param thread runs the timers of the stores
      * @param changed called after the set of served stores has changed
      */
-    public record Services(
+    public record StoreDependencies(
             StoreRegistry stores,
-            DormancySettings dormancy,
+            IdleStoreSettings dormancy,
             HostInventory inventory,
             Function<HostDiscoverySettings, HostDiscoverySource> sources,
-            GroupChangeDispatcher group,
-            RunningStore.Services shared,
+            NodeGroupEventDispatcher group,
+            RunningStore.SharedServices shared,
             ScheduledExecutorService thread,
             Runnable changed) {}
 
@@ -97,12 +97,12 @@ public final class RunningStores implements AutoCloseable {
             return store.key();
         }
 
-        boolean isFallback() {
+        boolean isFallbackStore() {
             return store.config().spec().policy().fallback();
         }
     }
 
-    public RunningStores(Services services) {
+    public RunningStores(StoreDependencies services) {
         this.services = services;
         this.thread = services.thread();
     }
@@ -131,7 +131,8 @@ public final class RunningStores implements AutoCloseable {
         for (Map<StoreKey, StartedStore> stores : List.of(serving, pending)) {
             for (StartedStore running : stores.values()) {
                 try {
-                    running.store().setDiscoveryDown(running.hosts().state().isFailing());
+                    running.store()
+                            .setHostDiscoveryFailing(running.hosts().state().isFailing());
                     running.store().runTimers(now);
                 } catch (RuntimeException | Error e) {
                     LOG.error("a step of {} failed", running.store().key(), e);
@@ -153,13 +154,13 @@ public final class RunningStores implements AutoCloseable {
         Map<StoreKey, StoreConfig> before = configured;
         configured = indexByKey(stores);
         List<StartedStore> removedStores = new ArrayList<>();
-        moveMatchingStores(
+        removeMatchingStores(
                 pending,
                 next -> !next.store()
                         .config()
                         .equals(configured.get(next.store().key())),
                 removedStores);
-        moveMatchingStores(serving, this::isStoreObsolete, removedStores);
+        removeMatchingStores(serving, this::isStoreObsolete, removedStores);
         serving.values().forEach(running -> running.store().retryRefusedLogins());
         pending.values().forEach(running -> running.store().retryRefusedLogins());
         Map<StoreKey, StartedStore> startedStores = startStores(newStores, removedStores);
@@ -175,16 +176,16 @@ public final class RunningStores implements AutoCloseable {
 
     private static Event.ConfigurationReloaded describeChanges(
             Map<StoreKey, StoreConfig> before, Map<StoreKey, StoreConfig> after) {
-        List<StoreKey> added = keysMissingFrom(after, before);
+        List<StoreKey> added = storeKeysMissingFrom(after, before);
         List<StoreKey> changed = after.keySet().stream()
                 .filter(store -> before.containsKey(store) && !Objects.equals(after.get(store), before.get(store)))
                 .sorted()
                 .toList();
         return new Event.ConfigurationReloaded(
-                added, changed, keysMissingFrom(before, after), after.size() - added.size() - changed.size());
+                added, changed, storeKeysMissingFrom(before, after), after.size() - added.size() - changed.size());
     }
 
-    private static List<StoreKey> keysMissingFrom(
+    private static List<StoreKey> storeKeysMissingFrom(
             Map<StoreKey, StoreConfig> stores, Map<StoreKey, StoreConfig> others) {
         return stores.keySet().stream()
                 .filter(store -> !others.containsKey(store))
@@ -202,7 +203,7 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /** Moves the stores that match a filter from the map to the list, and returns whether any store matched. */
-    private static boolean moveMatchingStores(
+    private static boolean removeMatchingStores(
             Map<StoreKey, StartedStore> stores, Predicate<StartedStore> filter, List<StartedStore> removed) {
         List<StartedStore> found = stores.values().stream().filter(filter).toList();
         stores.values().removeAll(found);
@@ -263,7 +264,7 @@ public final class RunningStores implements AutoCloseable {
      */
     static Duration firstReadingsTimeout(StoreConfig store) {
         double highest = store.spec().metrics().stream()
-                .filter(MetricSpec::measuresAgeOfLastWrite)
+                .filter(MetricSpec::isTimeLagMetric)
                 .mapToDouble(MetricSpec::threshold)
                 .max()
                 .orElse(0);
@@ -319,10 +320,10 @@ public final class RunningStores implements AutoCloseable {
     private synchronized void activateReadyStores() {
         List<StartedStore> ready = new ArrayList<>();
         List<StartedStore> removedStores = new ArrayList<>();
-        if (moveMatchingStores(pending, this::isReadyToAnswerChecks, ready)) {
+        if (removeMatchingStores(pending, this::isReadyToAnswerChecks, ready)) {
             for (StartedStore next : ready) {
                 if (next.replaced() != null) {
-                    next.store().takeOverChecksFrom(next.replaced().store());
+                    next.store().replaceStoreOnReload(next.replaced().store());
                 }
                 StartedStore replaced = serving.put(
                         next.key(), new StartedStore(next.store(), next.hosts(), next.firstReadings(), null));
@@ -331,7 +332,7 @@ public final class RunningStores implements AutoCloseable {
                 }
             }
             updateStoreRegistry();
-            if (moveMatchingStores(serving, this::isStoreObsolete, removedStores)) {
+            if (removeMatchingStores(serving, this::isStoreObsolete, removedStores)) {
                 updateStoreRegistry();
             }
             stopStores(removedStores);
@@ -347,7 +348,7 @@ public final class RunningStores implements AutoCloseable {
         StartedStore present = serving.get(next.key());
         return next.firstReadings().isDone()
                 && (present == null
-                        || !present.isFallback()
+                        || !present.isFallbackStore()
                         || fallbackStores(pending, next.key().type())
                                 .allMatch(other -> other.firstReadings().isDone()))
                 && next.store().config().spec().policy().required().stream()
@@ -366,9 +367,9 @@ public final class RunningStores implements AutoCloseable {
         boolean isRequired = serving.values().stream()
                 .filter(other -> configured.containsKey(other.key()))
                 .anyMatch(other -> services.stores()
-                        .requiredStores(other.store().liveStore())
+                        .requiredStores(other.store().stateForChecks())
                         .containsKey(old.key()));
-        boolean isLastFallback = old.isFallback()
+        boolean isLastFallback = old.isFallbackStore()
                 && fallbackStores(serving, old.key().type()).count() == 1
                 && configured.values().stream()
                         .anyMatch(next -> next.spec().policy().fallback()
@@ -378,14 +379,14 @@ public final class RunningStores implements AutoCloseable {
 
     private static Stream<StartedStore> fallbackStores(Map<StoreKey, StartedStore> stores, String type) {
         return stores.values().stream()
-                .filter(store -> store.isFallback() && store.key().type().equals(type));
+                .filter(store -> store.isFallbackStore() && store.key().type().equals(type));
     }
 
     private void updateStoreRegistry() {
         services.stores()
                 .replaceStores(
                         serving.values().stream()
-                                .map(running -> running.store().liveStore())
+                                .map(running -> running.store().stateForChecks())
                                 .toList(),
                         pending.values().stream()
                                 .map(running -> running.store().config().spec())
@@ -407,12 +408,12 @@ public final class RunningStores implements AutoCloseable {
             return null;
         }
         StoreRegistry stores = services.stores();
-        LiveStore live = found.store().liveStore();
+        LiveStore live = found.store().stateForChecks();
         Map<StoreKey, StoreState> required = new HashMap<>(stores.statesOfRequiredStores(live));
         Moment now = services.shared().moments().now();
         required.replaceAll((key, state) -> {
             StartedStore other = serving.get(key);
-            return other != null && other.store().liveStore().isDormant()
+            return other != null && other.store().stateForChecks().isDormant()
                     ? other.store()
                             .report(other.hosts().state())
                             .withLastKnownValues(now)
@@ -422,7 +423,7 @@ public final class RunningStores implements AutoCloseable {
         return found.store()
                 .report(found.hosts().state())
                 .withRequiredStores(
-                        required, stores.refusalPeriod(live), stores.unhealthyInShareDomain(live, now.nanos()));
+                        required, stores.writeRefusalPeriod(live), stores.unhealthyInShareDomain(live, now.nanos()));
     }
 
     /** Returns the stores that answer checks at present. Thread-safe. */

@@ -122,13 +122,15 @@ class AccessControlTest {
 
     @Test
     void caller_whoIsKnown_mayNeverLessThanEverybody() {
-        assertThat(access.identities().authenticateByCertificate(() -> "ops").hasAccessLevel(AccessLevel.OBSERVE))
+        assertThat(access.configuredLogins()
+                        .authenticateByCertificate(() -> "ops")
+                        .hasAccessLevel(AccessLevel.OBSERVE))
                 .isTrue();
-        assertThat(access.identities().authenticateByCertificate(() -> "other"))
+        assertThat(access.configuredLogins().authenticateByCertificate(() -> "other"))
                 .isEqualTo(Caller.anonymous(AccessLevel.ASK));
         access.applySettings(
                 new AccessSettings(AccessLevel.OPERATE, Map.of(), Map.of(), Map.of("ops", AccessLevel.OBSERVE), null));
-        assertThat(access.identities().authenticateByCertificate(() -> "ops"))
+        assertThat(access.configuredLogins().authenticateByCertificate(() -> "ops"))
                 .isEqualTo(new Caller("ops", AccessLevel.OPERATE));
     }
 

@@ -37,11 +37,11 @@ class AccessConfigTest {
     }
 
     private AccessSettings access(String keys) {
-        return fixture.validConfig(with(keys)).access();
+        return fixture.requireValidConfig(with(keys)).access();
     }
 
     private List<String> problems(String keys) {
-        return fixture.problems(with(keys));
+        return fixture.problemMessages(with(keys));
     }
 
     @Test
@@ -56,13 +56,15 @@ class AccessConfigTest {
 
     @Test
     void openAccess_isToldOnlyWhereStrangersMayGiveCommands() {
-        assertThat(fixture.validConfig(with("\"ListenPort\": 1")).openAccessWarning())
+        assertThat(fixture.requireValidConfig(with("\"ListenPort\": 1")).anonymousAccessWarning())
                 .contains("\"Anonymous\": \"ask\"");
-        assertThat(fixture.validConfig(with("\"Anonymous\": \"observe\"")).openAccessWarning())
+        assertThat(fixture.requireValidConfig(with("\"Anonymous\": \"observe\""))
+                        .anonymousAccessWarning())
                 .isNull();
-        assertThat(fixture.validConfig(with("\"ListenHost\": \"127.0.0.2\"")).openAccessWarning())
+        assertThat(fixture.requireValidConfig(with("\"ListenHost\": \"127.0.0.2\""))
+                        .anonymousAccessWarning())
                 .isNull();
-        assertThat(fixture.validConfig(with("\"ListenHost\": \"::1\"")).openAccessWarning())
+        assertThat(fixture.requireValidConfig(with("\"ListenHost\": \"::1\"")).anonymousAccessWarning())
                 .isNull();
     }
 

@@ -79,7 +79,7 @@ class ClusterConfigTest {
     @Test
     void load_whenAClusterGivesNull_itInherits() {
         ConfigResult result = fixture.load(configWithMySql(GLOBAL + "\"ThrottleThreshold\":null}}}"));
-        assertThat(ConfigFixture.validConfig(result)
+        assertThat(ConfigFixture.requireValidConfig(result)
                         .stores()
                         .getFirst()
                         .spec()
@@ -87,7 +87,7 @@ class ClusterConfigTest {
                         .getFirst()
                         .threshold())
                 .isEqualTo(2);
-        assertThat(fixture.warnings(result))
+        assertThat(fixture.warningMessages(result))
                 .contains("freno.json:1: Stores.MySQL.Clusters.c.ThrottleThreshold: null is the same as leaving the key"
                         + " out");
     }
@@ -111,7 +111,7 @@ class ClusterConfigTest {
 
     @Test
     void load_whenFreshnessIsNotAboveTheInterval_warns() {
-        assertThat(fixture.warnings(fixture.load(configWithCluster("\"FreshnessMillis\":50"))))
+        assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"FreshnessMillis\":50"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FreshnessMillis: 50 is not above"
                         + " ProbeIntervalMillis, so values turn stale before the next probe");
     }
@@ -123,12 +123,13 @@ class ClusterConfigTest {
                         .queries())
                 .containsExactly(MetricQuery.BuiltInQuery.USUAL_LAG);
         ConfigResult lower = fixture.load(configWithCluster("\"ThrottleThreshold\":0.019"));
-        assertThat(kindOf(ConfigFixture.validConfig(lower).stores().getFirst()).queries())
+        assertThat(kindOf(ConfigFixture.requireValidConfig(lower).stores().getFirst())
+                        .queries())
                 .containsExactly(MetricQuery.BuiltInQuery.COARSE_LAG);
-        assertThat(fixture.warnings(lower)).singleElement().asString().contains("uses Seconds_Behind_Source");
+        assertThat(fixture.warningMessages(lower)).singleElement().asString().contains("uses Seconds_Behind_Source");
         // The primary has no lag: with it in the list, every check was 500.
         assertThat(metric("\"ThrottleThreshold\":0.019").probeTarget()).isEqualTo(MetricSpec.ProbeTarget.REPLICAS);
-        assertThat(fixture.warnings(
+        assertThat(fixture.warningMessages(
                         fixture.load(configWithCluster("\"ThrottleThreshold\":0,\"MetricQuery\":\"replication-lag\""))))
                 .isEmpty();
     }
@@ -137,7 +138,7 @@ class ClusterConfigTest {
     @ParameterizedTest
     @CsvSource({"0.01, too low for a lag", "0.05, too low for a lag"})
     void load_whenTheThresholdIsTooLowForTheLagByPosition_warns(String threshold, String expected) {
-        assertThat(fixture.warnings(
+        assertThat(fixture.warningMessages(
                         fixture.load(configWithCluster("\"MetricQuery\":\"lag\",\"ThrottleThreshold\":" + threshold))))
                 .singleElement()
                 .asString()
@@ -166,7 +167,7 @@ class ClusterConfigTest {
         assertThat(store.spec().metrics())
                 .extracting(MetricSpec::probeTarget)
                 .containsExactly(ProbeTarget.REPLICAS, ProbeTarget.PRIMARY, ProbeTarget.ALL);
-        assertThat(fixture.problems(configWithCluster("\"Ask\":\"somebody\"")))
+        assertThat(fixture.problemMessages(configWithCluster("\"Ask\":\"somebody\"")))
                 .singleElement()
                 .asString()
                 .contains("Ask: 'somebody'");
@@ -178,12 +179,17 @@ class ClusterConfigTest {
         String sessions = "\"Metrics\":{\"sessions\":{\"MetricQuery\":\"select 1\",\"ThrottleThreshold\":40}";
         ConfigResult result = fixture.load(
                 configWithCluster("\"Ask\":\"primary\"," + sessions + "}").replace("MySQL", "PostgreSQL"));
-        assertThat(ConfigFixture.validConfig(result).stores().getFirst().spec().metrics())
+        assertThat(ConfigFixture.requireValidConfig(result)
+                        .stores()
+                        .getFirst()
+                        .spec()
+                        .metrics())
                 .filteredOn(metric ->
                         metric.probeTarget() == ProbeTarget.ALL || metric.probeTarget() == ProbeTarget.PRIMARY)
                 .extracting(metric -> metric.name() + " " + metric.probeTarget())
                 .containsExactly("lag ALL", "unreplayed ALL", "sessions PRIMARY");
-        assertThat(fixture.warnings(result)).anyMatch(warning -> warning.contains("Ask: has no effect on lag: "));
+        assertThat(fixture.warningMessages(result))
+                .anyMatch(warning -> warning.contains("Ask: has no effect on lag: "));
 
         String heartbeat = ",\"lag\":{\"MetricQuery\":\"heartbeat:m.h\"}}";
         assertThat(fixture.loadSingleStore(configWithCluster("\"Ask\":\"primary\"," + sessions + heartbeat))
@@ -201,7 +207,8 @@ class ClusterConfigTest {
     void load_whenTheThresholdIsBelowTheAgeOfAnswers_warns() {
         for (String threshold : List.of("0", "0.005")) {
             String keys = "\"ThrottleThreshold\":" + threshold;
-            assertThat(fixture.warnings(fixture.load(configWithCluster(keys).replace("MySQL", "PostgreSQL"))))
+            assertThat(fixture.warningMessages(
+                            fixture.load(configWithCluster(keys).replace("MySQL", "PostgreSQL"))))
                     .singleElement()
                     .asString()
                     .contains("c.ThrottleThreshold: too low for a lag");
@@ -214,16 +221,16 @@ class ClusterConfigTest {
         String load = "\"load\":{\"MetricQuery\":\"threads-running\",\"ThrottleThreshold\":40}";
         String other = "\"q\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/q\"},\"ThrottleThreshold\":9}";
         for (String metrics : List.of(load, load + ",\"busy\":{}", load + "," + other)) {
-            assertThat(fixture.warnings(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
+            assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
                     .singleElement()
                     .asString()
                     .contains("c.Metrics: without a lag, ");
         }
         for (String metrics : List.of(other, load + ",\"lag\":{}", load + ",\"own\":{\"MetricQuery\":\"select 1\"}")) {
-            assertThat(fixture.warnings(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
+            assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"Metrics\":{" + metrics + "}"))))
                     .isEmpty();
         }
-        assertThat(fixture.warnings(fixture.load(configWithCluster("\"MetricQuery\":\"threads-running\""))))
+        assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"MetricQuery\":\"threads-running\""))))
                 .isEmpty();
     }
 
@@ -333,7 +340,7 @@ class ClusterConfigTest {
                         URI.create("http://v/api"), "k", "", List.of(), Duration.ofSeconds(5)));
         assertThat(source(fixed, dns)).isInstanceOf(HostDiscoverySettings.Dns.class);
         assertThat(source(fixed)).isInstanceOf(HostDiscoverySettings.StaticList.class);
-        assertThat(fixture.warnings(fixture.load(configWithBareCluster(fixed + "," + vitess))))
+        assertThat(fixture.warningMessages(fixture.load(configWithBareCluster(fixed + "," + vitess))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.StaticHostsSettings: not used, since"
                         + " VitessSettings comes first");
     }
@@ -361,7 +368,7 @@ class ClusterConfigTest {
                 .isEqualTo(new HostDiscoverySettings.Dns("_m._tcp.db.example.", RecordType.ADDRESSES, 3310));
         assertThat(source("\"Port\":3310,\"DnsSettings\":{\"Name\":\"db\",\"Port\":3311,\"Type\":\"aAaA\"}"))
                 .isEqualTo(new HostDiscoverySettings.Dns("db", RecordType.AAAA, 3311));
-        assertThat(fixture.warnings(fixture.load(
+        assertThat(fixture.warningMessages(fixture.load(
                         configWithBareCluster("\"DnsSettings\":{\"Name\":\"db\",\"Port\":3311,\"Type\":\"srv\"}"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.DnsSettings.Port: not used, since SRV records"
                         + " have ports of their own");

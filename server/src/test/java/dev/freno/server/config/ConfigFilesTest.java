@@ -48,13 +48,13 @@ class ConfigFilesTest {
     /** D36. */
     @Test
     void load_whenTheNamedFileIsMissing_isAProblem() {
-        assertThat(fixture.problems(load(ConfigSources.singleFile(directory.resolve("none.json")))))
+        assertThat(fixture.problemMessages(load(ConfigSources.singleFile(directory.resolve("none.json")))))
                 .containsExactly("none.json: no such file");
     }
 
     @Test
     void load_whenTheNamedFileIsADirectory_isAProblem() {
-        assertThat(fixture.problems(load(ConfigSources.singleFile(directory))))
+        assertThat(fixture.problemMessages(load(ConfigSources.singleFile(directory))))
                 .singleElement()
                 .asString()
                 .contains("cannot be read");
@@ -74,9 +74,9 @@ class ConfigFilesTest {
         ConfigSources none = new ConfigSources(List.of(directory.resolve("none")), false);
         ConfigResult result =
                 ConfigLoader.load(none, new FlagOverrides(null, "/d", null, null, false), Map.of(), Features.PLUGINS);
-        assertThat(ConfigFixture.validConfig(result).listenPort()).isEqualTo(8087);
-        assertThat(fixture.warnings(result)).containsExactly("configuration: no file found, looked for none");
-        assertThat(fixture.problems(load(none)))
+        assertThat(ConfigFixture.requireValidConfig(result).listenPort()).isEqualTo(8087);
+        assertThat(fixture.warningMessages(result)).containsExactly("configuration: no file found, looked for none");
+        assertThat(fixture.problemMessages(load(none)))
                 .containsExactly("configuration: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
     }
 
@@ -92,7 +92,7 @@ class ConfigFilesTest {
                 "{\"ListenPort\":2,\"Domain\":null,\"STORES\":{\"mysql\":{\"Clusters\":{\"a\":{"
                         + "\"statichostssettings\":{\"hosts\":[\"a3\"]}},\"B\":{\"StaticHostsSettings\":{\"Hosts\":"
                         + "[\"c1\"]}}}}}}");
-        NodeConfig config = ConfigFixture.validConfig(load(new ConfigSources(List.of(first, second), false)));
+        NodeConfig config = ConfigFixture.requireValidConfig(load(new ConfigSources(List.of(first, second), false)));
         assertThat(config.listenPort()).isEqualTo(2);
         assertThat(config.identity().domain()).isEqualTo("d");
         assertThat(config.stores())
@@ -107,14 +107,14 @@ class ConfigFilesTest {
     void load_whenAnOverriddenValueIsWrong_theProblemNamesTheFileThatCounts() {
         Path first = fixture.writeFile("1.json", "{\"RaftDataDir\":\"/d\",\"ListenPort\":1}");
         Path second = fixture.writeFile("2.json", "{\n\"ListenPort\":true}");
-        assertThat(fixture.problems(load(new ConfigSources(List.of(first, second), false))))
+        assertThat(fixture.problemMessages(load(new ConfigSources(List.of(first, second), false))))
                 .containsExactly("2.json:2: ListenPort: expected an integer, found true");
     }
 
     @Test
     void load_whenKeysAreInAnyCase_theyMatch() {
         NodeConfig config =
-                fixture.validConfig("{\"LISTENPORT\":9,\"raftdatadir\":\"/d\",\"defaultthrottlettlminutes\":0,"
+                fixture.requireValidConfig("{\"LISTENPORT\":9,\"raftdatadir\":\"/d\",\"defaultthrottlettlminutes\":0,"
                         + "\"stores\":{\"MYSQL\":{\"throttlethreshold\":3,\"clusters\":{\"Main\":{\"METRICS\":{\"M\":{}},"
                         + "\"statichostssettings\":{\"HOSTS\":[\"h\"]}}}}}}");
         assertThat(config.listenPort()).isEqualTo(9);
@@ -135,7 +135,7 @@ class ConfigFilesTest {
                                 + "\"Clusters\":{\"c\":{\"HAProxySettings\":{\"PoolName\":\"${E}p\",\"Addresses\":\"${HOSTS}\"}}}}"),
                 FlagOverrides.NONE,
                 Map.of("A", "a", "B", "${A}\\$1", "E", "", "HOSTS", "h1,h2:81"));
-        StoreConfig store = ConfigFixture.validConfig(result).stores().getFirst();
+        StoreConfig store = ConfigFixture.requireValidConfig(result).stores().getFirst();
         assertThat(((MySqlSettings) store.kind()).user()).isEqualTo("a-${A}\\$1a");
         assertThat(((MySqlSettings) store.kind()).password().reveal()).isEqualTo("p$${A}\\$1$");
         assertThat(store.source().toString())
@@ -158,7 +158,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenVariablesAreNotSet_eachIsAProblem() {
-        assertThat(fixture.problems("{\"RaftDataDir\":\"${X}/${Y}\",\"RaftNodes\":[\"a:1\",\"${}\"]}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"${X}/${Y}\",\"RaftNodes\":[\"a:1\",\"${}\"]}"))
                 .containsExactly(
                         "freno.json:1: RaftNodes[1]: environment variable ${} is not set",
                         "freno.json:1: RaftDataDir: environment variable ${X} is not set",
@@ -183,12 +183,12 @@ class ConfigFilesTest {
                 "}---{"
             })
     void load_whenTheFileIsNotOneObjectOfStrictJson_isAProblem(String content) {
-        assertThat(fixture.problems(content)).singleElement().asString().matches("freno.json(:\\d+)?: not .*");
+        assertThat(fixture.problemMessages(content)).singleElement().asString().matches("freno.json(:\\d+)?: not .*");
     }
 
     @Test
     void load_whenTheFileHasComments_passesOverThem() {
-        NodeConfig config = fixture.validConfig("// a\n{/* b */ \"RaftDataDir\": \"/d\", // \"ListenPort\": 1\n"
+        NodeConfig config = fixture.requireValidConfig("// a\n{/* b */ \"RaftDataDir\": \"/d\", // \"ListenPort\": 1\n"
                 + "\"HttpAdvertise\": \"h:1\"} // http://c");
         assertThat(config.listenPort()).isEqualTo(8087);
         assertThat(config.httpAdvertise()).isEqualTo(new InstanceKey("h", 1));
@@ -196,7 +196,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenJsonIsBroken_theProblemNamesLineAndColumnAndNoContent() {
-        assertThat(fixture.problems("{\n  \"Password\": hunter2\n}"))
+        assertThat(fixture.problemMessages("{\n  \"Password\": hunter2\n}"))
                 .containsExactly("freno.json:2: not valid JSON in line 2, column 15:"
                         + " unexpected 'h': write text in double quotes");
     }
@@ -207,7 +207,7 @@ class ConfigFilesTest {
      */
     @Test
     void load_whenTheFileEndsTooEarly_isAProblem() {
-        assertThat(fixture.problems("{\n  \"Domain\": \"d\"\n"))
+        assertThat(fixture.problemMessages("{\n  \"Domain\": \"d\"\n"))
                 .singleElement()
                 .asString()
                 .contains("the file ends too early");
@@ -220,7 +220,7 @@ class ConfigFilesTest {
         Path file = directory.resolve("marked.json");
         Files.writeString(
                 file, "\uFEFF{\r\n\"RaftDataDir\": \"/d\", \"Domain\": \"ä\"\r\n}\r\n", Charset.forName(charset));
-        NodeConfig config = ConfigFixture.validConfig(load(ConfigSources.singleFile(file)));
+        NodeConfig config = ConfigFixture.requireValidConfig(load(ConfigSources.singleFile(file)));
         assertThat(config.identity().domain()).isEqualTo("ä");
     }
 
@@ -238,19 +238,19 @@ class ConfigFilesTest {
     /** The parser missed a quotation mark, and nobody knew what was meant. */
     @Test
     void load_whenANumberHasAComma_theProblemSaysHowToWriteIt() {
-        assertThat(fixture.problems("{\n  \"ThrottleThreshold\": 1,5,\n  \"Domain\": \"d\"\n}"))
+        assertThat(fixture.problemMessages("{\n  \"ThrottleThreshold\": 1,5,\n  \"Domain\": \"d\"\n}"))
                 .containsExactly("freno.json:2: not valid JSON in line 2, column 26: 1,5 is no number: write 1.5");
     }
 
     @Test
     void load_whenTheFileIsTooLarge_isAProblem() {
-        assertThat(fixture.problems(" ".repeat(JsonFile.MAX_BYTES) + "{}"))
+        assertThat(fixture.problemMessages(" ".repeat(JsonFile.MAX_BYTES) + "{}"))
                 .containsExactly("freno.json: larger than 16777216 bytes");
     }
 
     @Test
     void load_whenNestedTooDeep_isAProblem() {
-        assertThat(fixture.problems("[".repeat(10_000)))
+        assertThat(fixture.problemMessages("[".repeat(10_000)))
                 .singleElement()
                 .asString()
                 .contains("not valid JSON");
@@ -258,7 +258,7 @@ class ConfigFilesTest {
 
     @Test
     void load_whenAStringIsTooLong_isAProblem() {
-        assertThat(fixture.problems("{\"Domain\":\"" + "x".repeat(JsonFile.MAX_STRING_LENGTH + 1) + "\"}"))
+        assertThat(fixture.problemMessages("{\"Domain\":\"" + "x".repeat(JsonFile.MAX_STRING_LENGTH + 1) + "\"}"))
                 .singleElement()
                 .asString()
                 .contains("not valid JSON");
@@ -278,7 +278,7 @@ class ConfigFilesTest {
     void load_whenTheOriginalsFileHasThreeRaftNodes_itNeedsOneMoreLine() {
         String file = ConfigFixture.readResource("/config/original/raft.json");
 
-        assertThat(fixture.problems(file))
+        assertThat(fixture.problemMessages(file))
                 .anySatisfy(problem -> assertThat(problem).contains("GroupSecret", "RaftInsecure"));
         assertLoads(file.replace("\"RaftBind\":", "\"GroupSecret\": \"${secret}\", \"RaftBind\":"));
     }
@@ -294,7 +294,7 @@ class ConfigFilesTest {
                         "p",
                         "secret",
                         GroupSecret.random().reveal()));
-        assertThat(fixture.problems(result)).isEmpty();
+        assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
     }
 }

@@ -35,7 +35,8 @@ public final class ConfigFixture {
     /** Returns the default configuration: no configuration file is read, and only the state directory is set. */
     public static NodeConfig minimalConfig() {
         FlagOverrides flags = new FlagOverrides(null, "/d", null, null, false);
-        return validConfig(ConfigLoader.load(new ConfigSources(List.of(), false), flags, Map.of(), Features.PLUGINS));
+        return requireValidConfig(
+                ConfigLoader.load(new ConfigSources(List.of(), false), flags, Map.of(), Features.PLUGINS));
     }
 
     public ConfigResult load(String content, FlagOverrides flags, Map<String, String> environment) {
@@ -47,11 +48,11 @@ public final class ConfigFixture {
         return load(content, FlagOverrides.NONE, Map.of());
     }
 
-    public NodeConfig validConfig(String content) {
-        return validConfig(load(content));
+    public NodeConfig requireValidConfig(String content) {
+        return requireValidConfig(load(content));
     }
 
-    public static NodeConfig validConfig(ConfigResult result) {
+    public static NodeConfig requireValidConfig(ConfigResult result) {
         assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
         return ((ConfigResult.Loaded) result).config();
     }
@@ -77,13 +78,13 @@ public final class ConfigFixture {
     }
 
     public StoreConfig loadSingleStore(String content) {
-        List<StoreConfig> stores = validConfig(content).stores();
+        List<StoreConfig> stores = requireValidConfig(content).stores();
         assertThat(stores).hasSize(1);
         return stores.getFirst();
     }
 
     /** Returns the configuration's error messages, with the test's directory removed from file names. */
-    public List<String> problems(ConfigResult result) {
+    public List<String> problemMessages(ConfigResult result) {
         return result instanceof ConfigResult.Invalid invalid
                 ? invalid.problems().stream()
                         .map(problem -> stripDirectory(problem.toString()))
@@ -91,11 +92,11 @@ public final class ConfigFixture {
                 : List.of();
     }
 
-    public List<String> problems(String content) {
-        return problems(load(content));
+    public List<String> problemMessages(String content) {
+        return problemMessages(load(content));
     }
 
-    public List<String> warnings(ConfigResult result) {
+    public List<String> warningMessages(ConfigResult result) {
         return result.warnings().stream()
                 .map(warning -> stripDirectory(warning.toString()))
                 .toList();

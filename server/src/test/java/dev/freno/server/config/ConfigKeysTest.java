@@ -72,7 +72,7 @@ class ConfigKeysTest {
 
     private static List<Placed> keys() {
         return new ConfigKeys(Features.PLUGINS.features())
-                .tables().stream()
+                .documentationTables().stream()
                         .flatMap(table -> table.keys().stream().map(key -> Placed.of(table, key)))
                         .toList();
     }
@@ -116,7 +116,7 @@ class ConfigKeysTest {
     }
 
     private List<String> problemsOf(Placed placed, String json) {
-        return fixture.problems(load(placed, json)).stream()
+        return fixture.problemMessages(load(placed, json)).stream()
                 .filter(problem -> problem.contains(" " + placed))
                 .toList();
     }
@@ -173,9 +173,10 @@ class ConfigKeysTest {
             ConfigResult missing = load(without);
             ConfigResult given = load(placed, placed.key().defaultValue());
 
-            assertThat(fixture.problems(given)).isEqualTo(fixture.problems(missing));
+            assertThat(fixture.problemMessages(given)).isEqualTo(fixture.problemMessages(missing));
             if (missing instanceof ConfigResult.Loaded) {
-                assertThat(ConfigFixture.validConfig(given)).isEqualTo(ConfigFixture.validConfig(missing));
+                assertThat(ConfigFixture.requireValidConfig(given))
+                        .isEqualTo(ConfigFixture.requireValidConfig(missing));
             }
         }
     }
@@ -201,7 +202,7 @@ class ConfigKeysTest {
             }
         }
         String start = path.isEmpty() ? "" : path + ".";
-        fixture.warnings(load(root)).stream()
+        fixture.warningMessages(load(root)).stream()
                 .filter(warning -> warning.endsWith(": null is the same as leaving the key out"))
                 .map(warning -> warning.split(": ", -1)[1])
                 .filter(key -> key.startsWith(start) && key.indexOf('.', start.length()) < 0)
@@ -296,7 +297,7 @@ class ConfigKeysTest {
 
     private static String withTables(String page) {
         String changed = page;
-        for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).tables()) {
+        for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).documentationTables()) {
             int from = changed.indexOf(begin(table)) + begin(table).length();
             int to = changed.indexOf("<!-- end -->", from);
             assertThat(from)

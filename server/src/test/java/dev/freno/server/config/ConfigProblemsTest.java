@@ -38,8 +38,8 @@ class ConfigProblemsTest {
     void load_whenMuchIsWrong_everythingIsReportedAtOnce() {
         ConfigResult result = fixture.load(ConfigFixture.readResource("/config/wrong.json"));
         List<String> found = Stream.concat(
-                        fixture.problems(result).stream(),
-                        fixture.warnings(result).stream().map(warning -> "warning: " + warning))
+                        fixture.problemMessages(result).stream(),
+                        fixture.warningMessages(result).stream().map(warning -> "warning: " + warning))
                 .toList();
         assertThat(String.join("\n", found) + "\n")
                 .isEqualTo(ConfigFixture.readResource("/golden/config-problems.txt"));
@@ -55,7 +55,7 @@ class ConfigProblemsTest {
     @ParameterizedTest
     @MethodSource("nodeProblems")
     void load_whenANodeKeyIsWrong_namesIt(String keys, String problem) {
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\"," + keys + "}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + keys + "}"))
                 .containsExactly("freno.json:1: " + problem);
     }
 
@@ -100,7 +100,7 @@ class ConfigProblemsTest {
     @ParameterizedTest
     @MethodSource("clusterProblems")
     void load_whenAClusterKeyIsWrong_namesIt(String keys, String problem) {
-        assertThat(fixture.problems(configWithCluster(keys))).containsExactly(CLUSTER + problem);
+        assertThat(fixture.problemMessages(configWithCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
     static Stream<Arguments> clusterProblems() {
@@ -160,7 +160,7 @@ class ConfigProblemsTest {
     @ParameterizedTest
     @MethodSource("sourceProblems")
     void load_whenASourceIsWrong_namesIt(String keys, String problem) {
-        assertThat(fixture.problems(configWithBareCluster(keys))).containsExactly(CLUSTER + problem);
+        assertThat(fixture.problemMessages(configWithBareCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
     static Stream<Arguments> sourceProblems() {
@@ -229,7 +229,7 @@ class ConfigProblemsTest {
     /** D14. */
     @Test
     void load_whenAClusterIsNull_isAProblem() {
-        assertThat(fixture.problems(configWithMySql("{\"Clusters\":{\"a\":null}}")))
+        assertThat(fixture.problemMessages(configWithMySql("{\"Clusters\":{\"a\":null}}")))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a: expected an object, found null");
     }
 
@@ -237,7 +237,7 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterHasAnImpossibleName_isAProblem() {
         for (String name : List.of("", "a/b", "a\\u0007", "a\\u009b", "a\\u2028", "m ", " m", "n".repeat(129))) {
-            assertThat(fixture.problems(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"" + name
+            assertThat(fixture.problemMessages(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"" + name
                             + "\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}")))
                     .singleElement()
                     .asString()
@@ -249,7 +249,7 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterRequiresOneWithoutAName_isAProblem() {
         String hosts = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
-        assertThat(fixture.problems(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"\":{" + hosts
+        assertThat(fixture.problemMessages(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"\":{" + hosts
                         + "},\"a\":{\"RequiredClusters\":[\"\"]," + hosts + "}}}")))
                 .singleElement()
                 .asString()
@@ -259,7 +259,7 @@ class ConfigProblemsTest {
     @Test
     void load_whenAClusterIsGivenTwice_isAProblem() {
         String hosts = "{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}";
-        assertThat(fixture.problems(configWithMySql(
+        assertThat(fixture.problemMessages(configWithMySql(
                         "{\"Clusters\":{\"a\":" + hosts + ",\n\"a\":" + hosts + ",\"A\":" + hosts + "}}")))
                 .containsExactly("freno.json:2: Stores.MySQL.Clusters.a: given twice: also in line 1");
     }
@@ -267,7 +267,7 @@ class ConfigProblemsTest {
     /** A wrong default is found even where every cluster overrides it, or none is there. */
     @Test
     void load_whenOnlyTheSettingsForAllClustersAreWrong_isAProblem() {
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         configWithMySql("{\"CacheMillis\":-1,\"MetricQuery\":\"drop\",\"TLS\":{\"Mode\":\"x\"},"
                                 + "\"ProxySQLAddresses\":[\"a b\"],\"VitessCells\":[1]}")))
                 .hasSize(5);
@@ -278,8 +278,8 @@ class ConfigProblemsTest {
         ConfigResult result = fixture.load("{\"RaftDataDir\":\"/d\",\n\"Foo\":1,\"Stores\":{\"Redis\":{},\"MySQL\":{"
                 + "\"HAProxySettings\":{},\n\"Metrics\":{},\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"Bar\":2,"
                 + "\"StaticHostsSettings\":{\"Hosts\":[\"h\"],\"Baz\":3},\"Metrics\":{\"lag\":{\"Qux\":4}}}}}}}");
-        assertThat(fixture.problems(result)).isEmpty();
-        assertThat(fixture.warnings(result))
+        assertThat(fixture.problemMessages(result)).isEmpty();
+        assertThat(fixture.warningMessages(result))
                 .containsExactly(
                         "freno.json:2: Foo: unknown key",
                         "freno.json:2: Stores.Redis: unknown key",
@@ -291,32 +291,33 @@ class ConfigProblemsTest {
     }
 
     private List<String> warningsOfPostgres(String keys) {
-        return fixture.warnings(fixture.load(
+        return fixture.warningMessages(fixture.load(
                 "{\"RaftDataDir\":\"/d\",\"Stores\":{\"PostgreSQL\":{\"Clusters\":{\"c\":{" + keys + "}}}}}"));
     }
 
     /** The configuration was fine in the directory of the operator, and another one for the service. */
     @Test
     void load_whenAPathIsRelative_warnsWithTheOneThatIsMeant() {
-        assertThat(fixture.warnings(fixture.load("{\"RaftDataDir\":\"data\"}")))
+        assertThat(fixture.warningMessages(fixture.load("{\"RaftDataDir\":\"data\"}")))
                 .singleElement()
                 .asString()
                 .startsWith("freno.json:1: RaftDataDir: 'data' is another path if ")
                 .contains(" " + Path.of("data").toAbsolutePath() + ";");
         FlagOverrides flags = new FlagOverrides(null, "data", null, null, false);
-        assertThat(fixture.warnings(fixture.load("{}", flags, Map.of()))).isEmpty();
+        assertThat(fixture.warningMessages(fixture.load("{}", flags, Map.of()))).isEmpty();
     }
 
     /** Writes were refused while more than one job waited, since the lag may be a second. */
     @Test
     void load_whenAMetricOfAnotherProgramHasNoThreshold_warnsThatItHasThatOfTheLag() {
         String queue = "\"Metrics\":{\"queue\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/n\"}%s}}";
-        assertThat(fixture.warnings(fixture.load(configWithCluster(queue.formatted("")))))
+        assertThat(fixture.warningMessages(fixture.load(configWithCluster(queue.formatted("")))))
                 .singleElement()
                 .asString()
                 .startsWith(
                         CLUSTER + ".Metrics.queue: refuses writes above 1.0, the ThrottleThreshold of Stores.MySQL,");
-        assertThat(fixture.warnings(fixture.load(configWithCluster(queue.formatted(",\"ThrottleThreshold\":40")))))
+        assertThat(fixture.warningMessages(
+                        fixture.load(configWithCluster(queue.formatted(",\"ThrottleThreshold\":40")))))
                 .isEmpty();
     }
 
@@ -339,20 +340,21 @@ class ConfigProblemsTest {
     /** It was the lag, with a threshold of 40 s, though somebody had meant a queue. */
     @Test
     void load_whenPrometheusIsMisspelt_isAProblem() {
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         configWithCluster("\"Metrics\":{\"lag\":{},\"queue\":{\"Promethus\":{\"URL\":\"http://p\"},"
                                 + "\"ThrottleThreshold\":40}}")))
                 .singleElement()
                 .asString()
                 .startsWith(CLUSTER + ".Metrics.queue.Promethus: unknown key, ");
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         configWithCluster("\"Metrics\":{\"replicas\":{\"Note\":\"\",\"ThrottleThreshold\":5}}")))
                 .isEmpty();
     }
 
     @Test
     void load_whenATextIsLongOrHasLineBreaks_theProblemIsOneBoundedLine() {
-        String problem = fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a\\nb" + "x".repeat(5000) + ":1\"}")
+        String problem = fixture.problemMessages(
+                        "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a\\nb" + "x".repeat(5000) + ":1\"}")
                 .getFirst();
         assertThat(problem).doesNotContain("\n").hasSizeLessThan(2 * ConfigReadContext.MAX_LENGTH);
     }

@@ -106,8 +106,8 @@ class ConfigurationSamplesTest {
                 ConfigSources.singleFile(fixture.writeFile("freno.json", text)).withStateDirectory(directory);
         ConfigResult result = ConfigLoader.load(sources, FlagOverrides.NONE, environment, Features.PLUGINS);
 
-        assertThat(fixture.problems(result)).isEmpty();
-        assertThat(fixture.warnings(result)).isEmpty();
+        assertThat(fixture.problemMessages(result)).isEmpty();
+        assertThat(fixture.warningMessages(result)).isEmpty();
     }
 
     @Test

@@ -25,22 +25,22 @@ class GroupConfigTest {
         fixture = new ConfigFixture(directory);
     }
 
-    private GroupSettings group(String content) {
-        return fixture.validConfig(content).group();
+    private NodeGroupSettings group(String content) {
+        return fixture.requireValidConfig(content).group();
     }
 
-    private static GroupSettings.Raft raft(String bind, String... nodes) {
-        return new GroupSettings.Raft(bind, List.of(nodes), Path.of("/d"), false);
+    private static NodeGroupSettings.Raft raft(String bind, String... nodes) {
+        return new NodeGroupSettings.Raft(bind, List.of(nodes), Path.of("/d"), false);
     }
 
-    private static GroupSettings.Raft insecure(String bind, String... nodes) {
-        return new GroupSettings.Raft(bind, List.of(nodes), Path.of("/d"), false, null, List.of(), true);
+    private static NodeGroupSettings.Raft insecure(String bind, String... nodes) {
+        return new NodeGroupSettings.Raft(bind, List.of(nodes), Path.of("/d"), false, null, List.of(), true);
     }
 
     /** D36: a list of only this node is a group of one. */
     @Test
     void load_whenRaftNodesIsEmptyOrOnlyThisNode_theGroupIsOfOne() {
-        GroupSettings one = raft("h:1", "h:1");
+        NodeGroupSettings one = raft("h:1", "h:1");
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\"}")).isEqualTo(one);
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftNodes\":[]}"))
                 .isEqualTo(one);
@@ -59,7 +59,8 @@ class GroupConfigTest {
 
     @Test
     void load_whenAPortIsMissingAndThereIsNoDefault_isAProblem() {
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"10.0.0.1\",\"RaftNodes\":[\"10.0.0.1\"]}"))
+        assertThat(fixture.problemMessages(
+                        "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"10.0.0.1\",\"RaftNodes\":[\"10.0.0.1\"]}"))
                 .containsExactly(
                         "freno.json:1: RaftBind: '10.0.0.1' has no port, and DefaultRaftPort is not set",
                         "freno.json:1: RaftNodes[0]: '10.0.0.1' has no port, and DefaultRaftPort is not set");
@@ -67,17 +68,16 @@ class GroupConfigTest {
 
     @Test
     void load_whenANodeOfSeveralBindsEveryInterface_isAProblem() {
-        assertThat(fixture.problems("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"0.0.0.0:1\","
+        assertThat(fixture.problemMessages("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"0.0.0.0:1\","
                         + "\"RaftNodes\":[\"0.0.0.0:1\",\"b:1\",\"c:1\"]}"))
-                .containsExactly(
-                        "freno.json:1: RaftBind: '0.0.0.0:1' is a wildcard address: a group of several"
-                                + " nodes needs the address at which the others reach this one");
+                .containsExactly("freno.json:1: RaftBind: '0.0.0.0:1' is a wildcard address: a group of several"
+                        + " nodes needs the address at which the others reach this one");
     }
 
     @Test
     void load_whenRaftNodesLackThisNode_theProblemNamesBoth() {
         assertThat(
-                        fixture.problems(
+                        fixture.problemMessages(
                                 "{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"b:1\",\"c:1\"]}"))
                 .containsExactly("freno.json:1: RaftNodes: this node is not among them: RaftBind is a:1, the nodes are"
                         + " b:1, c:1");
@@ -85,18 +85,20 @@ class GroupConfigTest {
 
     @Test
     void load_whenRaftNodesNameOneTwice_isAProblem() {
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"a:1\"]}"))
+        assertThat(fixture.problemMessages(
+                        "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"a:1\"]}"))
                 .containsExactly("freno.json:1: RaftNodes[1]: 'a:1' is named twice");
     }
 
     @Test
     void load_whenThereAreTooManyRaftNodes_isAProblem() {
         String nodes = "\"a:1\"";
-        for (int i = 0; i < GroupSettings.Raft.MAX_NODES; i++) {
+        for (int i = 0; i < NodeGroupSettings.Raft.MAX_NODES; i++) {
             nodes += ",\"n" + i + ":1\"";
         }
-        assertThat(fixture.problems("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":["
-                        + nodes + "]}"))
+        assertThat(fixture.problemMessages(
+                        "{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[" + nodes
+                                + "]}"))
                 .containsExactly("freno.json:1: RaftNodes: 16 nodes, at most 15 are possible");
     }
 
@@ -105,7 +107,7 @@ class GroupConfigTest {
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"no port\",\"BackendMySQLHost\":\"db\","
                         + "\"BackendMySQLSchema\":\"s\",\"BackendMySQLUser\":\"u\",\"BackendMySQLPassword\":\"p\","
                         + "\"BackendMySQLPort\":3307,\"BackendMySQLCollation\":\"utf8mb4_bin\"}"))
-                .isEqualTo(new GroupSettings.MySqlBackend(
+                .isEqualTo(new NodeGroupSettings.MySqlBackend(
                         "db", 3307, "s", "u", new Secret("p"), "utf8mb4_bin", TlsSettings.DISABLED, false, List.of()));
     }
 
@@ -113,7 +115,7 @@ class GroupConfigTest {
     @Test
     void load_whenRaftTlsIsBesideABackend_warnsThatItHasNoEffect() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",";
-        assertThat(fixture.warnings(fixture.load(backend + tls("") + "}")))
+        assertThat(fixture.warningMessages(fixture.load(backend + tls("") + "}")))
                 .contains(
                         "freno.json:1: RaftTLS: has no effect with a MySQL backend: protect the connections between nodes"
                                 + " with GroupSecret");
@@ -123,11 +125,12 @@ class GroupConfigTest {
     @Test
     void load_whenTheDomainIsLongerThanABackendHolds_isAProblemOnlyThere() {
         String domain = "\"Domain\":\"" + "ü".repeat(33) + "\"";
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\"," + domain + "}")).isEmpty();
-        assertThat(fixture.problems("{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\"," + domain + "}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + domain + "}"))
+                .isEmpty();
+        assertThat(fixture.problemMessages("{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\"," + domain + "}"))
                 .containsExactly(
                         "freno.json:1: Domain: '" + "ü".repeat(33) + "' has 33 characters, a MySQL backend holds 32");
-        assertThat(fixture.problems("{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",\"DataCenter\":\""
+        assertThat(fixture.problemMessages("{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",\"DataCenter\":\""
                         + "d".repeat(20) + "\",\"Environment\":\"" + "e".repeat(12) + "\"}"))
                 .singleElement()
                 .asString()
@@ -136,7 +139,7 @@ class GroupConfigTest {
 
     @Test
     void load_whenABackendLacksItsSchema_isAProblem() {
-        assertThat(fixture.problems("{\"BackendMySQLHost\":\"db:3306\"}"))
+        assertThat(fixture.problemMessages("{\"BackendMySQLHost\":\"db:3306\"}"))
                 .containsExactly(
                         "freno.json: BackendMySQLSchema: required where BackendMySQLHost is set",
                         "freno.json:1: BackendMySQLHost: 'db:3306' names a port, which belongs into BackendMySQLPort");
@@ -144,12 +147,12 @@ class GroupConfigTest {
 
     @Test
     void load_whenNeitherGroupIsConfigured_isAProblem() {
-        assertThat(fixture.problems("{}"))
+        assertThat(fixture.problemMessages("{}"))
                 .containsExactly("freno.json: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         fixture.load("{\"BackendMySQLHost\":\"${H}\"}", FlagOverrides.NONE, Map.of("H", ""))))
                 .containsExactly("freno.json: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
-        assertThat(fixture.problems("{\"BackendMySQLHost\":\"${H}\"}"))
+        assertThat(fixture.problemMessages("{\"BackendMySQLHost\":\"${H}\"}"))
                 .containsExactly("freno.json:1: BackendMySQLHost: environment variable ${H} is not set");
     }
 
@@ -165,14 +168,14 @@ class GroupConfigTest {
     private Path dataDir(String content, Path state) {
         ConfigSources sources = ConfigSources.singleFile(fixture.writeFile("freno.json", content))
                 .withStateDirectory(state);
-        NodeConfig config =
-                ConfigFixture.validConfig(ConfigLoader.load(sources, FlagOverrides.NONE, Map.of(), Features.PLUGINS));
-        return ((GroupSettings.Raft) config.group()).dataDir();
+        NodeConfig config = ConfigFixture.requireValidConfig(
+                ConfigLoader.load(sources, FlagOverrides.NONE, Map.of(), Features.PLUGINS));
+        return ((NodeGroupSettings.Raft) config.group()).dataDir();
     }
 
     @Test
     void load_whenTheDomainIsEmpty_itIsDataCenterAndEnvironment() {
-        assertThat(fixture.validConfig(
+        assertThat(fixture.requireValidConfig(
                                 "{\"RaftDataDir\":\"/d\",\"DataCenter\":\"dc\",\"Environment\":\"e\",\"Domain\":\"\"}")
                         .identity())
                 .isEqualTo(new NodeConfig.NodeIdentity("dc", "e", "dc:e", ""));
@@ -183,8 +186,8 @@ class GroupConfigTest {
     void load_whenLeadershipIsForced_itIsForBothKindsOfGroups() {
         for (String group :
                 List.of("\"RaftDataDir\":\"/d\"", "\"BackendMySQLHost\":\"h\",\"BackendMySQLSchema\":\"s\"")) {
-            NodeConfig usual = fixture.validConfig("{" + group + "}");
-            NodeConfig forced = fixture.validConfig("{" + group + ",\"ForceLeadership\":true}");
+            NodeConfig usual = fixture.requireValidConfig("{" + group + "}");
+            NodeConfig forced = fixture.requireValidConfig("{" + group + ",\"ForceLeadership\":true}");
             assertThat(usual.group().forceLeadership()).isFalse();
             assertThat(forced.group().forceLeadership()).isTrue();
             assertThat(forced.keysNeedingRestart(usual)).containsExactly("ForceLeadership");
@@ -195,18 +198,18 @@ class GroupConfigTest {
     @Test
     void load_whenFlagsAreGiven_theyOverrideBeforeValidation() {
         FlagOverrides flags = new FlagOverrides(7, "/f", "f:1", " f:1, g:2 ,", true);
-        NodeConfig config = ConfigFixture.validConfig(fixture.load(
+        NodeConfig config = ConfigFixture.requireValidConfig(fixture.load(
                 "{\"RaftInsecure\":true,\"ListenPort\":-5,\"RaftBind\":7,\"RaftNodes\":\"x\"}", flags, Map.of()));
         assertThat(config.listenPort()).isEqualTo(7);
         assertThat(config.group())
-                .isEqualTo(new GroupSettings.Raft(
+                .isEqualTo(new NodeGroupSettings.Raft(
                         "f:1", List.of("f:1", "g:2"), Path.of("/f"), true, null, List.of(), true));
     }
 
     @Test
     void load_whenFlagsAreEmpty_theyChangeNothing() {
         FlagOverrides flags = new FlagOverrides(0, "", "", "", false);
-        NodeConfig config = ConfigFixture.validConfig(fixture.load(
+        NodeConfig config = ConfigFixture.requireValidConfig(fixture.load(
                 "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"ForceLeadership\":true}", flags, Map.of()));
         assertThat(config.restartOnlyValues()).containsEntry("ForceLeadership", true);
         assertThat(config.listenPort()).isEqualTo(8087);
@@ -215,7 +218,7 @@ class GroupConfigTest {
     @Test
     void load_whenAFlagIsWrong_theProblemNamesIt() {
         FlagOverrides flags = new FlagOverrides(70_000, "/f", "nope", null, false);
-        assertThat(fixture.problems(fixture.load("{}", flags, Map.of())))
+        assertThat(fixture.problemMessages(fixture.load("{}", flags, Map.of())))
                 .containsExactly(
                         "--http-port: ListenPort: 70000 is not within 0 to 65535",
                         "--raft-bind: RaftBind: 'nope' has no port, and DefaultRaftPort is not set");
@@ -225,7 +228,7 @@ class GroupConfigTest {
     @Test
     void load_whenRaftTlsNamesNotAllFiles_isAProblem() {
         for (String tls : List.of("{}", "{\"Mutual\":true}", "{\"Certificate\":\"\",\"Key\":\"\",\"CA\":\"\"}")) {
-            assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftTLS\":" + tls + "}"))
+            assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftTLS\":" + tls + "}"))
                     .containsExactly("freno.json:1: RaftTLS: TLS between nodes needs Certificate, Key and CA");
         }
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftTLS\":null}"))
@@ -238,15 +241,16 @@ class GroupConfigTest {
         String group = "\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"b:1\",\"c:1\"]";
         String secret = GroupSecret.random().reveal();
 
-        assertThat(fixture.problems("{" + group + "}"))
+        assertThat(fixture.problemMessages("{" + group + "}"))
                 .singleElement()
                 .asString()
                 .contains("\"GroupSecret\": \"${FRENO_GROUP_SECRET}\"", "freno group secret", "\"RaftInsecure\": true");
-        assertThat(fixture.problems("{" + group + ",\"GroupSecret\":\"" + secret + "\"}"))
+        assertThat(fixture.problemMessages("{" + group + ",\"GroupSecret\":\"" + secret + "\"}"))
                 .isEmpty();
-        assertThat(fixture.problems("{" + group + ",\"RaftInsecure\":true}")).isEmpty();
-        assertThat(fixture.problems("{" + group + "," + tls("") + "}")).isEmpty();
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"127.0.0.1:1\","
+        assertThat(fixture.problemMessages("{" + group + ",\"RaftInsecure\":true}"))
+                .isEmpty();
+        assertThat(fixture.problemMessages("{" + group + "," + tls("") + "}")).isEmpty();
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"127.0.0.1:1\","
                         + "\"RaftNodes\":[\"127.0.0.1:1\",\"localhost:2\",\"[::1]:3\"]}"))
                 .isEmpty();
     }
@@ -267,19 +271,21 @@ class GroupConfigTest {
         LabCertificates made = LabCertificates.create(directory);
         Path text = fixture.writeFile("text.pem", "not PEM");
         String wrong = tls(made.authority(), made.serverKey(), text, "");
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\"," + wrong + "}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + wrong + "}"))
                 .satisfiesExactly(
                         problem -> assertThat(problem).contains("RaftTLS.Certificate: the key in ", "does not belong"),
                         problem -> assertThat(problem).contains("RaftTLS.CA: text.pem"));
 
         String backend = "{\"BackendMySQLHost\":\"h\",\"BackendMySQLSchema\":\"s\",";
-        assertThat(fixture.problems(backend + wrong + "}")).as("not used").isEmpty();
+        assertThat(fixture.problemMessages(backend + wrong + "}"))
+                .as("not used")
+                .isEmpty();
         String ca = "\"BackendMySQLTLS\":{\"Mode\":\"%s\",\"CA\":\"" + text + "\"}}";
-        assertThat(fixture.problems(backend + ca.formatted("verify-full")))
+        assertThat(fixture.problemMessages(backend + ca.formatted("verify-full")))
                 .singleElement()
                 .asString()
                 .contains("BackendMySQLTLS.CA: text.pem");
-        assertThat(fixture.problems(backend + ca.formatted("required")))
+        assertThat(fixture.problemMessages(backend + ca.formatted("required")))
                 .as("not used")
                 .isEmpty();
     }
@@ -287,11 +293,11 @@ class GroupConfigTest {
     @Test
     void load_whenRaftTlsLetsAnybodyIn_isAProblemUnlessOnlyThisMachineCanReachIt() {
         String mutual = ",\"Mutual\":false";
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\"," + tls(mutual) + "}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\"," + tls(mutual) + "}"))
                 .singleElement()
                 .asString()
                 .contains("Mutual");
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\"," + tls(mutual) + "}"))
+        assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + tls(mutual) + "}"))
                 .isEmpty();
     }
 
@@ -299,14 +305,14 @@ class GroupConfigTest {
     void load_whenTheSecretIsNone_isAProblemThatDoesNotShowIt() {
         for (String wrong :
                 List.of("\"\"", "\"hunter2\"", "[]", "[\"hunter2\"]", "[[\"hunter2\"]]", "{\"hunter2\":1}")) {
-            assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"GroupSecret\":" + wrong + "}"))
+            assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"GroupSecret\":" + wrong + "}"))
                     .singleElement()
                     .asString()
                     .contains("GroupSecret")
                     .doesNotContain("hunter2");
         }
         String secret = "\"" + GroupSecret.random().reveal() + "\"";
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         "{\"RaftDataDir\":\"/d\",\"GroupSecret\":[" + String.join(",", secret, secret, secret) + "]}"))
                 .singleElement()
                 .asString()

@@ -27,7 +27,7 @@ class HostDiscoverySettingsTest {
     }
 
     private List<String> problems(String source) {
-        return new ConfigFixture(directory).problems(configWithBareCluster(source));
+        return new ConfigFixture(directory).problemMessages(configWithBareCluster(source));
     }
 
     private static String vitess(String keys) {

@@ -31,12 +31,12 @@ class HttpServerTlsTest {
     }
 
     private List<String> problems(String keys) {
-        return fixture.problems(with(keys));
+        return fixture.problemMessages(with(keys));
     }
 
     @Test
     void files_areRelativeToTheConfiguration() {
-        HttpServerTls tls = fixture.validConfig(with(FILES)).web().tls();
+        HttpServerTls tls = fixture.requireValidConfig(with(FILES)).web().tls();
 
         assertThat(tls)
                 .isEqualTo(new HttpServerTls(
@@ -49,8 +49,10 @@ class HttpServerTlsTest {
 
     @Test
     void everyKey_hasTheMeaningOfPrometheus() {
-        HttpServerTls tls = fixture.validConfig(with(FILES + ", \"client_ca_file\": \"" + directory.resolve("ca.pem")
-                        + "\", \"client_auth_type\": \"RequireAndVerifyClientCert\", \"min_version\": \"TLS13\""))
+        HttpServerTls tls = fixture.requireValidConfig(
+                        with(
+                                FILES + ", \"client_ca_file\": \"" + directory.resolve("ca.pem")
+                                        + "\", \"client_auth_type\": \"RequireAndVerifyClientCert\", \"min_version\": \"TLS13\""))
                 .web()
                 .tls();
 

@@ -141,12 +141,12 @@ class KubernetesTest {
                 FlagOverrides.NONE,
                 environment(set, pod));
 
-        assertThat(fixture.problems(result)).isEmpty();
-        assertThat(fixture.warnings(result)).isEmpty();
-        NodeConfig config = ConfigFixture.validConfig(result);
+        assertThat(fixture.problemMessages(result)).isEmpty();
+        assertThat(fixture.warningMessages(result)).isEmpty();
+        NodeConfig config = ConfigFixture.requireValidConfig(result);
         assertThat(config.stores()).hasSize(1);
         assertThat(config.group())
-                .isEqualTo(new GroupSettings.Raft(
+                .isEqualTo(new NodeGroupSettings.Raft(
                         nodes.get(pod), nodes, Path.of("/var/lib/freno"), false, null, List.of(SECRET), false));
         assertThat(set.at("/spec/replicas").asInt()).isEqualTo(nodes.size());
         assertThat(set.findValuesAsString("containerPort"))

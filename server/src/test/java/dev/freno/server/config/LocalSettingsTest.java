@@ -3,7 +3,7 @@ package dev.freno.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.LocalSettings;
+import dev.freno.server.config.ConfigLoader.LocalNodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ class LocalSettingsTest {
     @TempDir
     private Path directory;
 
-    private LocalSettings of(String first, String second) throws IOException {
+    private LocalNodeSettings of(String first, String second) throws IOException {
         Path one = Files.writeString(directory.resolve("one.json"), first);
         Path two = Files.writeString(directory.resolve("two.json"), second);
         ConfigSources sources = new ConfigSources(List.of(one, two, directory.resolve("none")), false);
@@ -26,7 +26,7 @@ class LocalSettingsTest {
 
     @Test
     void local_takesWhatIsConfigured_whateverElseIsWrong() throws IOException {
-        LocalSettings found = of("""
+        LocalNodeSettings found = of("""
                 {"ListenPort": 9000, "ListenHost": "10.0.0.1", "Domain": "${NOWHERE}", "Stores": 7}
                 """, "{\"RaftDataDir\": \"/data\"} // ours");
         assertThat(found.file()).isEqualTo(directory.resolve("one.json"));
@@ -37,7 +37,7 @@ class LocalSettingsTest {
 
     @Test
     void local_ofABrokenFile_namesItAndTakesTheOther() throws IOException {
-        LocalSettings found = of("{\"ListenPort\": ", "{\"ListenHost\": \"::\"}");
+        LocalNodeSettings found = of("{\"ListenPort\": ", "{\"ListenHost\": \"::\"}");
         assertThat(found.unreadable()).asString().startsWith(directory.resolve("one.json") + ":1: not valid JSON");
         assertThat(found.file()).isEqualTo(directory.resolve("two.json"));
         assertThat(found.web().localUrl(found.port())).isEqualTo("http://localhost:8087");
@@ -46,7 +46,7 @@ class LocalSettingsTest {
 
     @Test
     void local_withoutAnyFile_knowsNothing() {
-        LocalSettings found =
+        LocalNodeSettings found =
                 ConfigLoader.loadLocalSettings(new ConfigSources(List.of(directory.resolve("none")), false), Map.of());
         assertThat(found.file()).isNull();
         assertThat(found.unreadable()).isNull();

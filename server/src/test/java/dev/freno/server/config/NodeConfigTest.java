@@ -2,7 +2,7 @@ package dev.freno.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -11,7 +11,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
-import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.config.NodeConfig.CsrfProtection;
 import dev.freno.server.config.NodeConfig.WebSettings;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.stores.mysql.MetricQuery;
@@ -62,17 +62,17 @@ class NodeConfigTest {
 
     @Test
     void load_whenOnlyTheDataDirIsGiven_everythingElseHasItsDefault() {
-        NodeConfig config = fixture.validConfig("{\"RaftDataDir\":\"/var/lib/freno\"}");
+        NodeConfig config = fixture.requireValidConfig("{\"RaftDataDir\":\"/var/lib/freno\"}");
         assertThat(config)
                 .isEqualTo(new NodeConfig(
                         8087,
                         null,
                         WebSettings.DEFAULT,
-                        BrowserProtection.DEFAULT,
+                        CsrfProtection.DEFAULT,
                         AccessSettings.DEFAULT,
                         TrustedProxies.NONE,
                         new NodeConfig.NodeIdentity("", "", ":", ""),
-                        new GroupSettings.Raft(
+                        new NodeGroupSettings.Raft(
                                 "127.0.0.1:10008", List.of("127.0.0.1:10008"), Path.of("/var/lib/freno"), false),
                         List.of(),
                         new NodeConfig.FollowerSettings(Duration.ofSeconds(1), NodeConfig.FollowerRequestMode.FORWARD),
@@ -87,10 +87,11 @@ class NodeConfigTest {
     void stateDirectory_withAMySqlBackend_isThereIfItIsNamed() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"freno\",\"HistoryHours\":500%s}";
 
-        assertThat(fixture.validConfig(backend.formatted("")).stateDirectory()).isNull();
-        assertThat(fixture.validConfig(backend.formatted("")).historyRetention())
+        assertThat(fixture.requireValidConfig(backend.formatted("")).stateDirectory())
+                .isNull();
+        assertThat(fixture.requireValidConfig(backend.formatted("")).historyRetention())
                 .isEqualTo(Duration.ofHours(500));
-        assertThat(fixture.validConfig(backend.formatted(",\"RaftDataDir\":\"/data\""))
+        assertThat(fixture.requireValidConfig(backend.formatted(",\"RaftDataDir\":\"/data\""))
                         .stateDirectory())
                 .isEqualTo(Path.of("/data"));
     }
@@ -101,14 +102,14 @@ class NodeConfigTest {
         ConfigResult result =
                 fixture.load(ConfigFixture.configWithMySql("{\"Port\":3307,\"ThrottleThreshold\":1,\"Clusters\":{\"c\":"
                         + "{\"Port\":3308,\"VitessCells\":[\"a\"],\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
-        assertThat(fixture.warnings(result)).isEmpty();
+        assertThat(fixture.warningMessages(result)).isEmpty();
     }
 
     @Test
     void load_whenAClusterNamesOnlyHosts_everythingElseHasItsDefault() {
         ConfigResult result = fixture.load(
                 ConfigFixture.configWithMySql("{\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
-        assertThat(ConfigFixture.validConfig(result).stores())
+        assertThat(ConfigFixture.requireValidConfig(result).stores())
                 .containsExactly(new StoreConfig(
                         new StoreSpec(
                                 new StoreKey("mysql", "c"),
@@ -119,7 +120,7 @@ class NodeConfigTest {
                                         MetricUnitKind.AGE,
                                         false,
                                         MetricSpec.ProbeTarget.REPLICAS)),
-                                IgnoreRules.NONE),
+                                HostIgnoreRules.NONE),
                         new MySqlSettings(
                                 "",
                                 Secret.NONE,
@@ -132,8 +133,11 @@ class NodeConfigTest {
                         List.of(),
                         null,
                         Map.of(),
-                        ConfigFixture.validConfig(result).stores().getFirst().features()));
-        assertThat(fixture.warnings(result)).isEmpty();
+                        ConfigFixture.requireValidConfig(result)
+                                .stores()
+                                .getFirst()
+                                .features()));
+        assertThat(fixture.warningMessages(result)).isEmpty();
     }
 
     /** The second file is the first one as it was in 1.0; a key that comes later has a test of its own. */
@@ -142,25 +146,25 @@ class NodeConfigTest {
     @ValueSource(strings = {"/config/full.json", "/golden/config-1.0.json"})
     void load_whenEveryKeyIsGiven_eachHasItsPlace(String file) {
         ConfigResult result = fixture.load(full(file), FlagOverrides.NONE, environment);
-        assertThat(fixture.problems(result)).isEmpty();
+        assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
-        NodeConfig config = ConfigFixture.validConfig(result);
+        NodeConfig config = ConfigFixture.requireValidConfig(result);
         assertThat(config.listenPort()).isEqualTo(9777);
         assertThat(config.identity()).isEqualTo(new NodeConfig.NodeIdentity("dc1", "prod", "orders", "shop"));
         assertThat(config.httpAdvertise()).isEqualTo(new InstanceKey("node1.example", 9777));
         assertThat(config.access()).isEqualTo(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(config.proxies()).isEqualTo(new TrustedProxies(List.of(TrustedProxies.Network.parse("10.0.0.0/8"))));
-        assertThat(config.browsers()).isEqualTo(new BrowserProtection(Set.of("freno.example"), false));
+        assertThat(config.browsers()).isEqualTo(new CsrfProtection(Set.of("freno.example"), false));
         assertThat(config.followerSettings())
                 .isEqualTo(
                         new NodeConfig.FollowerSettings(Duration.ofMillis(500), NodeConfig.FollowerRequestMode.REFUSE));
         assertThat(config.group())
-                .isEqualTo(new GroupSettings.Raft(
+                .isEqualTo(new NodeGroupSettings.Raft(
                         "10.0.0.1:9888",
                         List.of("10.0.0.1:9888", "10.0.0.2:9888", "[fd00::3]:9999"),
                         Path.of("/var/lib/freno"),
                         false,
-                        new GroupSettings.RaftTls(
+                        new NodeGroupSettings.RaftTls(
                                 certificates.serverCertificate(),
                                 certificates.serverKey(),
                                 certificates.serverCertificate(),
@@ -188,7 +192,7 @@ class NodeConfigTest {
                         List.of(
                                 new MetricSpec("lag", 0.5, 750_000_000L),
                                 new MetricSpec("running", 40, 9_250_000_000L)),
-                        new IgnoreRules(2, 10.5, false),
+                        new HostIgnoreRules(2, 10.5, false),
                         0),
                 new MySqlSettings(
                         "other",
@@ -213,7 +217,7 @@ class NodeConfigTest {
                 new StoreSpec(
                         new StoreKey("mysql", "h"),
                         List.of(new MetricSpec("default", 1.5, 4_000_000_000L)),
-                        new IgnoreRules(1, 3, true),
+                        new HostIgnoreRules(1, 3, true),
                         600_000_000_000L),
                 new MySqlSettings(
                         "freno",
@@ -237,8 +241,8 @@ class NodeConfigTest {
 
     @Test
     void load_whenSourcesInherit_theyTakeWhatTheyLackFromStoresMySql() {
-        NodeConfig config =
-                ConfigFixture.validConfig(fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment));
+        NodeConfig config = ConfigFixture.requireValidConfig(
+                fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment));
         assertThat(config.stores().get(2).source())
                 .isEqualTo(new HostDiscoverySettings.ProxySql(
                         List.of(new InstanceKey("psql1", 6032), new InstanceKey("psql2", 6033)),

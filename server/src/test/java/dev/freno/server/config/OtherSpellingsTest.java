@@ -38,13 +38,13 @@ class OtherSpellingsTest {
     void load_whenASectionHasItsOtherName_hasTheSameStores(String alias, String section) {
         ConfigResult result = fixture.load(stores("\"" + alias + "\": {" + ONE_CLUSTER + "}"));
         assertThat(result.warnings()).isEmpty();
-        assertThat(ConfigFixture.validConfig(result).stores())
+        assertThat(ConfigFixture.requireValidConfig(result).stores())
                 .containsExactly(fixture.loadSingleStore(stores("\"" + section + "\": {" + ONE_CLUSTER + "}")));
     }
 
     @Test
     void load_whenBothNamesAreUsed_eachSectionHasItsOwnDefaults() {
-        NodeConfig config = fixture.validConfig(stores("\"MySQL\": {\"ThrottleThreshold\": 2, " + ONE_CLUSTER
+        NodeConfig config = fixture.requireValidConfig(stores("\"MySQL\": {\"ThrottleThreshold\": 2, " + ONE_CLUSTER
                 + "}, \"MariaDB\": {\"ThrottleThreshold\": 3, " + ONE_CLUSTER.replace("\"c\"", "\"d\"") + "}"));
         assertThat(config.stores().stream().map(store -> store.spec().key() + " " + threshold(store)))
                 .containsExactly("mysql/c 2.0", "mysql/d 3.0");
@@ -79,7 +79,7 @@ class OtherSpellingsTest {
     @MethodSource("filesWithAnIgnoredSetting")
     void load_whenAStoreOrTlsSettingHasNoEffect_loadsAndMarksTheWarning(String file) {
         ConfigResult result = fixture.load(file);
-        assertThat(fixture.problems(result)).isEmpty();
+        assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.ignoredSettings()).isNotEmpty();
     }
 
@@ -87,7 +87,7 @@ class OtherSpellingsTest {
     @ValueSource(strings = {"\"AccessLog\": 1", "\"CacheTTLSecs\": 1", "\"_SSLMode\": \"require\"", "\"SSL\": false"})
     void load_whenAnUnknownKeyIsHarmless_onlyWarns(String key) {
         ConfigResult result = fixture.load(configWithCluster(key));
-        assertThat(fixture.warnings(result)).singleElement().asString().contains("unknown key");
+        assertThat(fixture.warningMessages(result)).singleElement().asString().contains("unknown key");
         assertThat(result.ignoredSettings()).isEmpty();
     }
 
@@ -118,7 +118,7 @@ class OtherSpellingsTest {
 
     @Test
     void load_whenAKeyIsMistyped_suggestsTheRightOne() {
-        assertThat(fixture.warnings(fixture.load("{\"RaftDataDir\": \"/d\", \"ListenProt\": 9777}")))
+        assertThat(fixture.warningMessages(fixture.load("{\"RaftDataDir\": \"/d\", \"ListenProt\": 9777}")))
                 .containsExactly("freno.json:1: ListenProt: unknown key: did you mean ListenPort?");
     }
 
@@ -128,14 +128,14 @@ class OtherSpellingsTest {
                 + " \"Foresight\": \"${ON}\"";
         ConfigResult result = fixture.load(
                 configWithCluster(keys), FlagOverrides.NONE, Map.of("LAG", "2.5", "PORT", "3307", "ON", "true"));
-        assertThat(ConfigFixture.validConfig(result).stores())
+        assertThat(ConfigFixture.requireValidConfig(result).stores())
                 .containsExactly(fixture.loadSingleStore(configWithCluster(
                         "\"ThrottleThreshold\": 2.5, \"CacheMillis\": 20, \"Port\": 3307, \"Foresight\": true")));
     }
 
     @Test
     void load_whenAVariableIsNoNumber_doesNotShowItsValue() {
-        assertThat(fixture.problems(fixture.load(
+        assertThat(fixture.problemMessages(fixture.load(
                         configWithCluster("\"Port\": \"${P}\""), FlagOverrides.NONE, Map.of("P", "hunter2"))))
                 .singleElement()
                 .asString()
@@ -156,14 +156,15 @@ class OtherSpellingsTest {
                         .probe()
                         .cache())
                 .isEqualTo(Duration.ofSeconds(2));
-        assertThat(fixture.problems(configWithCluster("\"JoinGraceSeconds\": \"500ms\"")))
+        assertThat(fixture.problemMessages(configWithCluster("\"JoinGraceSeconds\": \"500ms\"")))
                 .hasSize(1);
-        assertThat(fixture.problems(configWithCluster("\"Port\": \"1s\""))).hasSize(1);
+        assertThat(fixture.problemMessages(configWithCluster("\"Port\": \"1s\"")))
+                .hasSize(1);
     }
 
     @Test
     void load_whenAThresholdOfBytesIsADuration_isAProblem() {
-        assertThat(fixture.problems(stores("\"PostgreSQL\": {"
+        assertThat(fixture.problemMessages(stores("\"PostgreSQL\": {"
                         + ONE_CLUSTER.replace(
                                 "\"Static", "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": \"1m\"}}, \"Static")
                         + "}")))
@@ -201,7 +202,7 @@ class OtherSpellingsTest {
     @ParameterizedTest
     @MethodSource("syntaxErrors")
     void load_whenTheFileIsNoJson_namesTheLineAndTheCharacter(String file, String message) {
-        assertThat(fixture.problems(file)).singleElement().asString().contains(message);
+        assertThat(fixture.problemMessages(file)).singleElement().asString().contains(message);
     }
 
     private static double threshold(StoreConfig store) {

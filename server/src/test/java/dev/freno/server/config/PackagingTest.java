@@ -41,7 +41,7 @@ class PackagingTest {
 
         assertThat(config.group())
                 .isInstanceOfSatisfying(
-                        GroupSettings.Raft.class,
+                        NodeGroupSettings.Raft.class,
                         raft -> assertThat(raft.nodes())
                                 .hasSize(3)
                                 .contains(raft.bind())
@@ -64,8 +64,8 @@ class PackagingTest {
     private NodeConfig loaded(String json, Map<String, String> environment) {
         ConfigFixture fixture = new ConfigFixture(directory);
         ConfigResult result = fixture.load(json, FlagOverrides.NONE, environment);
-        assertThat(fixture.problems(result)).isEmpty();
+        assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
-        return ConfigFixture.validConfig(result);
+        return ConfigFixture.requireValidConfig(result);
     }
 }

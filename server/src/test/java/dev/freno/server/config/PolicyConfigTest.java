@@ -54,7 +54,7 @@ class PolicyConfigTest {
     }
 
     private StoreSpec.CheckPolicy policy(String configuration, String cluster) {
-        return fixture.validConfig(configuration).stores().stream()
+        return fixture.requireValidConfig(configuration).stores().stream()
                 .filter(store -> store.spec().key().name().equals(cluster))
                 .findFirst()
                 .orElseThrow()
@@ -72,7 +72,7 @@ class PolicyConfigTest {
                         requires("primary", "primary"),
                         "primary",
                         "\"RecoveryThreshold\":3,\"RecoveryDurationMillis\":5000,\"FailOnNoHosts\":true"));
-        assertThat(fixture.warnings(fixture.load(file))).isEmpty();
+        assertThat(fixture.warningMessages(fixture.load(file))).isEmpty();
         assertThat(policy(file, "orders"))
                 .isEqualTo(new StoreSpec.CheckPolicy(List.of(new StoreKey("mysql", "primary")), null, true));
         assertThat(policy(file, "primary"))
@@ -82,12 +82,12 @@ class PolicyConfigTest {
 
     @Test
     void load_whenRequiredClustersCannotBe_isAProblem() {
-        assertThat(fixture.problems(clusters("", Map.of("a", requires("b")))))
+        assertThat(fixture.problemMessages(clusters("", Map.of("a", requires("b")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters[0]: there is no cluster 'b'");
-        assertThat(fixture.problems(clusters("", Map.of("a", requires("a")))))
+        assertThat(fixture.problemMessages(clusters("", Map.of("a", requires("a")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters: circular dependency"
                         + " between clusters: a requires a");
-        assertThat(fixture.problems(
+        assertThat(fixture.problemMessages(
                         clusters("", Map.of("a", requires("b"), "b", requires("c", "d"), "c", requires("b"), "d", ""))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.b.RequiredClusters: circular dependency"
                         + " between clusters: b requires c requires b");
@@ -95,7 +95,7 @@ class PolicyConfigTest {
 
     @Test
     void load_whenTheFallbackIsNoCluster_isAProblem() {
-        assertThat(fixture.problems(clusters("\"FallbackCluster\":\"Orders\",", Map.of("orders", ""))))
+        assertThat(fixture.problemMessages(clusters("\"FallbackCluster\":\"Orders\",", Map.of("orders", ""))))
                 .containsExactly("freno.json:1: Stores.MySQL.FallbackCluster: there is no cluster 'Orders'");
     }
 
@@ -107,7 +107,7 @@ class PolicyConfigTest {
         assertThat(policy(clusters("", Map.of("a", "\"RecoveryDurationMillis\":1000,\"RecoveryThreshold\":0")), "a")
                         .recovery())
                 .isEqualTo(new StoreSpec.RecoveryPeriod(0, 1_000_000_000L));
-        assertThat(fixture.warnings(fixture.load(clusters("", Map.of("a", "\"RecoveryThreshold\":1")))))
+        assertThat(fixture.warningMessages(fixture.load(clusters("", Map.of("a", "\"RecoveryThreshold\":1")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RecoveryThreshold: has no effect without"
                         + " RecoveryDurationMillis");
     }
@@ -124,7 +124,7 @@ class PolicyConfigTest {
     void load_whenTheRecoveryThresholdMayNeverBeReached_warns(
             String metrics, double threshold, @Nullable String warning) {
         String keys = "\"RecoveryDurationMillis\":1000,\"RecoveryThreshold\":" + threshold + metrics.replace("''", "");
-        List<String> warnings = fixture.warnings(fixture.load(clusters("", Map.of("a", keys)))).stream()
+        List<String> warnings = fixture.warningMessages(fixture.load(clusters("", Map.of("a", keys)))).stream()
                 .filter(text -> text.contains("RecoveryThreshold"))
                 .toList();
         assertThat(warnings).hasSize(warning == null ? 0 : 1);
@@ -135,7 +135,7 @@ class PolicyConfigTest {
     @ParameterizedTest
     @CsvSource({"-1, less than 0", "5.1, above ThrottleThreshold"})
     void load_whenTheRecoveryThresholdCannotBe_isAProblem(double threshold, String problem) {
-        assertThat(fixture.problems(clusters("", Map.of("a", "\"RecoveryThreshold\":" + threshold))))
+        assertThat(fixture.problemMessages(clusters("", Map.of("a", "\"RecoveryThreshold\":" + threshold))))
                 .singleElement()
                 .asString()
                 .contains("RecoveryThreshold", problem);
@@ -143,7 +143,7 @@ class PolicyConfigTest {
 
     @Test
     void load_whenNoHostsAreToBeFine_saysThatTheyAreNot() {
-        assertThat(fixture.warnings(fixture.load(configWithCluster("\"FailOnNoHosts\":false"))))
+        assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"FailOnNoHosts\":false"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FailOnNoHosts: makes no difference: a"
                         + " cluster without usable hosts always refuses writes");
     }
@@ -161,18 +161,19 @@ class PolicyConfigTest {
         "WriteThreshold, correct or remove it"
     })
     void load_whenAKeyThatCouldRefuseMoreIsUnknown_isAProblem(String key, String advice) {
-        assertThat(fixture.problems(configWithCluster("\"" + key + "\":1")))
+        assertThat(fixture.problemMessages(configWithCluster("\"" + key + "\":1")))
                 .singleElement()
                 .asString()
                 .startsWith("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key")
                 .endsWith(advice);
-        assertThat(fixture.problems(configWithMySql("{\"" + key + "\":1}"))).hasSize(1);
+        assertThat(fixture.problemMessages(configWithMySql("{\"" + key + "\":1}")))
+                .hasSize(1);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"IgnoreHost", "ShadowRequiredClusters", "Comment", "CacheMilis"})
     void load_whenAKeyThatCouldOnlyRefuseLessIsUnknown_warns(String key) {
-        assertThat(fixture.warnings(fixture.load(configWithCluster("\"" + key + "\":1"))))
+        assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"" + key + "\":1"))))
                 .singleElement()
                 .asString()
                 .startsWith("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key");
@@ -180,7 +181,7 @@ class PolicyConfigTest {
 
     @Test
     void load_whenAKeyOfAClusterStandsWithAll_isAProblem() {
-        assertThat(fixture.problems(clusters("\"RecoveryDurationMillis\":1000,", Map.of("a", ""))))
+        assertThat(fixture.problemMessages(clusters("\"RecoveryDurationMillis\":1000,", Map.of("a", ""))))
                 .containsExactly(
                         "freno.json:1: Stores.MySQL.RecoveryDurationMillis: has no effect here: it belongs to a"
                                 + " cluster");
@@ -189,7 +190,8 @@ class PolicyConfigTest {
     /** It was in the original for a while; there the cluster would ask ProxySQL for its replication lag. */
     @Test
     void load_whenProxySqlsCapacityIsAsked_saysWhatToUse() {
-        assertThat(fixture.problems(configWithCluster("\"ProxySQLCapacitySettings\":{\"Metric\":\"writer-backend\"}")))
+        assertThat(fixture.problemMessages(
+                        configWithCluster("\"ProxySQLCapacitySettings\":{\"Metric\":\"writer-backend\"}")))
                 .singleElement()
                 .asString()
                 .contains("threads-running", "RequiredClusters");
@@ -198,13 +200,14 @@ class PolicyConfigTest {
     /** As in a sample of the original. */
     @Test
     void load_whenTheDefaultPortIsWrong_saysOnlyThat() {
-        assertThat(fixture.problems("{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"9888\",\"RaftBind\":\"127.0.0.1\"}"))
+        assertThat(fixture.problemMessages(
+                        "{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"9888\",\"RaftBind\":\"127.0.0.1\"}"))
                 .containsExactly("freno.json:1: DefaultRaftPort: expected an integer, found \"9888\"");
     }
 
     @Test
     void load_whenAStatusIsAskedAsAVariable_saysWhatToWrite() {
-        assertThat(fixture.warnings(fixture.load(
+        assertThat(fixture.warningMessages(fixture.load(
                         configWithCluster("\"MetricQuery\":\"show global variables like 'threads_running'\""))))
                 .singleElement()
                 .asString()
@@ -213,10 +216,10 @@ class PolicyConfigTest {
 
     @Test
     void load_whenATextHasBlanksAroundIt_takesItWithout() {
-        assertThat(fixture.validConfig(
+        assertThat(fixture.requireValidConfig(
                         configWithMySql("{\"ThrottleThreshold\":1,\"User\":\" freno \",\"Clusters\":{\"c\":{"
                                 + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro \"}}}}")))
-                .isEqualTo(fixture.validConfig(
+                .isEqualTo(fixture.requireValidConfig(
                         configWithMySql("{\"ThrottleThreshold\":1,\"User\":\"freno\",\"Clusters\":{\"c\":{"
                                 + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro\"}}}}")));
     }
@@ -229,14 +232,14 @@ class PolicyConfigTest {
                 "{\n \"RaftDataDir\": \"/d\", // the last one\n\n}"
             })
     void load_whenACommaFollowsTheLastEntry_reportsNoSyntaxError(String file) {
-        assertThat(fixture.problems(file)).noneMatch(problem -> problem.contains("JSON"));
+        assertThat(fixture.problemMessages(file)).noneMatch(problem -> problem.contains("JSON"));
     }
 
     @Test
     void load_whenAFileIsNotUtf8_saysSo() throws IOException {
         Path file = directory.resolve("latin.json");
         Files.write(file, "{\"RaftDataDir\": \"/d\",\n\"DataCenter\": \"Köln\"}".getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(fixture.problems(ConfigLoader.load(
+        assertThat(fixture.problemMessages(ConfigLoader.load(
                         ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)))
                 .singleElement()
                 .asString()

@@ -6,11 +6,11 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
+import dev.freno.server.counters.CheckCounters.CheckCountCallback;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import java.util.ArrayList;
@@ -43,7 +43,8 @@ class CheckCountersTest {
         List<LiveStore> stores = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             MetricSpec metric = new MetricSpec("default", 1, 1);
-            stores.add(new LiveStore(new StoreSpec(new StoreKey("mysql", "s" + i), List.of(metric), IgnoreRules.NONE)));
+            stores.add(new LiveStore(
+                    new StoreSpec(new StoreKey("mysql", "s" + i), List.of(metric), HostIgnoreRules.NONE)));
         }
         return stores;
     }
@@ -55,7 +56,7 @@ class CheckCountersTest {
     }
 
     private static void count(CheckCounters counters, String app, String store, CheckVerdict verdict) {
-        counters.count(CheckRequest.writeCheck(app, "mysql", store), verdict);
+        counters.count(CheckRequest.forWriteCheck(app, "mysql", store), verdict);
     }
 
     @Test
@@ -64,7 +65,7 @@ class CheckCountersTest {
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s1", FAILED);
         count(counters, "b", "s1", UNKNOWN);
-        counters.count(CheckRequest.writeCheck("b", "redis", "s1"), UNKNOWN);
+        counters.count(CheckRequest.forWriteCheck("b", "redis", "s1"), UNKNOWN);
 
         assertThat(vars(counters))
                 .containsEntry("check.any.total", 4L)
@@ -175,7 +176,7 @@ class CheckCountersTest {
         }
         for (int i = 0; i < CheckCounters.MAX_APPS; i++) {
             count(counters, "app-" + i, "s0", ALLOWED);
-            counters.countersFor(CheckRequest.writeCheck("app-" + i, "mysql", "not counted"));
+            counters.countersFor(CheckRequest.forWriteCheck("app-" + i, "mysql", "not counted"));
         }
         counters.evictIdleApps(0);
         count(counters, "busy", "s0", ALLOWED);
@@ -262,7 +263,7 @@ class CheckCountersTest {
     void reader_whenCalledAgain_areOnlyWhatCameSince() {
         CheckCounters counters = counters(1);
         count(counters, "a", "s0", ALLOWED);
-        Consumer<CheckCountConsumer> checks = counters.newCountDeltaReader();
+        Consumer<CheckCountCallback> checks = counters.newCountDeltaReader();
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s0", FAILED);
         count(counters, "b", "made-up", UNKNOWN);
@@ -272,7 +273,7 @@ class CheckCountersTest {
         assertThat(read(checks)).isEmpty();
     }
 
-    private static List<String> read(Consumer<CheckCountConsumer> checks) {
+    private static List<String> read(Consumer<CheckCountCallback> checks) {
         List<String> taken = new ArrayList<>();
         checks.accept((app, store, reason, count) -> taken.add(app + " " + store + " " + reason + " " + count));
         return taken;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -58,7 +58,7 @@ class NodeCountersTest {
         }
 
         @Override
-        public CompletionStage<CommandResult> submit(RuleCommand command) {
+        public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
             throw new UnsupportedOperationException();
         }
 
@@ -85,7 +85,8 @@ class NodeCountersTest {
 
     private static LiveStore healthy(String name) {
         MetricSpec metric = new MetricSpec("default", 1, Duration.ofHours(1).toNanos());
-        LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), List.of(metric), IgnoreRules.NONE));
+        LiveStore live =
+                new LiveStore(new StoreSpec(new StoreKey("mysql", name), List.of(metric), HostIgnoreRules.NONE));
         live.setHosts(List.of(HOST), at(0));
         live.recordReading(HOST, 0, new MetricReading.Value(0.5, 0), at(0));
         return live;
@@ -96,7 +97,8 @@ class NodeCountersTest {
         Map<String, Long> seconds = new TreeMap<>();
         counters.healthMonitor()
                 .lastHealthyTimes()
-                .forEach((store, last) -> seconds.put(store.name(), HealthMonitor.secondsSince(last, now)));
+                .forEach((store, last) ->
+                        seconds.put(store.name(), StoreHealthMonitor.secondsSinceLastHealthy(last, now)));
         return seconds;
     }
 
@@ -128,7 +130,7 @@ class NodeCountersTest {
     }
 
     private Duration withoutLeaderAfterALookAt(long seconds) {
-        counters.sampleLeaderlessTime(at(seconds));
+        counters.accumulateTimeWithoutLeader(at(seconds));
         return counters.timeWithoutLeader();
     }
 }

@@ -43,7 +43,7 @@ class EventEntryTest {
                 new Event.RuleCommandHandled(
                         new RuleCommand.UnthrottleApp("archiver", null, origin),
                         new Event.RequestSender("ann", "203.0.113.9", "203.0.113.9"),
-                        new Event.CommandOutcome.NotDone("no leader")),
+                        new Event.CommandOutcome.CommandNotApplied("no leader")),
                 "id",
                 0,
                 "n1:1");

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("what others log as events would be among the lines")
 class EventLogTest {
     private static final Event LEADS = new Event.LeadershipChanged(true);
-    private static final Event OUT =
-            new Event.HostCheckFails(new StoreKey("mysql", "main1"), new InstanceKey("r1", 3306), "answered 503");
+    private static final Event OUT = new Event.HostHealthCheckFailed(
+            new StoreKey("mysql", "main1"), new InstanceKey("r1", 3306), "answered 503");
 
     private final EventLog log = new EventLog();
     private Moment now = new Moment(0, 0);

@@ -68,7 +68,8 @@ class EventTest {
         ReadingExplanation why =
                 new ReadingExplanation("Too many connections for user 'ann'", KnownProblem.NO_CONNECTION_LEFT);
 
-        assertThat(new Event.HostFails(MAIN, REPLICA, "default", ProbeFailureKind.AUTH, why).publicText("n1"))
+        assertThat(new Event.HostProbeFailed(MAIN, REPLICA, "default", ProbeFailureKind.AUTH, why)
+                        .textForJournalAndWebhooks("n1"))
                 .isEqualTo("mysql/main1: r1:3306 has no value: access denied (the server or freno's account has"
                         + " reached its connection limit)");
     }
@@ -95,7 +96,7 @@ class EventTest {
 
     @Test
     void of_whenAHostIsSkippedForGood_saysSo() {
-        RuleCommand command = new RuleCommand.SkipHost("db1", Expiry.NEVER, RuleOrigin.ofTime(0));
+        RuleCommand command = new RuleCommand.SkipHost("db1", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
 
         assertThat(new Event.RuleCommandHandled(command, ANN, CommandOutcome.DONE).text())
                 .isEqualTo("db1 is skipped, without an end");
@@ -103,11 +104,12 @@ class EventTest {
 
     @Test
     void of_whenACommandIsNotDone_saysWhy() {
-        RuleCommand command = new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(0));
+        RuleCommand command = new RuleCommand.RecoverHost("db1", RuleOrigin.ofTimestampOnly(0));
 
-        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.NotDone("no leader")).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.CommandNotApplied("no leader")).text())
                 .isEqualTo("not done (no leader): db1 is no longer skipped");
-        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.Unknown("no answer")).text())
+        assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.CommandOutcomeUnknown("no answer"))
+                        .text())
                 .isEqualTo("possibly done (no answer): db1 is no longer skipped");
     }
 
@@ -127,7 +129,7 @@ class EventTest {
 
     @Test
     void of_whenTheTimeOfARuleIsOver_namesIt() {
-        Throttle rule = new Throttle("archiver", null, 1, new Expiry(1), RuleOrigin.ofTime(0));
+        Throttle rule = new Throttle("archiver", null, 1, new Expiry(1), RuleOrigin.ofTimestampOnly(0));
 
         assertThat(new Event.RuleExpired(rule).text()).isEqualTo("archiver is no longer throttled: its time has ended");
     }

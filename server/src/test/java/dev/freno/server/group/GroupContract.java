@@ -32,28 +32,28 @@ import org.junit.jupiter.api.Test;
 public abstract class GroupContract {
     protected final MovableMoments moments = new MovableMoments();
     protected final RuleOrigin origin = new RuleOrigin("ann", "10.1.2.3", now(), "index build 🧯");
-    protected final RecordingListener listener = new RecordingListener();
+    protected final RecordingGroupListener listener = new RecordingGroupListener();
     private final List<Group> opened = new ArrayList<>();
 
     /** Opens a single-node group. After that node is closed, a second call reopens it with its stored data. */
     protected abstract Group open(GroupListener groupListener) throws Exception;
 
     /** Returns the text that this implementation reports as the state of a leader in its status. */
-    protected abstract String leaderState();
+    protected abstract String leaderStateName();
 
     @AfterEach
     void closeAll() {
         opened.forEach(Group::close);
     }
 
-    protected final Group opened() throws Exception {
+    protected final Group openGroup() throws Exception {
         Group group = open(listener);
         opened.add(group);
         return group;
     }
 
-    protected final Group leading() throws Exception {
-        Group group = opened();
+    protected final Group openAndAwaitLeadership() throws Exception {
+        Group group = openGroup();
         eventually("the node leads", group::isLeader);
         return group;
     }
@@ -61,7 +61,7 @@ public abstract class GroupContract {
     /** Submits a rule command to the group, and waits up to a minute for the result. */
     protected static CommandResult submit(Group group, RuleCommand command)
             throws ExecutionException, InterruptedException, TimeoutException {
-        return group.submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return group.submitCommand(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** Returns the current time in epoch milliseconds, truncated to the whole seconds that a MySQL backend stores. */
@@ -69,14 +69,14 @@ public abstract class GroupContract {
         return moments.now().epochMillis() / 1000 * 1000;
     }
 
-    protected final ThrottleApp throttle(String app) {
+    protected final ThrottleApp throttleCommand(String app) {
         long now = now();
         return new ThrottleApp(app, null, 0.5, Expiry.afterMinutes(now, 60), Expiry.NEVER, origin);
     }
 
     @Test
     void members_ofTheLeader_haveItselfAsOneThatAnswers() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
         eventually(
                 Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(group.members())
@@ -92,12 +92,12 @@ public abstract class GroupContract {
 
     @Test
     void rules_whenNew_areNone() throws Exception {
-        assertThat(leading().rules()).isEqualTo(Rules.NONE);
+        assertThat(openAndAwaitLeadership().rules()).isEqualTo(Rules.NONE);
     }
 
     @Test
     void status_whenLeading_saysSo() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
 
         // The assertions are retried, because on a busy machine the leader's lease may lapse briefly.
         eventually(Eventually.DEFAULT_TIMEOUT, () -> {
@@ -105,29 +105,29 @@ public abstract class GroupContract {
             assertThat(status.leading()).isTrue();
             assertThat(status.healthy()).isTrue();
             assertThat(status.forced()).isFalse();
-            assertThat(status.state()).isEqualTo(leaderState());
+            assertThat(status.state()).isEqualTo(leaderStateName());
             assertThat(status.leader()).isEqualTo(status.serviceId());
         });
     }
 
     @Test
     void submit_whenCommitted_isInForceAtOnceAndTold() throws Exception {
-        Group group = leading();
-        ThrottleApp command = throttle("batch:archive");
+        Group group = openAndAwaitLeadership();
+        ThrottleApp command = throttleCommand("batch:archive");
 
         assertThat(submit(group, command)).isEqualTo(new CommandResult.Committed());
 
         assertThat(group.rules()).isEqualTo(Rules.NONE.applyCommand(command).rules());
-        eventually("the listener hears", () -> listener.rules().equals(group.rules()));
+        eventually("the listener hears", () -> listener.latestRules().equals(group.rules()));
     }
 
     @Test
     void submit_whenEachKindOfCommand_allTakeEffect() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
         long now = now();
         Expiry later = Expiry.afterMinutes(now, 5);
         List<RuleCommand> commands = List.of(
-                throttle("a"),
+                throttleCommand("a"),
                 new ThrottleApp("b", "main1", null, null, Expiry.NEVER, origin),
                 new UnthrottleApp("a", null, origin),
                 new SkipHost("10.0.0.1", later, origin),
@@ -144,7 +144,7 @@ public abstract class GroupContract {
 
     @Test
     void submit_whenUnknownIsRemoved_isCommitted() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
 
         assertThat(submit(group, new UnthrottleApp("nobody", null, origin))).isEqualTo(new CommandResult.Committed());
         assertThat(submit(group, new RecoverHost("nowhere", origin))).isEqualTo(new CommandResult.Committed());
@@ -153,22 +153,22 @@ public abstract class GroupContract {
 
     @Test
     void submit_whenItCannotBeApplied_isRefusedAndTheGroupGoesOn() throws Exception {
-        Group group = leading();
-        ThrottleApp longName = throttle("x".repeat(100_000));
+        Group group = openAndAwaitLeadership();
+        ThrottleApp longName = throttleCommand("x".repeat(100_000));
 
         assertThat(submit(group, longName)).isInstanceOf(CommandResult.Refused.class);
 
         assertThat(group.rules()).isEqualTo(Rules.NONE);
-        assertThat(submit(group, throttle("a"))).isEqualTo(new CommandResult.Committed());
+        assertThat(submit(group, throttleCommand("a"))).isEqualTo(new CommandResult.Committed());
     }
 
     @Test
     void submit_whenManyAtOnce_allAreCommittedInOrder() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             ThrottleApp command = new ThrottleApp("same", null, i / 100.0, Expiry.NEVER, Expiry.NEVER, origin);
-            results.add(group.submit(command).toCompletableFuture());
+            results.add(group.submitCommand(command).toCompletableFuture());
         }
 
         for (CompletableFuture<CommandResult> result : results) {
@@ -180,25 +180,25 @@ public abstract class GroupContract {
     /** A rule expires at an absolute time that is fixed when the rule is set, so a restart must not extend its TTL. */
     @Test
     void reopen_afterClose_rulesAndTheirInstantsAreTheSame() throws Exception {
-        Group group = leading();
+        Group group = openAndAwaitLeadership();
         Expiry later = Expiry.afterMinutes(now(), 60);
         submit(group, new ThrottleApp("job", "main1", new Alert("0a1b", 1234567), 1.0, later, later, origin));
         submit(group, new ThrottleApp("job", null, new Alert("0a1b", 1234567), 1.0, later, later, origin));
-        submit(group, throttle("a"));
+        submit(group, throttleCommand("a"));
         submit(group, new SkipHost("h", Expiry.afterMinutes(now(), 60), origin));
         Rules before = group.rules();
         group.close();
         moments.moveWallClock(Duration.ofMinutes(30));
 
-        Group again = leading();
+        Group again = openAndAwaitLeadership();
 
         assertThat(again.rules()).isEqualTo(before);
     }
 
     @Test
     void expiredRules_areDroppedByThemselves() throws Exception {
-        Group group = leading();
-        submit(group, throttle("soon"));
+        Group group = openAndAwaitLeadership();
+        submit(group, throttleCommand("soon"));
         submit(group, new ThrottleApp("never", null, 1.0, Expiry.NEVER, Expiry.NEVER, origin));
 
         moments.moveWallClock(Duration.ofMinutes(61));
@@ -209,8 +209,8 @@ public abstract class GroupContract {
 
     @Test
     void close_whenLeading_endsLeadershipAndIsIdempotent() throws Exception {
-        Group group = leading();
-        eventually("the listener hears", () -> listener.leaderships().contains(true));
+        Group group = openAndAwaitLeadership();
+        eventually("the listener hears", () -> listener.leadershipChanges().contains(true));
 
         group.close();
         group.close();
@@ -220,11 +220,11 @@ public abstract class GroupContract {
         assertThat(group.status().healthy()).isFalse();
         eventually(
                 Eventually.DEFAULT_TIMEOUT,
-                () -> assertThat(listener.leaderships())
+                () -> assertThat(listener.leadershipChanges())
                         .startsWith(true)
                         .endsWith(true, false)
                         .doesNotContainSequence(true, true)
                         .doesNotContainSequence(false, false));
-        assertThat(submit(group, throttle("a"))).isEqualTo(new CommandResult.NoLeader());
+        assertThat(submit(group, throttleCommand("a"))).isEqualTo(new CommandResult.NoLeader());
     }
 }

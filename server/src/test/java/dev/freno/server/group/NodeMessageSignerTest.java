@@ -2,7 +2,7 @@ package dev.freno.server.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.GoldenBytes;
+import dev.freno.server.GoldenBinaryFiles;
 import dev.freno.server.config.GroupSecret;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
@@ -65,7 +65,7 @@ class NodeMessageSignerTest {
     @Test
     void certificate_ofTheFirstRelease_isTrusted() throws Exception {
         GroupSecret secret = new GroupSecret(new byte[GroupSecret.LENGTH]);
-        byte[] golden = GoldenBytes.read(
+        byte[] golden = GoldenBinaryFiles.read(
                 "group/certificate-v1",
                 NodeCertificate.create("n1.example:10008", List.of(secret))
                         .getCertificateChain("node")[0]

@@ -38,8 +38,8 @@ class CheckContractTest {
 
     private void throttle(String app, double ratio) {
         long now = node.moments.now().epochMillis();
-        node.group.submit(
-                new RuleCommand.ThrottleApp(app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(now)));
+        node.group.submitCommand(new RuleCommand.ThrottleApp(
+                app, null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(now)));
     }
 
     private int status(String target) throws Exception {
@@ -196,10 +196,10 @@ class CheckContractTest {
             try (RawHttpClient client = new RawHttpClient(node.port)) {
                 client.send("HEAD " + target
                         + " HTTP/1.1\r\nHost: freno\r\n\r\nGET /hostname HTTP/1.1\r\nHost: freno\r\n\r\n");
-                Response head = client.receive(true);
+                Response head = client.readResponse(true);
                 assertThat(head.status()).describedAs(target).isEqualTo(get.status());
                 assertThat(head.header("content-type")).isEqualTo(get.header("content-type"));
-                assertThat(client.receive(false).body()).isEqualTo("\"node-1.example\"\n");
+                assertThat(client.readResponse(false).body()).isEqualTo("\"node-1.example\"\n");
             }
         }
     }
@@ -270,7 +270,7 @@ class CheckContractTest {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 0; i < 500; i++) {
                 client.send("HEAD " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");
-                assertThat(client.receive(true).status()).isEqualTo(expected);
+                assertThat(client.readResponse(true).status()).isEqualTo(expected);
             }
         }
         return true;

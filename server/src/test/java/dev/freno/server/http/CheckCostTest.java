@@ -45,7 +45,7 @@ class CheckCostTest {
     private static void ask(RawHttpClient client) throws IOException {
         for (int i = 0; i < CHECKS; i++) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
-            assertThat(client.receive(true).status()).isEqualTo(200);
+            assertThat(client.readResponse(true).status()).isEqualTo(200);
         }
     }
 

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
@@ -69,7 +69,7 @@ class CommandEffectTest {
     void command_aboutANameThatTwoStoresHave_warns(String verb) throws IOException {
         List<LiveStore> stores = new ArrayList<>(node.served.allStores());
         stores.add(new LiveStore(new StoreSpec(
-                new StoreKey("postgresql", "ok"), List.of(new MetricSpec("lag", 1, 1)), IgnoreRules.NONE)));
+                new StoreKey("postgresql", "ok"), List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE)));
         node.served.replaceStores(stores);
         assertThat(post("/" + verb + "-app/a?store_name=ok").path("Warning").asString())
                 .isEqualTo("The rule applies to each store named ok: mysql/ok and postgresql/ok.");

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.config.NodeConfig.CsrfProtection;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -166,12 +166,12 @@ class CommandMethodsTest {
     void body_thatIsNoJson_is415EvenIfItIsEmpty() throws Exception {
         for (String type :
                 List.of("application/x-www-form-urlencoded", "text/plain", "multipart/form-data; boundary=x")) {
-            Response response = RawHttpClient.exchange(
+            Response response = RawHttpClient.sendSingleRequest(
                     node.port, "POST", "/throttle-app/a?ratio=1", "Content-Type: " + type, "Content-Length: 0");
             assertThat(response.status()).isEqualTo(415);
             assertThat(response.body()).contains("application/json");
         }
-        done(RawHttpClient.exchange(
+        done(RawHttpClient.sendSingleRequest(
                 node.port, "POST", "/throttle-app/a", "Content-Type: Application/JSON; charset=utf-8"));
     }
 
@@ -194,9 +194,9 @@ class CommandMethodsTest {
 
     @Test
     void post_onAFollower_isDoneByTheLeaderThatTakesNoGet() throws Exception {
-        try (TestNode leader = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), false));
-                TestNode follower = TestNode.follower()) {
-            follower.group.follow("127.0.0.1:10008", leader.address());
+        try (TestNode leader = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), false));
+                TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf("127.0.0.1:10008", leader.address());
             follower.group.serviceId = "other:10008";
             done(follower.sendJson("POST", "/throttle-app/a", ALL));
             assertThat(leader.get("/throttled-apps", "X: y").status()).isEqualTo(403);
@@ -209,7 +209,7 @@ class CommandMethodsTest {
 
     @Test
     void get_whereItMustNotChangeAnything_is405AndSaysWhatToDo() throws Exception {
-        try (TestNode strict = TestNode.withBrowserSettings(new BrowserProtection(Set.of(), false))) {
+        try (TestNode strict = TestNode.withBrowserSettings(new CsrfProtection(Set.of(), false))) {
             for (String command : List.of("/throttle-app/a/ttl/5", "/unthrottle-app/a", "/recover-host/h")) {
                 Response get = strict.get(command);
                 assertThat(get.status()).isEqualTo(405);

@@ -95,7 +95,7 @@ class ControlContractTest {
         done("/skip-host/db1/ttl/1");
         done("/recover-host/db1");
         assertThat(node.get("/throttle-app/a/ttl/x").status()).isEqualTo(400);
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "a is throttled on main1, 30 % of its checks are refused, until 2026-01-02T03:09:05Z,"
                                 + " set from 127.0.0.1: index build",
@@ -128,7 +128,8 @@ class ControlContractTest {
     void unthrottle_whenOnlyOneOfTwoSpellingsIsDone_doesNotSayThatNothingHasChanged() throws Exception {
         RuleOrigin origin = new RuleOrigin(null, null, 0, null);
         for (String name : List.of("billing", "Billing")) {
-            var _ = node.group.submit(new RuleCommand.ThrottleApp(name, null, 1.0, Expiry.NEVER, Expiry.NEVER, origin));
+            var _ = node.group.submitCommand(
+                    new RuleCommand.ThrottleApp(name, null, 1.0, Expiry.NEVER, Expiry.NEVER, origin));
         }
         Iterator<CommandResult> results = List.<CommandResult>of(
                         new CommandResult.Committed(), new CommandResult.NoLeader())
@@ -140,7 +141,7 @@ class ControlContractTest {
     /** Rules for the apps a0, a1 and so on, that never expire. */
     private static List<Throttle> throttles(int count, double ratio) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new Throttle("a" + i, null, ratio, Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .mapToObj(i -> new Throttle("a" + i, null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                 .toList();
     }
 
@@ -151,7 +152,7 @@ class ControlContractTest {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 990; i < 1500; i++) {
                 client.send("GET /throttle-app/a" + i + " HTTP/1.1\r\nHost: freno\r\n\r\n");
-                assertThat(client.receive(false).status()).isEqualTo(200);
+                assertThat(client.readResponse(false).status()).isEqualTo(200);
             }
         }
         for (String one : List.of("/throttle-app/b", "/skip-host/h")) {
@@ -175,7 +176,7 @@ class ControlContractTest {
             for (int i = 0; i <= 500; i++) {
                 client.send(
                         "GET /throttle-app/b" + i + " HTTP/1.1\r\nHost: freno\r\nX-Freno-Forwarded-By: n:1\r\n\r\n");
-                assertThat(client.receive(false).status()).isEqualTo(i < 500 ? 200 : 503);
+                assertThat(client.readResponse(false).status()).isEqualTo(i < 500 ? 200 : 503);
             }
         }
     }
@@ -189,8 +190,8 @@ class ControlContractTest {
         node.group.outcome = () -> CompletableFuture.failedFuture(new AssertionError("proposed"));
         Response refused = node.get("/throttle-app/b/ratio/0.5");
         assertThat(refused.status()).isEqualTo(400);
-        assertThat(refused.body()).contains("the last 1000 places are reserved for throttles that stop"
-                + " an app completely");
+        assertThat(refused.body())
+                .contains("the last 1000 places are reserved for throttles that stop" + " an app completely");
     }
 
     /** The 101st command waited until another had ended, without a limit. */
@@ -220,7 +221,7 @@ class ControlContractTest {
     /** A command that was carried out was answered "too many answers wait to be read", as if nothing had happened. */
     @Test
     void throttle_whileClientsDoNotReadTheirAnswers_isAnswered() throws Exception {
-        while (node.api.responseBudget().tryReserve(1 << 10)) {
+        while (node.api.responseMemoryBudget().tryReserve(1 << 10)) {
             // as if somebody did not read it
         }
         assertThat(node.request("POST", "/throttle-app/a").status()).isEqualTo(200);

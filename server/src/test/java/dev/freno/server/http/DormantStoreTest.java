@@ -6,7 +6,7 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttpClient.Response;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class DormantStoreTest {
     @BeforeEach
     void start() {
         node = new TestNode();
-        node.stores.dormancy.setProbeAllCallback(alarms::incrementAndGet);
+        node.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
         sleep(node);
     }
 
@@ -139,8 +139,8 @@ class DormantStoreTest {
                     + "Host: freno\r\n\r\n");
             awaitAlarm();
             read(node, 0.5);
-            assertThat(client.receive(false).status()).isEqualTo(200);
-            assertThat(client.receive(false).status()).isEqualTo(417);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(417);
         }
     }
 
@@ -164,7 +164,7 @@ class DormantStoreTest {
             awaitAlarm();
             Future<Void> closed = node.api.close();
             read(node, 0.5);
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
             TestNode.await(closed);
         }
@@ -182,12 +182,12 @@ class DormantStoreTest {
     /** It was on its way to a leader, and this node came to lead: it waits here as any other check. */
     @Test
     void check_whenItsNodeComesToLeadMeanwhile_waitsToo() {
-        try (TestNode follower = TestNode.follower()) {
-            follower.stores.dormancy.setProbeAllCallback(alarms::incrementAndGet);
-            long later = follower.moments.now().nanos() + 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
+            long later = follower.moments.now().nanos() + 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
             assertThat(follower.stores.dormancy.becomeDormantIfIdle(later)).isTrue();
             CompletableFuture<Response> answer = follower.requestAsync("GET", CHECK);
-            follower.awaitPending(1);
+            follower.awaitPendingForwardedRequests(1);
             follower.group.leading = true;
             awaitAlarm();
             assertThat(answer).isNotDone();

@@ -104,7 +104,7 @@ class ExemptionTest {
         assertThat(node.request("DELETE", "/exempt-app/b?store_name=over").body())
                 .contains("\"Done\":\"b is no longer exempt on over.\"");
         assertThat(node.get("/exempted-apps").body()).isEqualTo("{}\n");
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .contains(
                         "a is exempt: it may write although a store is behind, until 2026-01-02T03:34:05Z,"
                                 + " set from 127.0.0.1",

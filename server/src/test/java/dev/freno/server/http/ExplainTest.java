@@ -109,8 +109,8 @@ class ExplainTest {
 
     @Test
     void explain_onAFollower_isTheLeadersAnswer() throws IOException {
-        try (TestNode follower = TestNode.follower()) {
-            follower.group.follow(LEADER, node.address());
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf(LEADER, node.address());
             Response passed = follower.get("/explain/archiver/mysql/over?p=low");
             assertThat(passed.body())
                     .isEqualTo(node.get("/explain/archiver/mysql/over?p=low").body());

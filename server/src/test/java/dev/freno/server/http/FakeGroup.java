@@ -5,9 +5,9 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.MemberStatus;
 import java.util.Collection;
 import java.util.List;
@@ -24,14 +24,14 @@ public final class FakeGroup implements Group {
     public volatile String serviceId = "127.0.0.1:10008";
     public volatile @Nullable String leader = "127.0.0.1:10008";
     public volatile @Nullable InstanceKey leaderHttp;
-    public volatile @Nullable DomainStatus services;
+    public volatile @Nullable HealthyNodesAndDomainLeaders services;
     public volatile List<MemberStatus> members = List.of();
     public volatile String state = "Leader";
     public volatile @Nullable RuntimeException bug;
     public volatile @Nullable Supplier<CompletionStage<CommandResult>> outcome;
 
     /** Makes this node a follower of the given leader. */
-    public void follow(String id, InstanceKey http) {
+    public void becomeFollowerOf(String id, InstanceKey http) {
         leading = false;
         leader = id;
         leaderHttp = http;
@@ -57,7 +57,7 @@ public final class FakeGroup implements Group {
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(RuleCommand command) {
+    public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
         Supplier<CompletionStage<CommandResult>> scripted = outcome;
         if (scripted != null) {
             return scripted.get();

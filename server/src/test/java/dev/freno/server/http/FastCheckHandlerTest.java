@@ -107,12 +107,12 @@ class FastCheckHandlerTest {
             "X-Long: " + "l".repeat(3_000));
 
     private final TestNode fast = started(new TestNode());
-    private final TestNode plain = started(TestNode.withoutFastChecks());
+    private final TestNode plain = started(TestNode.withoutCheckFastPath());
 
     private static TestNode started(TestNode node) {
         long now = node.moments.now().epochMillis();
-        node.group.submit(
-                new RuleCommand.ThrottleApp("denied", null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(now)));
+        node.group.submitCommand(new RuleCommand.ThrottleApp(
+                "denied", null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(now)));
         return node;
     }
 
@@ -128,12 +128,12 @@ class FastCheckHandlerTest {
         List<LiveStore> stores = fast.served.allStores();
         fast.served.replaceStores(List.of());
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
-            assertThat(client.send(ASK).receive(false).status()).isEqualTo(404);
+            assertThat(client.send(ASK).readResponse(false).status()).isEqualTo(404);
             fast.served.replaceStores(stores);
             fast.counters.onStoresChanged();
             fast.moments.advance(Duration.ofSeconds(1));
             fast.stores.feedFreshReadings(fast.moments.now());
-            assertThat(client.send(ASK).receive(false).status()).isEqualTo(200);
+            assertThat(client.send(ASK).readResponse(false).status()).isEqualTo(200);
         }
         assertThat(fast.metricValue("check.asker.mysql.ok.total")).isEqualTo(1);
         assertThat(fast.metricValue("check.asker.unknown.total")).isEqualTo(1);
@@ -349,9 +349,9 @@ class FastCheckHandlerTest {
             try (RawHttpClient ours = new RawHttpClient(fast.port);
                     RawHttpClient oracle = new RawHttpClient(plain.port)) {
                 for (int round = 0; round < ROUNDS; round++) {
-                    assertThat(ours.send(check).receive(false))
+                    assertThat(ours.send(check).readResponse(false))
                             .describedAs("%s, seed %d, round %d", store, SEED, round)
-                            .isEqualTo(oracle.send(check).receive(false));
+                            .isEqualTo(oracle.send(check).readResponse(false));
                     moveOn(random);
                 }
             }
@@ -386,9 +386,9 @@ class FastCheckHandlerTest {
     void forwardedFor_isWhatIsRemembered() throws Exception {
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
             client.send(ask("HEAD", "/check/proxied/mysql/ok", "X-Forwarded-For: 10.7.7.7, 10.8.8.8"));
-            client.receive(true);
+            client.readResponse(true);
             client.send(ask("HEAD", "/check/direct/mysql/ok"));
-            client.receive(true);
+            client.readResponse(true);
         }
         assertThat(fast.counters.recentApps().lastChecksByClient(0))
                 .containsKey("proxied/10.7.7.7, 10.8.8.8")
@@ -400,9 +400,9 @@ class FastCheckHandlerTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/missing");
-            assertThat(client.send(check).receive(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
+            assertThat(client.send(check).readResponse(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
             node.moments.advance(Duration.ofSeconds(1));
-            assertThat(client.send(check).receive(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:06 GMT");
+            assertThat(client.send(check).readResponse(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:06 GMT");
         }
     }
 
@@ -411,11 +411,11 @@ class FastCheckHandlerTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/ok");
-            assertThat(client.send(check).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
             node.group.leading = false;
-            assertThat(client.send(check).receive(true).status()).isEqualTo(404);
+            assertThat(client.send(check).readResponse(true).status()).isEqualTo(404);
             node.group.leading = true;
-            assertThat(client.send(check).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
         }
     }
 
@@ -424,9 +424,9 @@ class FastCheckHandlerTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("GET", "/check/app/mysql/ok");
-            assertThat(client.send(check).receive(false).status()).isEqualTo(200);
+            assertThat(client.send(check).readResponse(false).status()).isEqualTo(200);
             node.group.bug = new IllegalStateException("a bug, on purpose");
-            assertThat(client.send(check).receive(false).status()).isEqualTo(500);
+            assertThat(client.send(check).readResponse(false).status()).isEqualTo(500);
             assertThat(node.counters.httpMeters().handlerFailures()).isEqualTo(1);
         }
     }
@@ -437,9 +437,9 @@ class FastCheckHandlerTest {
                 RawHttpClient client = new RawHttpClient(node.port);
                 RawHttpClient deaf = new RawHttpClient(node.port)) {
             client.send(ask("HEAD", "/check/app/mysql/ok"));
-            assertThat(client.receive(true).status()).isEqualTo(200);
+            assertThat(client.readResponse(true).status()).isEqualTo(200);
             deaf.send(ask("GET", "/check/app/mysql/ok").repeat(50));
-            assertThat(deaf.receive(false).status()).isEqualTo(200);
+            assertThat(deaf.readResponse(false).status()).isEqualTo(200);
 
             TestNode.await(node.api.close());
 

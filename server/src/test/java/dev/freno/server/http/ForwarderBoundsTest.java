@@ -7,7 +7,7 @@ import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.ForwardedRequestMeters;
 import dev.freno.server.counters.ForwardedRequestMeters.ForwardedRequestKind;
-import dev.freno.server.http.nodes.ForwardRequest;
+import dev.freno.server.http.nodes.ForwardedRequest;
 import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
 import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
@@ -36,7 +36,7 @@ class ForwarderBoundsTest {
     @BeforeEach
     void start() throws Exception {
         leader = new ScriptedLeader(line -> ScriptedLeader.SILENCE);
-        group.follow("leader", leader.address());
+        group.becomeFollowerOf("leader", leader.address());
         group.leader = null;
         forwarder = new LeaderForwarder(
                 vertx,
@@ -66,7 +66,7 @@ class ForwarderBoundsTest {
         return onLoop(() -> {
             List<Future<ForwardingResult>> passed = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                passed.add(forwarder.forward(new ForwardRequest(
+                passed.add(forwarder.forward(new ForwardedRequest(
                         kind == ForwardedRequestKind.COMMAND ? AccessLevel.OPERATE : AccessLevel.ASK,
                         HttpMethod.GET,
                         "/x",
@@ -90,7 +90,7 @@ class ForwarderBoundsTest {
         assertThat(checks.subList(0, 5)).noneMatch(Future::isComplete);
         assertThat(commands.subList(0, 3)).noneMatch(Future::isComplete);
         leader.awaitRequests(4);
-        assertThat(leader.connections()).isEqualTo(4);
+        assertThat(leader.connectionCount()).isEqualTo(4);
     }
 
     @Test

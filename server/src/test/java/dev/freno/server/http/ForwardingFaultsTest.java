@@ -34,9 +34,9 @@ class ForwardingFaultsTest {
 
     @BeforeEach
     void start() throws Exception {
-        follower = TestNode.follower();
+        follower = TestNode.createFollower();
         leader = new ScriptedLeader(line -> leading(200, "{}"));
-        follower.group.follow("old", leader.address());
+        follower.group.becomeFollowerOf("old", leader.address());
     }
 
     @AfterEach
@@ -165,7 +165,7 @@ class ForwardingFaultsTest {
         follower.group.leaderHttp = new InstanceKey("127.0.0.1", FreePorts.allocate());
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
-        follower.awaitPending(2);
+        follower.awaitPendingForwardedRequests(2);
         follower.moments.advance(CHECK_LIMIT);
         isNoLeader(check.join());
         isUnchanged(command.join());
@@ -185,8 +185,8 @@ class ForwardingFaultsTest {
 
             client.send(request(CHECK));
             leader.awaitRequests(3);
-            follower.group.follow("new", successor.address());
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            follower.group.becomeFollowerOf("new", successor.address());
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
         }
     }
 
@@ -198,9 +198,9 @@ class ForwardingFaultsTest {
             failFor(client, PATIENCE.minus(CHECK_LIMIT));
 
             client.send(request(CHECK));
-            isNoLeader(client.receive(false));
+            isNoLeader(client.readResponse(false));
             client.send(request(COMMAND));
-            isUnchanged(client.receive(false));
+            isUnchanged(client.readResponse(false));
             assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
             assertThat(leader.countRequestsTo(CHECK))
                     .as("with one of the checks before that was on its way")
@@ -213,7 +213,7 @@ class ForwardingFaultsTest {
         client.send(request(CHECK));
         leader.awaitRequests(2);
         follower.moments.advance(passing);
-        isNoLeader(client.receive(false));
+        isNoLeader(client.readResponse(false));
         leader.requests.clear();
     }
 
@@ -228,12 +228,12 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(2);
         try (TestNode successor = successor()) {
-            follower.group.follow("new", successor.address());
+            follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(check.join().header("x-freno-leader")).isEqualTo("new");
 
             follower.moments.advance(Duration.ofMillis(199));
-            follower.awaitPending(1);
+            follower.awaitPendingForwardedRequests(1);
             followUntilDone(command);
             isUnknown(command.join());
             assertThat(successor.get("/throttled-apps").body()).isEqualTo("{}\n");
@@ -263,7 +263,7 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
         try (TestNode successor = successor()) {
-            follower.group.follow("new", successor.address());
+            follower.group.becomeFollowerOf("new", successor.address());
             assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
             go.complete(null);
             assertThat(command.join().body()).isEqualTo("{\"old\":1}");
@@ -291,7 +291,7 @@ class ForwardingFaultsTest {
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
-        follower.awaitPending(2);
+        follower.awaitPendingForwardedRequests(2);
         follower.moments.advance(Duration.ofMillis(900));
         follower.group.leader = "old";
 
@@ -307,7 +307,7 @@ class ForwardingFaultsTest {
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
-        follower.awaitPending(2);
+        follower.awaitPendingForwardedRequests(2);
         follower.moments.advance(CHECK_LIMIT.minusMillis(1));
         follower.group.leader = "old";
 
@@ -321,7 +321,7 @@ class ForwardingFaultsTest {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
-        follower.awaitPending(1);
+        follower.awaitPendingForwardedRequests(1);
         follower.moments.advance(HEAD_LIMIT);
         assertThat(check.join().status()).isEqualTo(404);
     }
@@ -332,7 +332,7 @@ class ForwardingFaultsTest {
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
-        follower.awaitPending(2);
+        follower.awaitPendingForwardedRequests(2);
         follower.moments.advance(CHECK_LIMIT);
         isNoLeader(check.join());
         isUnchanged(command.join());
@@ -355,7 +355,7 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(4);
         try (TestNode successor = successor()) {
-            follower.group.follow("new", successor.address());
+            follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(command.join().status()).isEqualTo(200);
             assertThat(successor.get("/throttled-apps").body()).contains("\"a\"");
@@ -364,7 +364,7 @@ class ForwardingFaultsTest {
 
     @Test
     void handingOver_clientsGetTheNewLeadersAnswer() throws Exception {
-        follower.group.follow("127.0.0.1:10008", follower.address());
+        follower.group.becomeFollowerOf("127.0.0.1:10008", follower.address());
         follower.group.leading = true;
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
         follower.group.outcome = () -> {
@@ -372,11 +372,11 @@ class ForwardingFaultsTest {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         };
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
-        follower.awaitPending(1);
+        follower.awaitPendingForwardedRequests(1);
         CompletableFuture<Response> check = follower.requestAsync("GET", "/check/app/mysql/ok");
-        follower.awaitPending(2);
+        follower.awaitPendingForwardedRequests(2);
         try (TestNode successor = successor()) {
-            follower.group.follow("new", successor.address());
+            follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(check.join().header("x-freno-leader")).isEqualTo("new");
             assertThat(command.join().status()).isEqualTo(200);
@@ -393,7 +393,7 @@ class ForwardingFaultsTest {
 
         TestNode.await(follower.api.close());
 
-        follower.awaitPending(0);
+        follower.awaitPendingForwardedRequests(0);
         assertThat(check.handle((answer, failure) -> "ended").join()).isEqualTo("ended");
         assertThat(command.handle((answer, failure) -> "ended").join()).isEqualTo("ended");
         assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);

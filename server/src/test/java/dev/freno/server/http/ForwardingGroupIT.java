@@ -13,8 +13,8 @@ import dev.freno.lab.FreePorts;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
@@ -23,7 +23,7 @@ import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.raft.RaftGroup;
 import dev.freno.server.http.RawHttpClient.Response;
-import dev.freno.server.http.nodes.ForwardRequest;
+import dev.freno.server.http.nodes.ForwardedRequest;
 import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import io.vertx.core.Promise;
@@ -70,8 +70,8 @@ class ForwardingGroupIT {
         }
 
         @Override
-        public CompletionStage<CommandResult> submit(RuleCommand command) {
-            return raft.submit(command);
+        public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
+            return raft.submitCommand(command);
         }
 
         @Override
@@ -142,8 +142,8 @@ class ForwardingGroupIT {
     }
 
     private RaftNode open(String address, List<String> addresses) throws GroupStartException {
-        GroupSettings.Raft settings =
-                new GroupSettings.Raft(address, addresses, directory.resolve("data" + nodes.size()), false);
+        NodeGroupSettings.Raft settings =
+                new NodeGroupSettings.Raft(address, addresses, directory.resolve("data" + nodes.size()), false);
         Announced group = new Announced(
                 RaftGroup.open(settings, null, new Unheard(), CLOCK, why -> System.out.println("died: " + why)),
                 announced);
@@ -225,7 +225,7 @@ class ForwardingGroupIT {
 
     private static List<PeerQueryClient.PeerReply> askOthers(RaftNode node) {
         Vertx vertx = node.http().vertx;
-        ForwardRequest question = new ForwardRequest(
+        ForwardedRequest question = new ForwardedRequest(
                 AccessLevel.OBSERVE,
                 HttpMethod.GET,
                 "/group",
@@ -269,7 +269,7 @@ class ForwardingGroupIT {
     private static String nextLeader(ServerSentEventClient client, String other) throws IOException {
         String leader = other;
         while (leader.equals(other) || leader.isEmpty()) {
-            leader = client.nextWith("Leader").data().path("Leader").asString("");
+            leader = client.nextMessageWithKey("Leader").data().path("Leader").asString("");
         }
         return leader;
     }
@@ -282,7 +282,11 @@ class ForwardingGroupIT {
         try (ServerSentEventClient client = new ServerSentEventClient(asked.http().port)) {
             do { // again, because another one may lead by then, who has not seen it
                 assertThat(status(asked, "/check/gh-ost/mysql/over")).isEqualTo(429);
-            } while (!client.nextWith("Stores").data().path("Stores").toString().contains("\"Waiting\":[\"gh-ost\"]"));
+            } while (!client.nextMessageWithKey("Stores")
+                    .data()
+                    .path("Stores")
+                    .toString()
+                    .contains("\"Waiting\":[\"gh-ost\"]"));
         }
         awaitEvents(asked, "\"More\":false,\"Missing\":[]}\n");
 

@@ -26,8 +26,8 @@ class ForwardingTest {
         leader = new TestNode();
         leader.group.serviceId = LEADER;
         leader.group.leader = LEADER;
-        follower = TestNode.follower();
-        follower.group.follow(LEADER, leader.address());
+        follower = TestNode.createFollower();
+        follower.group.becomeFollowerOf(LEADER, leader.address());
     }
 
     @AfterEach
@@ -134,16 +134,19 @@ class ForwardingTest {
     void command_passedOn_isToldByTheLeaderAlone() throws Exception {
         follower.get("/throttle-app/near");
         follower.get("/throttle-app/far/ttl/x");
-        assertThat(leader.events()).singleElement().asString().startsWith("near is throttled");
-        assertThat(follower.events()).singleElement().asString().startsWith("GET /throttle-app/far/ttl/x from");
+        assertThat(leader.publishedEventTexts()).singleElement().asString().startsWith("near is throttled");
+        assertThat(follower.publishedEventTexts())
+                .singleElement()
+                .asString()
+                .startsWith("GET /throttle-app/far/ttl/x from");
     }
 
     @Test
     void command_thatNoLeaderTook_isToldByTheNodeThatWasAsked() throws Exception {
         try (TestNode refusing = new TestNode()) {
-            refusing.group.follow(LEADER, leader.address());
+            refusing.group.becomeFollowerOf(LEADER, leader.address());
             refusing.get("/unthrottle-app/near");
-            assertThat(refusing.events())
+            assertThat(refusing.publishedEventTexts())
                     .containsExactly("not done (no leader): near is no longer throttled, set from 127.0.0.1");
         }
     }
@@ -180,7 +183,7 @@ class ForwardingTest {
     void request_goesOverTheWireAsItCameWithoutWhatBelongsToTheConnection() throws Exception {
         try (ScriptedLeader scripted =
                 new ScriptedLeader(line -> ScriptedLeader.leaderResponse("o\u00e4??", 200, "{}"))) {
-            follower.group.follow("o\u00e4\u20ac\n", scripted.address());
+            follower.group.becomeFollowerOf("o\u00e4\u20ac\n", scripted.address());
             Response passed = follower.get(
                     "/check/a%3Ab+c/mysql/ok?p=low&x=%zz&y=a/b",
                     "Connection: keep-alive, X-Mine", "X-Mine: 1", "Authorization: secret", "Content-Length: 0");
@@ -248,12 +251,12 @@ class ForwardingTest {
 
     @Test
     void twoFollowersThatPointAtEachOther_endInTime() throws Exception {
-        try (TestNode other = TestNode.follower()) {
-            other.group.follow("x", follower.address());
-            follower.group.follow("y", other.address());
+        try (TestNode other = TestNode.createFollower()) {
+            other.group.becomeFollowerOf("x", follower.address());
+            follower.group.becomeFollowerOf("y", other.address());
             CompletableFuture<Response> check = follower.requestAsync("GET", "/check-if-exists/app/mysql/missing");
             CompletableFuture<Response> command = follower.requestAsync("GET", "/throttle-app/a");
-            follower.awaitPending(2);
+            follower.awaitPendingForwardedRequests(2);
             follower.moments.advance(LeaderForwarder.LEADER_SEARCH_TIMEOUT);
 
             assertThat(check.join().status()).isEqualTo(404);
@@ -265,7 +268,7 @@ class ForwardingTest {
 
     @Test
     void node_thatIsNamedAsItsOwnLeader_doesNotAskItself() throws Exception {
-        follower.group.follow("127.0.0.1:10008", follower.address());
+        follower.group.becomeFollowerOf("127.0.0.1:10008", follower.address());
         follower.moments.advance(Duration.ofSeconds(10));
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(404);
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(503);
@@ -279,7 +282,7 @@ class ForwardingTest {
         try (RawHttpClient client = new RawHttpClient(follower.port)) {
             for (int i = 0; i < 3000; i++) {
                 client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
-                assertThat(client.receive(true).status()).isEqualTo(200);
+                assertThat(client.readResponse(true).status()).isEqualTo(200);
             }
         }
         // A busy machine may take a second to connect; then another connection is tried.
@@ -296,7 +299,7 @@ class ForwardingTest {
     @Test
     void refusing_saysAtOnceWhoLeads() throws Exception {
         try (TestNode refusing = new TestNode()) {
-            refusing.group.follow(LEADER, leader.address());
+            refusing.group.becomeFollowerOf(LEADER, leader.address());
             Response check = refusing.get("/check-if-exists/app/mysql/missing");
             assertThat(check.status()).isEqualTo(404);
             assertThat(check.body()).contains("\"Reason\":\"NO_LEADER\"");

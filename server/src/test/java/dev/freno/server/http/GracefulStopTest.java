@@ -29,7 +29,7 @@ class GracefulStopTest {
                 submitted.countDown();
                 return result;
             };
-            idle.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n").receive(false);
+            idle.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n").readResponse(false);
             busy.send("GET /throttle-app/a HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(submitted.await(60, TimeUnit.SECONDS)).isTrue();
 
@@ -37,7 +37,7 @@ class GracefulStopTest {
             assertThat(idle.isClosedByServer()).isTrue();
             result.complete(new CommandResult.Committed());
 
-            assertThat(busy.receive(false).status()).isEqualTo(200);
+            assertThat(busy.readResponse(false).status()).isEqualTo(200);
             assertThat(busy.isClosedByServer()).isTrue();
             TestNode.await(closed);
             assertThatThrownBy(() -> new RawHttpClient(node.port)).isInstanceOf(IOException.class);

@@ -73,7 +73,7 @@ class HostileClientsTest {
     private static boolean isAnswered(RawHttpClient client, String method, long silentSinceNanos) throws IOException {
         try {
             client.send(method + " /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
-            assertThat(client.receive(method.equals("HEAD")).status()).isEqualTo(200);
+            assertThat(client.readResponse(method.equals("HEAD")).status()).isEqualTo(200);
             return true;
         } catch (IOException cut) {
             if (System.nanoTime() - silentSinceNanos < 700_000_000L) {
@@ -121,7 +121,7 @@ class HostileClientsTest {
     void requestLine_thatIsNoRequest_is400AndClosed() throws Exception {
         for (String line : List.of("nonsense\r\n\r\n", "GET  HTTP/1.1 x y\r\n\r\n")) {
             try (RawHttpClient client = new RawHttpClient(patient.port)) {
-                Response response = client.send(line).receive(false);
+                Response response = client.send(line).readResponse(false);
                 assertThat(response.status()).describedAs(line).isIn(400, 404);
                 if (response.status() == 400) {
                     assertThat(response.body()).isEqualTo("{\"StatusCode\":400,\"Message\":\"not an HTTP request\"}\n");
@@ -143,7 +143,7 @@ class HostileClientsTest {
                 "Authorization : Bearer secret"
             })
     void header_thatIsNotValid_is400AndSaysSo(String header) throws Exception {
-        Response response = RawHttpClient.exchange(patient.port, "GET", "/stores", header);
+        Response response = RawHttpClient.sendSingleRequest(patient.port, "GET", "/stores", header);
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).contains("a header is not valid").doesNotContain("sec");
     }
@@ -152,7 +152,7 @@ class HostileClientsTest {
     void requestLine_pastItsLimit_is414() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /check/" + "a".repeat(8_300) + "/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
-            Response response = client.receive(false);
+            Response response = client.readResponse(false);
             assertThat(response.status()).isEqualTo(414);
             assertThat(response.body()).contains("longer than 8192 bytes");
             assertThat(client.isClosedByServer()).isTrue();
@@ -163,7 +163,7 @@ class HostileClientsTest {
     void headers_pastTheirLimit_are431() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nX-Big: " + "b".repeat(17_000) + "\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(431);
+            assertThat(client.readResponse(false).status()).isEqualTo(431);
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
@@ -231,7 +231,7 @@ class HostileClientsTest {
     void nextRequest_dribbledByteByByte_isCut() throws Exception {
         try (RawHttpClient client = connect()) {
             assertThat(client.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n")
-                            .receive(false)
+                            .readResponse(false)
                             .status())
                     .isEqualTo(200);
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
@@ -243,7 +243,7 @@ class HostileClientsTest {
     void requestAfterAPlainCheck_dribbledByteByByte_isCut() throws Exception {
         try (RawHttpClient client = connect()) {
             String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
-            assertThat(client.send(check).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
         }
@@ -253,7 +253,7 @@ class HostileClientsTest {
     void silenceAfterAPlainCheck_isCut() throws Exception {
         try (RawHttpClient client = connect()) {
             String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
-            assertThat(client.send(check).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
@@ -262,7 +262,7 @@ class HostileClientsTest {
     void body_dribbledByteByByte_isCut() throws Exception {
         try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 1000\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
             assertThat(isCutWhileDribbling(client, "z".repeat(1_000))).isTrue();
         }
     }
@@ -305,12 +305,12 @@ class HostileClientsTest {
     void body_isThrownAwayAndTheConnectionGoesOn() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("POST /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 60000\r\n\r\n" + "z".repeat(60_000));
-            assertThat(client.receive(false).status()).isEqualTo(405);
+            assertThat(client.readResponse(false).status()).isEqualTo(405);
             client.send(
                     "GET /status HTTP/1.1\r\nHost: freno\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
         }
     }
 
@@ -391,8 +391,8 @@ class HostileClientsTest {
             }
             client.send(asks.toString());
             for (int i = 0; i < 300; i++) {
-                assertThat(client.receive(false).status()).isEqualTo(i % 2 == 0 ? 200 : 429);
-                assertThat(client.receive(false).body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
+                assertThat(client.readResponse(false).status()).isEqualTo(i % 2 == 0 ? 200 : 429);
+                assertThat(client.readResponse(false).body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
             }
         }
     }
@@ -401,16 +401,16 @@ class HostileClientsTest {
     void http10_isAnsweredAndClosed() throws Exception {
         try (RawHttpClient client = connect()) {
             Response response =
-                    client.send("GET /check/app/mysql/ok HTTP/1.0\r\n\r\n").receive(false);
+                    client.send("GET /check/app/mysql/ok HTTP/1.0\r\n\r\n").readResponse(false);
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.body()).startsWith("{\"StatusCode\":200,");
             assertThat(client.isClosedByServer()).isTrue();
         }
         try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-            assertThat(client.receive(false).header("connection")).isEqualTo("keep-alive");
+            assertThat(client.readResponse(false).header("connection")).isEqualTo("keep-alive");
             client.send("GET /status HTTP/1.0\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
         }
     }
 
@@ -418,7 +418,7 @@ class HostileClientsTest {
     void connectionClose_isHonoured() throws Exception {
         try (RawHttpClient client = connect()) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n");
-            assertThat(client.receive(true).status()).isEqualTo(200);
+            assertThat(client.readResponse(true).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
         }
     }

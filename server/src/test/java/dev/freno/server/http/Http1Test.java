@@ -42,7 +42,7 @@ class Http1Test {
         for (String hosts : List.of("", "Host: a\r\nHost: b\r\n", "Host: a\r\nhost: a\r\n")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/hostless HTTP/1.1\r\n" + hosts + "\r\n");
-                Response response = client.receive(false);
+                Response response = client.readResponse(false);
                 assertThat(response.status()).describedAs(hosts).isEqualTo(400);
                 assertThat(response.body())
                         .isEqualTo(
@@ -56,7 +56,9 @@ class Http1Test {
         for (String host : List.of("", "elsewhere.example:1", "a b", "[::1", "h:99999", "<script>")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /status HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
-                assertThat(client.receive(false).status()).describedAs(host).isEqualTo(200);
+                assertThat(client.readResponse(false).status())
+                        .describedAs(host)
+                        .isEqualTo(200);
             }
         }
     }
@@ -68,7 +70,7 @@ class Http1Test {
                 "GET /throttle-app/bare HTTP/1.1\nHost: freno\r\n\r\n",
                 "GET /throttle-app/bare HTTP/1.1\r\nHost: freno\n\r\n")) {
             try (RawHttpClient client = connect()) {
-                assertThat(client.send(request).receive(false).status())
+                assertThat(client.send(request).readResponse(false).status())
                         .describedAs(request)
                         .isEqualTo(400);
                 assertThat(client.isClosedByServer()).isTrue();
@@ -81,7 +83,9 @@ class Http1Test {
         for (String version : List.of("HTTP/1.2", "HTTP/3.0", "HTTP/9.9")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/future " + version + "\r\nHost: freno\r\n\r\n");
-                assertThat(client.receive(false).status()).describedAs(version).isEqualTo(501);
+                assertThat(client.readResponse(false).status())
+                        .describedAs(version)
+                        .isEqualTo(501);
             }
         }
     }
@@ -95,12 +99,12 @@ class Http1Test {
         for (String before : List.of("", "GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")) {
             try (RawHttpClient client = connect()) {
                 if (!before.isEmpty()) {
-                    assertThat(client.send(before).receive(false).status()).isEqualTo(200);
+                    assertThat(client.send(before).readResponse(false).status()).isEqualTo(200);
                 }
-                assertThat(client.send(head).receive(false).status()).isEqualTo(100);
-                assertThat(client.send(body).receive(false).body()).contains("large is throttled");
+                assertThat(client.send(head).readResponse(false).status()).isEqualTo(100);
+                assertThat(client.send(body).readResponse(false).body()).contains("large is throttled");
                 assertThat(client.send("DELETE /throttle-app/large HTTP/1.1\r\nHost: freno\r\n\r\n")
-                                .receive(false)
+                                .readResponse(false)
                                 .status())
                         .isEqualTo(200);
             }
@@ -113,7 +117,7 @@ class Http1Test {
         try (TestNode node = TestNode.withWebSettings(new WebSettings("127.0.0.2", null));
                 RawHttpClient client = new RawHttpClient(InetAddress.ofLiteral("127.0.0.2"), node.port)) {
             client.send("GET /lb-check HTTP/1.1\r\nHost: freno\r\n\r\n");
-            assertThat(client.receive(false).status()).isEqualTo(200);
+            assertThat(client.readResponse(false).status()).isEqualTo(200);
             assertThatThrownBy(() -> new RawHttpClient(node.port)).isInstanceOf(ConnectException.class);
         }
     }

@@ -46,7 +46,7 @@ public final class KeepAliveClient implements AutoCloseable {
     private static Answer sendGet(RawHttpClient connection, String path) throws IOException {
         RawHttpClient.Response response = connection
                 .send("GET " + path + " HTTP/1.1\r\nHost: freno\r\n\r\n")
-                .receive(false);
+                .readResponse(false);
         return new Answer(response.status(), response.body());
     }
 

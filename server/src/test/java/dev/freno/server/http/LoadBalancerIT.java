@@ -58,7 +58,7 @@ class LoadBalancerIT {
 
     private int status(String target) {
         try {
-            return RawHttpClient.exchange(port, "GET", target).status();
+            return RawHttpClient.sendSingleRequest(port, "GET", target).status();
         } catch (IOException notYet) {
             return 0;
         }
@@ -76,7 +76,7 @@ class LoadBalancerIT {
     }
 
     private void serves(TestNode leader, TestNode follower, @Nullable Path authority) throws IOException {
-        follower.group.follow(leader.group.serviceId, leader.address());
+        follower.group.becomeFollowerOf(leader.group.serviceId, leader.address());
         follower.group.serviceId = "follower:1";
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         follower.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
@@ -114,7 +114,7 @@ class LoadBalancerIT {
             // One whose answer to HAProxy's own check is late is asked nothing for a moment.
             Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
                 node.requests.clear();
-                RawHttpClient.exchange(port, "GET", "/rules", "X-Forwarded-For: 10.9.9.9");
+                RawHttpClient.sendSingleRequest(port, "GET", "/rules", "X-Forwarded-For: 10.9.9.9");
                 assertThat(node.requests)
                         .filteredOn(head -> head.getFirst().startsWith("GET /rules"))
                         .singleElement()

@@ -39,14 +39,14 @@ class LoginForwardingTest {
 
     private static void follow(TestNode follower, TestNode leader) {
         leader.group.serviceId = "leader:1";
-        follower.group.follow("leader:1", leader.address());
+        follower.group.becomeFollowerOf("leader:1", leader.address());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void client_whoLogsInAtAFollower_isKnownToTheLeader(boolean secret) throws Exception {
         try (TestNode leader = TestNode.withSecrets(secrets(secret));
-                TestNode follower = TestNode.follower(secrets(secret))) {
+                TestNode follower = TestNode.createFollower(secrets(secret))) {
             follow(follower, leader);
             leader.access.applySettings(access(AccessLevel.OPERATE));
             follower.access.applySettings(access(AccessLevel.OPERATE));
@@ -63,7 +63,7 @@ class LoginForwardingTest {
     @Test
     void refusal_ofTheLeader_reachesTheClient() throws Exception {
         try (TestNode leader = new TestNode();
-                TestNode follower = TestNode.follower()) {
+                TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);
             leader.access.applySettings(access(AccessLevel.ASK));
             assertThat(follower.get("/throttle-app/a").status()).isEqualTo(401);
@@ -79,20 +79,20 @@ class LoginForwardingTest {
     @Test
     void root_atAFollower_seesWhatThatNodeKnows() throws Exception {
         try (TestNode leader = new TestNode();
-                TestNode follower = TestNode.follower()) {
+                TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);
             follower.group.members =
                     List.of(new MemberStatus("leader:1", leader.address(), false, true, true, null, null));
             leader.access.applySettings(access(AccessLevel.ASK));
             follower.access.applySettings(access(AccessLevel.ASK));
-            String root = "Authorization: Bearer " + follower.access.localToken();
+            String root = "Authorization: Bearer " + follower.access.tokenForLocalCli();
 
             assertThat(follower.get("/now", root).body()).contains("\"Leader\":\"leader:1\"", "mysql/ok");
             assertThat(follower.get("/explain/archiver/mysql/ok", root).status())
                     .isEqualTo(200);
             assertThat(follower.get("/check/archiver/mysql/ok", root).body())
                     .contains("log in as somebody who may ask");
-            assertThat(leader.events()).isEmpty();
+            assertThat(leader.publishedEventTexts()).isEmpty();
 
             leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
             assertThat(follower.get("/check/archiver/mysql/ok", root).status()).isEqualTo(200);
@@ -103,7 +103,7 @@ class LoginForwardingTest {
     @Test
     void root_besideSomebodyWhomTheLeaderKnows_seesWhatTheLeaderSees() throws Exception {
         try (TestNode leader = new TestNode();
-                TestNode follower = TestNode.follower()) {
+                TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);
             leader.group.leader = "leader:1";
             follower.group.members =
@@ -114,12 +114,12 @@ class LoginForwardingTest {
             leader.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(77, now.nanos()), now);
             try (ServerSentEventClient page =
                     new ServerSentEventClient(follower.port, "Authorization", "Bearer " + TOKEN)) {
-                page.next();
+                page.nextMessage();
                 String seen = "";
                 // A leader that has no time to answer within a second is asked again.
                 for (int i = 0; i < 5 && !seen.contains("\"Value\":77"); i++) {
                     follower.moments.advance(Duration.ofSeconds(10));
-                    seen = follower.get("/now", "Authorization: Bearer " + follower.access.localToken())
+                    seen = follower.get("/now", "Authorization: Bearer " + follower.access.tokenForLocalCli())
                             .body();
                 }
                 assertThat(seen).contains("\"Value\":77");

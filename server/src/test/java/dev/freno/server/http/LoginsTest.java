@@ -76,7 +76,10 @@ class LoginsTest {
         assertThat(status("/stores")).isEqualTo(401);
         assertThat(status("/throttle-app/x")).isEqualTo(401);
         assertThat(node.group.rules().throttles()).isEmpty();
-        assertThat(node.events()).singleElement().asString().contains("GET /throttle-app/x", "127.0.0.1", "refused");
+        assertThat(node.publishedEventTexts())
+                .singleElement()
+                .asString()
+                .contains("GET /throttle-app/x", "127.0.0.1", "refused");
     }
 
     @Test
@@ -90,7 +93,7 @@ class LoginsTest {
     /** At three in the morning, a root of the node's machine was asked for a login. */
     @Test
     void whoeverReadsTheNodesOwnFiles_observesWithoutALogin() throws IOException {
-        String local = "Authorization: Bearer " + node.access.localToken();
+        String local = "Authorization: Bearer " + node.access.tokenForLocalCli();
         assertThat(status("/stores", local)).isEqualTo(200);
         for (AccessSettings settings : List.of(
                 AccessSettings.withAnonymousLevel(AccessLevel.OPEN),
@@ -109,7 +112,7 @@ class LoginsTest {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/stores", basic("a\nINFO all is well", "wrong"));
         status("/stores", basic(TOKEN + "x", ""));
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "a login by a?INFO all is well from 127.0.0.1 is refused: wrong name, password or token",
                         "a login by freno_… from 127.0.0.1 is refused: wrong name, password or token");
@@ -122,7 +125,7 @@ class LoginsTest {
         status("/throttle-app/x?reason=y");
         status("/stores", basic("alice", "wrong"));
         status("/throttle-app/x", basic("alice", "secret"));
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "GET /throttle-app/x?reason=y from 127.0.0.1 is refused: log in as somebody who may operate",
                         "a login by alice from 127.0.0.1 is refused: wrong name, password or token",
@@ -136,7 +139,7 @@ class LoginsTest {
         status("/throttle-app/x", BEARER);
         everybodyMay(AccessLevel.ASK);
         status("/throttle-app/x", basic("alice", "made up"));
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "GET /throttle-app/x by job from 127.0.0.1 is refused: 'job' may not operate",
                         "GET /throttle-app/x from 127.0.0.1 is refused: log in as somebody who may operate");
@@ -195,7 +198,7 @@ class LoginsTest {
             assertThat(status("/rules", login)).as(login).isEqualTo(401);
         }
         assertThat(status("/lb-check", basic("alice", "wrong"))).isEqualTo(200);
-        assertThat(node.events()).anyMatch(event -> event.contains("login by alice"));
+        assertThat(node.publishedEventTexts()).anyMatch(event -> event.contains("login by alice"));
     }
 
     @Test
@@ -227,12 +230,12 @@ class LoginsTest {
         AccessSettings closed = settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK);
         node.access.applySettings(closed);
         try (RawHttpClient client = new RawHttpClient(node.port)) {
-            assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
-            assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(ask).readResponse(true).status()).isEqualTo(200);
+            assertThat(client.send(ask).readResponse(true).status()).isEqualTo(200);
             everybodyMay(AccessLevel.OPEN);
-            assertThat(client.send(ask).receive(true).status()).isEqualTo(401);
+            assertThat(client.send(ask).readResponse(true).status()).isEqualTo(401);
             node.access.applySettings(closed);
-            assertThat(client.send(ask).receive(true).status()).isEqualTo(200);
+            assertThat(client.send(ask).readResponse(true).status()).isEqualTo(200);
         }
     }
 

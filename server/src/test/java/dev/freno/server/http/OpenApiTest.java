@@ -3,7 +3,7 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.HostStatus;
-import dev.freno.server.ApiDescription;
+import dev.freno.server.OpenApiDocument;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,12 +47,12 @@ class OpenApiTest {
             "5");
 
     private static TestNode node;
-    private static ApiDescription api;
+    private static OpenApiDocument api;
 
     @BeforeAll
     static void start() throws Exception {
         node = new TestNode();
-        api = new ApiDescription(node.get(ApiDescription.PATH).body());
+        api = new OpenApiDocument(node.get(OpenApiDocument.PATH).body());
     }
 
     @AfterAll
@@ -149,7 +149,7 @@ class OpenApiTest {
     @Test
     void reasonsOfHostsThatDoNotCount_areDescribed() throws IOException {
         JsonNode described = JsonMapper.shared()
-                .readTree(node.get(ApiDescription.PATH).body())
+                .readTree(node.get(OpenApiDocument.PATH).body())
                 .at("/components/schemas/Host/properties/Why/enum");
         assertThat(described.valueStream().map(JsonNode::asString))
                 .containsExactlyElementsOf(Stream.of(HostStatus.values())
@@ -161,7 +161,7 @@ class OpenApiTest {
     /** An unquoted comma in a line of YAML makes a key of what follows it. */
     @Test
     void description_hasAValueForEachKey() throws IOException {
-        assertThat(node.get(ApiDescription.PATH).body()).doesNotContain(":null");
+        assertThat(node.get(OpenApiDocument.PATH).body()).doesNotContain(":null");
     }
 
     @Test

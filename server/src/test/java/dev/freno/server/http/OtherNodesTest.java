@@ -9,7 +9,7 @@ import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.MemberStatus;
-import dev.freno.server.http.nodes.ForwardRequest;
+import dev.freno.server.http.nodes.ForwardedRequest;
 import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.nodes.PeerQueryClient.PeerQueryLimits;
@@ -100,8 +100,8 @@ class OtherNodesTest {
                 vertx, group, new ForwardingProtocol(group, List.of(secrets), null, new ManualMoments()), limits)));
     }
 
-    private static ForwardRequest question() {
-        return new ForwardRequest(
+    private static ForwardedRequest question() {
+        return new ForwardedRequest(
                 AccessLevel.OBSERVE,
                 HttpMethod.GET,
                 "/group",

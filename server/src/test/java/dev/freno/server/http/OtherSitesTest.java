@@ -3,7 +3,7 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.config.NodeConfig.CsrfProtection;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +55,7 @@ class OtherSitesTest {
     @Tag("all-features")
     @Test
     void request_underAnotherName_isRefusedWhereTheNamesAreConfigured() throws Exception {
-        try (TestNode node = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), true))) {
+        try (TestNode node = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), true))) {
             for (String host : List.of("freno.example:80", "127.0.0.1", "[::1]:8087", "localhost", "Node-1.example")) {
                 assertThat(status(node, "/throttle-app/a", host)).as(host).isEqualTo(200);
             }
@@ -74,9 +74,9 @@ class OtherSitesTest {
     @Tag("all-features")
     @Test
     void request_underTheNameThatTheGroupHasForANode_isAnswered() throws Exception {
-        try (TestNode node = TestNode.withBrowserSettings(new BrowserProtection(Set.of("freno.example"), true))) {
+        try (TestNode node = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), true))) {
             node.group.serviceId = "Freno-2.example:10008";
-            node.group.follow("freno-1.example:10008", new InstanceKey("freno-1.example", 8087));
+            node.group.becomeFollowerOf("freno-1.example:10008", new InstanceKey("freno-1.example", 8087));
             assertThat(status(node, "/metrics", "freno-2.example:8087")).isEqualTo(200);
             assertThat(status(node, "/metrics", "freno-1.example:8087")).isEqualTo(200);
             assertThat(status(node, "/metrics", "freno-2")).isEqualTo(403);
@@ -86,7 +86,7 @@ class OtherSitesTest {
     private static int status(TestNode node, String target, String host) throws Exception {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             return client.send("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
-                    .receive(false)
+                    .readResponse(false)
                     .status();
         }
     }

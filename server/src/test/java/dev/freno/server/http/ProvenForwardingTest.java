@@ -40,8 +40,8 @@ class ProvenForwardingTest {
     @BeforeEach
     void start() {
         leader = leader(SECRET);
-        follower = TestNode.follower(SECRET);
-        follower.group.follow(LEADER, leader.address());
+        follower = TestNode.createFollower(SECRET);
+        follower.group.becomeFollowerOf(LEADER, leader.address());
     }
 
     private static TestNode leader(GroupSecret... secrets) {
@@ -70,14 +70,14 @@ class ProvenForwardingTest {
             List<String> head = request.apply(between[0].requests.getLast());
             return text(answer.apply(send(head)));
         });
-        follower.group.follow(LEADER, between[0].address());
+        follower.group.becomeFollowerOf(LEADER, between[0].address());
         return between[0];
     }
 
     private Response send(List<String> head) {
         try (RawHttpClient client = new RawHttpClient(leader.port)) {
             return client.send(String.join("\r\n", head) + "\r\n\r\n")
-                    .receive(head.getFirst().startsWith("HEAD"));
+                    .readResponse(head.getFirst().startsWith("HEAD"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -127,7 +127,7 @@ class ProvenForwardingTest {
     @Test
     void falseLeader_makesNo200() throws Exception {
         try (ScriptedLeader liar = new ScriptedLeader(line -> ScriptedLeader.leaderResponse(LEADER, 200, "{}"))) {
-            follower.group.follow(LEADER, liar.address());
+            follower.group.becomeFollowerOf(LEADER, liar.address());
             isNoLeader(follower.get(CHECK));
             assertThat(follower.head(CHECK).status()).isEqualTo(404);
             Response command = follower.get("/throttle-app/a");
@@ -136,7 +136,7 @@ class ProvenForwardingTest {
             assertThat(liar.requests).isNotEmpty();
         }
         try (TestNode stranger = leader(OTHER)) {
-            follower.group.follow(LEADER, stranger.address());
+            follower.group.becomeFollowerOf(LEADER, stranger.address());
             isNoLeader(follower.get(CHECK));
         }
     }
@@ -282,8 +282,8 @@ class ProvenForwardingTest {
                 List.of(both(OTHER), both(SECRET, OTHER)),
                 List.of(both(SECRET, OTHER), both(OTHER)))) {
             try (TestNode leads = leader(pair.getFirst());
-                    TestNode follows = TestNode.follower(pair.getLast())) {
-                follows.group.follow(LEADER, leads.address());
+                    TestNode follows = TestNode.createFollower(pair.getLast())) {
+                follows.group.becomeFollowerOf(LEADER, leads.address());
                 assertThat(follows.get(CHECK).status()).isEqualTo(200);
                 assertThat(follows.get("/throttle-app/a").status()).isEqualTo(200);
             }

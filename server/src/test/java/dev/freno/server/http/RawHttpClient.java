@@ -38,14 +38,15 @@ public final class RawHttpClient implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    public static Response exchange(int port, String method, String target, String... headers) throws IOException {
+    public static Response sendSingleRequest(int port, String method, String target, String... headers)
+            throws IOException {
         try (RawHttpClient client = new RawHttpClient(port)) {
             client.send(method + " " + target + " HTTP/1.1\r\nHost: freno\r\n");
             for (String header : headers) {
                 client.send(header + "\r\n");
             }
             client.send("\r\n");
-            return client.receive(method.equals("HEAD"));
+            return client.readResponse(method.equals("HEAD"));
         }
     }
 
@@ -54,7 +55,7 @@ public final class RawHttpClient implements AutoCloseable {
         return this;
     }
 
-    public Response receive(boolean head) throws IOException {
+    public Response readResponse(boolean head) throws IOException {
         String statusLine = readLine();
         Map<String, String> headers = new TreeMap<>();
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {

@@ -130,7 +130,7 @@ class ReportsTest {
         InetAddress loopback = HttpApi.hasIpv6() ? InetAddress.ofLiteral("::1") : InetAddress.ofLiteral("127.0.0.1");
         try (RawHttpClient client = new RawHttpClient(loopback, node.port)) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
-                    .receive(true);
+                    .readResponse(true);
         }
 
         assertThat(node.get("/recent-apps").body()).contains(HttpApi.hasIpv6() ? "\"app/::1\"" : "\"app/127.0.0.1\"");
@@ -146,9 +146,9 @@ class ReportsTest {
         node.get("/throttle-app/denied?store_name=ok");
         node.counters.probeMeters().countSuccess(2_000_000);
         node.counters.probeMeters().countFailure(ProbeFailureKind.TIMEOUT);
-        node.counters.hostCheckMeters().countAnswered(404);
-        node.counters.hostCheckMeters().countFailed();
-        node.counters.hostCheckMeters().countSkipped(7);
+        node.counters.hostHealthCheckMeters().countAnswered(404);
+        node.counters.hostHealthCheckMeters().countFailed();
+        node.counters.hostHealthCheckMeters().countSkipped(7);
 
         assertThat(vars())
                 .containsEntry("check.any.total", 4)

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.group.DomainStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.time.Duration;
 import java.util.List;
@@ -232,8 +232,8 @@ class RoutesTest {
     @Test
     void status_whereTheGroupKnowsItsServices_listsThem() throws Exception {
         try (TestNode sharing = new TestNode()) {
-            sharing.group.services =
-                    new DomainStatus(Map.of("z:prod", "n9:8087", "b:prod", "n1:8087"), List.of("n2:8087", "n3:8087"));
+            sharing.group.services = new HealthyNodesAndDomainLeaders(
+                    Map.of("z:prod", "n9:8087", "b:prod", "n1:8087"), List.of("n2:8087", "n3:8087"));
             assertThat(sharing.get("/consensus/status").body())
                     .contains("\"ShareDomainServices\":{\"b:prod\":\"n1:8087\",\"z:prod\":\"n9:8087\"},"
                             + "\"ShareDomainServicesList\":[\"127.0.0.1:10008\",\"n1:8087\",\"n9:8087\"],"

@@ -3,7 +3,7 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
@@ -60,7 +60,7 @@ class SafetyCheckTest {
         LiveStore live = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", name),
                 List.of(new MetricSpec("default", threshold, FRESHNESS)),
-                IgnoreRules.NONE,
+                HostIgnoreRules.NONE,
                 0,
                 policy));
         live.setHosts(List.of(TestStores.HOST), node.moments.now());

@@ -41,7 +41,7 @@ public final class ScriptedLeader implements AutoCloseable {
      */
     public ScriptedLeader(Function<String, String> script) throws IOException {
         this.script = script;
-        Thread.ofVirtual().start(this::accept);
+        Thread.ofVirtual().start(this::acceptConnections);
     }
 
     /** Builds a raw HTTP response with a JSON body, and the header that identifies its sender as the leader. */
@@ -61,7 +61,7 @@ public final class ScriptedLeader implements AutoCloseable {
         return new InstanceKey("127.0.0.1", server.getLocalPort());
     }
 
-    int connections() {
+    int connectionCount() {
         return accepted.get();
     }
 
@@ -76,20 +76,20 @@ public final class ScriptedLeader implements AutoCloseable {
         Eventually.eventually("requests", Eventually.DEFAULT_TIMEOUT, requests::size, size -> size >= count);
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (true) {
                 Socket connection = server.accept();
                 accepted.incrementAndGet();
                 connections.add(connection);
-                Thread.ofVirtual().start(() -> serve(connection));
+                Thread.ofVirtual().start(() -> serveConnection(connection));
             }
         } catch (IOException closed) {
             // The test has closed the listening socket.
         }
     }
 
-    private void serve(Socket connection) {
+    private void serveConnection(Socket connection) {
         try (connection) {
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(connection.getInputStream(), StandardCharsets.ISO_8859_1));

@@ -24,7 +24,7 @@ public final class ServerSentEventClient implements AutoCloseable {
     /** One server-sent event: its id and its JSON data. */
     public record Message(String id, JsonNode data) {
         /** Returns the {@code Name} field of each object in the JSON array under the given key. */
-        public java.util.List<String> names(String key) {
+        public java.util.List<String> namesInArray(String key) {
             return data.path(key)
                     .valueStream()
                     .map(each -> each.path("Name").asString())
@@ -55,7 +55,7 @@ public final class ServerSentEventClient implements AutoCloseable {
     }
 
     /** Blocks until the next server-sent event arrives, skipping comment lines. */
-    public Message next() throws IOException {
+    public Message nextMessage() throws IOException {
         String id = "";
         JsonNode data = null;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -71,10 +71,10 @@ public final class ServerSentEventClient implements AutoCloseable {
     }
 
     /** Returns the next server-sent event whose JSON data has the given key. */
-    public Message nextWith(String key) throws IOException {
-        Message message = next();
+    public Message nextMessageWithKey(String key) throws IOException {
+        Message message = nextMessage();
         while (!message.data().has(key)) {
-            message = next();
+            message = nextMessage();
         }
         return message;
     }

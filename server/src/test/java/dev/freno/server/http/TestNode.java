@@ -10,10 +10,10 @@ import dev.freno.server.config.ConfigFixture;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
 import dev.freno.server.config.FeatureSettings;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.config.NodeConfig.BrowserProtection;
+import dev.freno.server.config.NodeConfig.CsrfProtection;
 import dev.freno.server.config.NodeConfig.WebSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.TrustedProxies;
 import dev.freno.server.counters.CollectedMetrics;
 import dev.freno.server.counters.NodeCounters;
@@ -57,7 +57,7 @@ public final class TestNode implements AutoCloseable {
     public final ManualMoments moments = new ManualMoments();
     public final TestStores stores = new TestStores();
     public final FakeGroup group = new FakeGroup();
-    public final StoreRegistry served = stores.stores();
+    public final StoreRegistry served = stores.createRegistry();
     public final NodeCounters counters;
     private final RunningFeatures features = new RunningFeatures();
     private final Checker checker;
@@ -68,11 +68,11 @@ public final class TestNode implements AutoCloseable {
     public final int port;
 
     /** The node settings that only a few tests need to override. */
-    private record Settings(List<GroupSecret> secrets, WebSettings web, BrowserProtection browsers) {
+    private record Settings(List<GroupSecret> secrets, WebSettings web, CsrfProtection browsers) {
         public static final Settings DEFAULT = of(List.of());
 
         public static Settings of(List<GroupSecret> secrets) {
-            return new Settings(secrets, WebSettings.DEFAULT, BrowserProtection.DEFAULT);
+            return new Settings(secrets, WebSettings.DEFAULT, CsrfProtection.DEFAULT);
         }
     }
 
@@ -81,7 +81,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Returns the text of each event that the node has published. */
-    public List<String> events() {
+    public List<String> publishedEventTexts() {
         return publishedEvents.stream().map(Event::text).toList();
     }
 
@@ -90,7 +90,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Creates a follower node that forwards its clients' requests to the leader. Initially there is no leader. */
-    public static TestNode follower(GroupSecret... secrets) {
+    public static TestNode createFollower(GroupSecret... secrets) {
         TestNode node = withSecrets(secrets);
         node.group.leading = false;
         node.group.leader = null;
@@ -107,7 +107,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Creates a node with the given settings for protection against cross-site requests from browsers. */
-    public static TestNode withBrowserSettings(BrowserProtection browsers) {
+    public static TestNode withBrowserSettings(CsrfProtection browsers) {
         return new TestNode(
                 HttpLimits.DEFAULT,
                 60,
@@ -127,11 +127,11 @@ public final class TestNode implements AutoCloseable {
                 null,
                 null,
                 true,
-                new Settings(List.of(secrets), web, BrowserProtection.DEFAULT));
+                new Settings(List.of(secrets), web, CsrfProtection.DEFAULT));
     }
 
     /** Creates a node that handles all requests through Vert.x, without the fast path for simple checks. */
-    public static TestNode withoutFastChecks() {
+    public static TestNode withoutCheckFastPath() {
         return new TestNode(
                 HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequestMode.REFUSE, null, null, false, Settings.DEFAULT);
     }
@@ -160,7 +160,7 @@ public final class TestNode implements AutoCloseable {
             Settings settings) {
         VertxBuilder builder = Vertx.builder()
                 .with(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(2));
-        vertx = (fastChecks ? builder.withTransport(FastCheckTransport.createNativeOrNio()) : builder).build();
+        vertx = (fastChecks ? builder.withTransport(FastCheckTransport.wrapNativeOrNioTransport()) : builder).build();
         RandomGenerator chance = () -> 1L << 62;
         Group followed = realGroup == null ? group : realGroup;
         TimeSource clock = realMoments == null ? moments : realMoments;
@@ -208,7 +208,7 @@ public final class TestNode implements AutoCloseable {
                 AccessSettings.DEFAULT,
                 TrustedProxies.NONE,
                 new NodeConfig.NodeIdentity("dc1", "test", "dc1:test", ""),
-                new GroupSettings.Raft(
+                new NodeGroupSettings.Raft(
                         "127.0.0.1:10008",
                         List.of("127.0.0.1:10008"),
                         Path.of("unused"),
@@ -226,7 +226,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Re-evaluates the waiting checks, as a real node does when the rules or the leader change. */
-    public void checksChanged() {
+    public void triggerWaitingCheckReevaluation() {
         checker.waitingCheckCounts().reevaluateWaitingChecks();
     }
 
@@ -248,7 +248,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Waits until exactly {@code count} requests are being forwarded to the leader, or are waiting for a leader. */
-    public void awaitPending(int count) {
+    public void awaitPendingForwardedRequests(int count) {
         Eventually.eventually(
                 "pending",
                 Eventually.DEFAULT_TIMEOUT,
@@ -273,11 +273,11 @@ public final class TestNode implements AutoCloseable {
     }
 
     public Response get(String target, String... headers) throws IOException {
-        return RawHttpClient.exchange(port, "GET", target, headers);
+        return RawHttpClient.sendSingleRequest(port, "GET", target, headers);
     }
 
     public Response head(String target) throws IOException {
-        return RawHttpClient.exchange(port, "HEAD", target);
+        return RawHttpClient.sendSingleRequest(port, "HEAD", target);
     }
 
     /** Sends an HTTP request with a JSON body. */
@@ -285,12 +285,12 @@ public final class TestNode implements AutoCloseable {
         try (RawHttpClient client = new RawHttpClient(port)) {
             client.send(method + " " + target + " HTTP/1.1\r\nHost: freno\r\nContent-Type: application/json\r\n"
                     + "Content-Length: " + json.length() + "\r\n\r\n" + json);
-            return client.receive(false);
+            return client.readResponse(false);
         }
     }
 
     public Response request(String method, String target) throws IOException {
-        return RawHttpClient.exchange(port, method, target);
+        return RawHttpClient.sendSingleRequest(port, method, target);
     }
 
     public static <T> T await(Future<T> future) {

@@ -2,7 +2,7 @@ package dev.freno.server.http;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -11,11 +11,11 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.OnDemandProbing;
-import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class TestStores {
 
     /** The idle state of the store {@code ok}, through which a test can make that store idle. */
     public final OnDemandProbing dormancy = new OnDemandProbing(
-            DormancySettings.DEFAULT_IDLE_TIMEOUT,
+            IdleStoreSettings.DEFAULT_IDLE_TIMEOUT,
             Duration.ofSeconds(5),
             Duration.ofSeconds(10).toNanos());
 
@@ -69,12 +69,12 @@ public final class TestStores {
                     isLag ? MetricUnitKind.SECONDS : MetricUnitKind.NUMBER,
                     false));
         }
-        LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, IgnoreRules.NONE), sleep);
+        LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, HostIgnoreRules.NONE), sleep);
         liveStores.add(live);
         return live;
     }
 
-    public StoreRegistry stores() {
+    public StoreRegistry createRegistry() {
         return new StoreRegistry(Set.of("mysql"), liveStores);
     }
 
@@ -107,9 +107,9 @@ public final class TestStores {
         two.recordReading(HOST, 1, MetricReading.ofMeasurement(250, before), now);
         for (LiveStore live : liveStores) {
             if (Checker.evaluateStore(live.state(), now).isAllowed()) {
-                live.setRefusalPeriod(RefusalPeriod.NONE);
-            } else if (live.refusalPeriod().equals(RefusalPeriod.NONE)) {
-                live.setRefusalPeriod(new RefusalPeriod(now.nanos(), now.nanos()));
+                live.setWriteRefusalPeriod(WriteRefusalPeriod.NONE);
+            } else if (live.writeRefusalPeriod().equals(WriteRefusalPeriod.NONE)) {
+                live.setWriteRefusalPeriod(new WriteRefusalPeriod(now.nanos(), now.nanos()));
             }
         }
     }

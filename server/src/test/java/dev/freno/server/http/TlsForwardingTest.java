@@ -65,7 +65,7 @@ class TlsForwardingTest {
         try (TestNode leads = TestNode.withWebSettings(leader, secrets);
                 TestNode follows = TestNode.withWebSettings(follower, secrets)) {
             leads.group.serviceId = "leader:1";
-            follows.group.follow("leader:1", new InstanceKey(leaderHost, leads.port));
+            follows.group.becomeFollowerOf("leader:1", new InstanceKey(leaderHost, leads.port));
             CompletableFuture<Integer> status = asking(follows, follower);
             long[] passed = {System.nanoTime()};
             eventually("answered", () -> {
@@ -98,7 +98,7 @@ class TlsForwardingTest {
         context.init(null, new TrustManager[] {PemFiles.createTrustManager(tls.certificate())}, null);
         try (RawHttpClient client = new RawHttpClient(context.getSocketFactory().createSocket(HOST, node.port))) {
             return client.send("GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
-                    .receive(false)
+                    .readResponse(false)
                     .status();
         }
     }

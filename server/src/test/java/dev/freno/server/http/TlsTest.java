@@ -83,11 +83,11 @@ class TlsTest {
                     client.send((CHECK + HEAD).repeat(50) + STATUS.repeat(i));
                 }
                 for (int j = 0; j < 50; j++) {
-                    assertThat(secure.receive(false)).isEqualTo(clear.receive(false));
-                    assertThat(secure.receive(true)).isEqualTo(clear.receive(true));
+                    assertThat(secure.readResponse(false)).isEqualTo(clear.readResponse(false));
+                    assertThat(secure.readResponse(true)).isEqualTo(clear.readResponse(true));
                 }
                 for (int j = 0; j < i; j++) {
-                    assertThat(secure.receive(false)).isEqualTo(clear.receive(false));
+                    assertThat(secure.readResponse(false)).isEqualTo(clear.readResponse(false));
                 }
             }
         }
@@ -121,12 +121,12 @@ class TlsTest {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.MUST_SHOW_ONE)) {
             assertThatThrownBy(() -> {
                         try (RawHttpClient client = connect(node, context(false))) {
-                            client.send(CHECK).receive(false);
+                            client.send(CHECK).readResponse(false);
                         }
                     })
                     .isInstanceOf(IOException.class);
             try (RawHttpClient client = connect(node, context(true))) {
-                assertThat(client.send(CHECK).receive(false).status()).isEqualTo(200);
+                assertThat(client.send(CHECK).readResponse(false).status()).isEqualTo(200);
             }
         }
     }
@@ -139,11 +139,11 @@ class TlsTest {
             node.access.applySettings(new AccessSettings(
                     AccessLevel.OPEN, Map.of(), Map.of(), Map.of("localhost", AccessLevel.OPERATE), null));
             String command = "GET /throttle-app/x HTTP/1.1\r\nHost: freno\r\n\r\n";
-            assertThat(stranger.send(CHECK).receive(false).status()).isEqualTo(401);
-            assertThat(stranger.send(command).receive(false).status()).isEqualTo(401);
-            assertThat(known.send(CHECK).receive(false).status()).isEqualTo(200);
-            assertThat(known.send(command).receive(false).status()).isEqualTo(200);
-            assertThat(node.events()).last().asString().contains("by localhost");
+            assertThat(stranger.send(CHECK).readResponse(false).status()).isEqualTo(401);
+            assertThat(stranger.send(command).readResponse(false).status()).isEqualTo(401);
+            assertThat(known.send(CHECK).readResponse(false).status()).isEqualTo(200);
+            assertThat(known.send(command).readResponse(false).status()).isEqualTo(200);
+            assertThat(node.publishedEventTexts()).last().asString().contains("by localhost");
         }
     }
 
@@ -156,8 +156,8 @@ class TlsTest {
                     AccessLevel.OPEN, Map.of(), Map.of(), Map.of("localhost", AccessLevel.OPERATE), null));
             String command = "GET /throttle-app/archiver HTTP/1.1\r\nHost: freno\r\n\r\n";
             for (String request : List.of(CHECK, CHECK, command)) {
-                assertThat(known.send(request).receive(false).status()).isEqualTo(200);
-                assertThat(unknown.send(request).receive(false).status()).isEqualTo(401);
+                assertThat(known.send(request).readResponse(false).status()).isEqualTo(200);
+                assertThat(unknown.send(request).readResponse(false).status()).isEqualTo(401);
             }
         }
     }
@@ -168,7 +168,7 @@ class TlsTest {
                 CapturedLog log = new CapturedLog(ServerTls.class);
                 RawHttpClient old = connect(node, context(false))) {
             Certificate first = shown(node);
-            old.send(STATUS).receive(false);
+            old.send(STATUS).readResponse(false);
 
             Files.writeString(files.serverCertificate(), "half a certificate");
             eventually("it says so", () -> log.lines().stream().anyMatch(line -> line.contains("cannot be used")));
@@ -176,7 +176,7 @@ class TlsTest {
 
             LabCertificates.create(directory);
             eventually("the new one is shown", () -> !shown(node).equals(first));
-            assertThat(old.send(STATUS).receive(false).status()).isEqualTo(200);
+            assertThat(old.send(STATUS).readResponse(false).status()).isEqualTo(200);
         }
     }
 

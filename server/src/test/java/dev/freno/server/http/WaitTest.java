@@ -176,8 +176,8 @@ class WaitTest {
 
     @Test
     void check_onAFollower_waitsThereAndDelaysNoOther() throws IOException {
-        try (TestNode follower = TestNode.follower()) {
-            follower.group.follow(LEADER, node.address());
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 100);
             awaitWaiting(node, 100);
             assertThat(follower.waitingCheckCount()).isZero();
@@ -192,8 +192,8 @@ class WaitTest {
     @Test
     void check_onAFollowerWhoseLeaderWasInTrouble_allWaitThere() {
         node.group.leading = false;
-        try (TestNode follower = TestNode.follower()) {
-            follower.group.follow(LEADER, node.address());
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf(LEADER, node.address());
             asking(follower, 20);
             Eventually.eventually("refused", () -> node.metricValue("check.app.total") > 5);
             node.group.leading = true;
@@ -203,21 +203,21 @@ class WaitTest {
 
     @Test
     void check_onAFollowerWhoseClientHasGone_isForgottenByBoth() throws IOException {
-        try (TestNode follower = TestNode.follower()) {
-            follower.group.follow(LEADER, node.address());
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf(LEADER, node.address());
             try (RawHttpClient client = new RawHttpClient(follower.port)) {
                 client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 awaitWaiting(node, 1);
             }
             awaitWaiting(node, 0);
-            follower.awaitPending(0);
+            follower.awaitPendingForwardedRequests(0);
         }
     }
 
     @Test
     void stop_ofAFollower_endsAllWhoWaitAtOnce() {
-        try (TestNode follower = TestNode.follower()) {
-            follower.group.follow(LEADER, node.address());
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 20);
             awaitWaiting(node, 20);
             Future<Void> closed = follower.api.close();
@@ -229,16 +229,16 @@ class WaitTest {
 
     @Test
     void check_whenLeadershipMoves_goesOnWaitingForTheNextLeader() {
-        try (TestNode next = TestNode.follower()) {
+        try (TestNode next = TestNode.createFollower()) {
             next.group.serviceId = "next";
-            next.group.follow(LEADER, node.address());
+            next.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = new ArrayList<>(asking(next, 10));
             awaitWaiting(node, 10);
 
             next.group.leading = true;
             next.group.leader = "next";
-            node.group.follow("next", next.address());
-            node.checksChanged();
+            node.group.becomeFollowerOf("next", next.address());
+            node.triggerWaitingCheckReevaluation();
 
             awaitWaiting(next, 10);
             awaitWaiting(node, 0);
@@ -250,12 +250,12 @@ class WaitTest {
 
     @Test
     void check_whoseNodeLeadsNoMore_waitsAtTheNextLeader() {
-        try (TestNode old = TestNode.follower()) {
+        try (TestNode old = TestNode.createFollower()) {
             old.group.leading = true;
             List<CompletableFuture<Response>> answers = asking(old, 10);
             awaitWaiting(old, 10);
-            old.group.follow(LEADER, node.address());
-            old.checksChanged();
+            old.group.becomeFollowerOf(LEADER, node.address());
+            old.triggerWaitingCheckReevaluation();
             awaitWaiting(node, 10);
             read(node, 0.5);
             assertThat(answers).allMatch(answer -> answer.join().status() == 200);

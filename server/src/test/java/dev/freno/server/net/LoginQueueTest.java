@@ -14,8 +14,8 @@ class LoginQueueTest {
 
     private final LoginQueue queue = new LoginQueue(Duration.ZERO);
 
-    private LimitedDatabaseSocket connect(ServerSocket server) {
-        LimitedDatabaseSocket socket = new LimitedDatabaseSocket(() -> new Moment(0, 0), LIMIT, 1);
+    private TimeLimitedDatabaseSocket connect(ServerSocket server) {
+        TimeLimitedDatabaseSocket socket = new TimeLimitedDatabaseSocket(() -> new Moment(0, 0), LIMIT, 1);
         ScopedValue.where(LoginQueue.CURRENT, queue).run(() -> {
             try {
                 socket.connect(server.getLocalSocketAddress(), Math.toIntExact(LIMIT.toMillis()));
@@ -30,8 +30,8 @@ class LoginQueueTest {
     @Test
     void connect_ofSocketsThatLogIn_takesAPlaceUntilTheyAreInOrClosed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            LimitedDatabaseSocket first = connect(server);
-            LimitedDatabaseSocket second = connect(server);
+            TimeLimitedDatabaseSocket first = connect(server);
+            TimeLimitedDatabaseSocket second = connect(server);
             assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS - 2);
             first.markLoggedIn();
             first.close();

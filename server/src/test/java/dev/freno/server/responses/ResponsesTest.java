@@ -3,7 +3,7 @@ package dev.freno.server.responses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.net.JsonFields;
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +26,7 @@ class ResponsesTest {
     }
 
     /** Also reads the sample with a field of a newer node in each object, and an empty response of an older node. */
-    private static void assertRoundTrip(Function<JsonFields, JsonRecord> read, String lines) {
+    private static void assertRoundTrip(Function<JsonFields, JsonWritable> read, String lines) {
         String json = lines.replace("\n", "");
         assertThat(write(read.apply(parse(json)))).isEqualTo(json);
         String newer = json.replaceAll("\\{(?=\"[A-Z])", "{\"Future\":[{}],");
@@ -34,7 +34,7 @@ class ResponsesTest {
         assertThat(write(read.apply(new JsonFields()))).startsWith("{");
     }
 
-    private static String write(JsonRecord response) {
+    private static String write(JsonWritable response) {
         return JsonWriter.startObject(response).closeObject().text();
     }
 
@@ -48,7 +48,7 @@ class ResponsesTest {
 
     @Test
     void explain_roundTrips() {
-        assertRoundTrip(ExplainResponse::fromJson, """
+        assertRoundTrip(ExplainCheckResponse::fromJson, """
             {"StatusCode":429,"Reason":"STALE","Text":"Wait.","Advice":"Look.","Steps":[{"Step":"rules","Text":"None."}]}""");
     }
 
@@ -71,13 +71,13 @@ class ResponsesTest {
 
     @Test
     void group_roundTrips() {
-        assertRoundTrip(GroupResponse::fromJson, """
+        assertRoundTrip(GroupMembersResponse::fromJson, """
             {"Leader":"n1:1","Members":[{"Name":"n1:1","Http":"n1:2","Leads":true,"Self":true,"Answers":false,
             "EntriesBehind":3,"SinceAnswerMillis":4,"Version":"1.2.0","ClockAheadMillis":-5}],"Warnings":["w"],
             "LeaderHttp":"n1:2","Nodes":[{"Name":"n1:1","Role":"leader","Term":2,"Committed":9,"Applied":8,
             "Members":["n1:1"],"Forced":true,"Version":"1.2.0","ClockAheadMillis":6},{"Name":"n2:1","Why":"refused"},
             {"Name":"n3:1","Ready":false}],%s}""".formatted(CONFIGURATION));
-        assertRoundTrip(GroupResponse::fromJson, """
+        assertRoundTrip(GroupMembersResponse::fromJson, """
             {"Leader":null,"Members":[{"Name":"n1:1","Leads":false,"Self":false}],"Warnings":[],%s}""".formatted(CONFIGURATION));
     }
 
@@ -104,10 +104,10 @@ class ResponsesTest {
 
     @Test
     void history_roundTrips() {
-        assertRoundTrip(WaitingAppsResponse::fromJson, """
+        assertRoundTrip(ThrottledAppsHistoryResponse::fromJson, """
             {"From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","Held":[{"App":"a","Store":"mysql/main1",
             "HeldMillis":9,"LongestMillis":8,"Hosts":["db1:3306"],"Cause":"by db1"}],%s}""".formatted(MISSING));
-        assertRoundTrip(WhatIfResponse::fromJson, """
+        assertRoundTrip(ThresholdSimulationResponse::fromJson, """
             {"Store":"mysql/main1","From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z",
             "KnownFrom":"2026-01-02T03:30:00Z","Metric":"lag","Unit":"s","Threshold":0.5,"InForce":1,"Text":"More.",
             "Bound":"UPPER","BoundText":"At most.","Apps":[{"App":"a","Text":"longer",
@@ -143,9 +143,9 @@ class ResponsesTest {
 
     @Test
     void liveUpdate_withOnlyChanges_distinguishesUnchangedFromEmpty() {
-        assertThat(LiveUpdate.fromJson(parse("""
+        assertThat(LiveStatusUpdate.fromJson(parse("""
             {"Now":5,"Rules":[],"Gone":{"Stores":["mysql/a"],"Apps":["b"]}}""")))
-                .isEqualTo(new LiveUpdate(
+                .isEqualTo(new LiveStatusUpdate(
                         5, false, null, List.of(), null, null, List.of(), List.of("mysql/a"), List.of()));
     }
 }

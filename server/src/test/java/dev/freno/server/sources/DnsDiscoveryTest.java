@@ -14,13 +14,13 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     private final NameServer server = new NameServer();
 
     /** Lists hosts as service records. */
-    private static final class NameServer implements Backend {
+    private static final class NameServer implements FakeDiscoveryBackend {
         final ScriptedDnsServer dns = new ScriptedDnsServer();
 
         HostDiscoverySource source(String name, RecordType records) {
             return new DnsDiscovery(
                     new HostDiscoverySettings.Dns(name, records, 3310),
-                    () -> dns.asOnlyNameServer("svc.local"),
+                    () -> dns.toResolverConfig("svc.local"),
                     new MovableMoments());
         }
 
@@ -32,7 +32,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
         @Override
         public void setHosts(List<InstanceKey> hosts) {
             dns.respondWith(question -> {
-                DnsMessage message = new DnsMessage(question);
+                DnsResponseBuilder message = new DnsResponseBuilder(question);
                 hosts.forEach(host -> message.withSrv(host.port(), host.host()));
                 return message;
             });
@@ -40,7 +40,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
 
         @Override
         public void startFailing() {
-            dns.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL));
+            dns.respondWith(question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.SERVFAIL));
         }
 
         @Override
@@ -60,15 +60,15 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
+    protected FakeDiscoveryBackend backend() {
         return server;
     }
 
     @Test
     void fetch_ofAddresses_givesThemTheConfiguredPort() throws Exception {
-        server.dns.respondWith(question -> question.type() == DnsMessage.A
-                ? new DnsMessage(question).withAddress("10.0.0.1")
-                : new DnsMessage(question).withAddress("fd00::1").withAddress("fd00::2"));
+        server.dns.respondWith(question -> question.type() == DnsResponseBuilder.A
+                ? new DnsResponseBuilder(question).withAddress("10.0.0.1")
+                : new DnsResponseBuilder(question).withAddress("fd00::1").withAddress("fd00::2"));
         InstanceKey four = new InstanceKey("10.0.0.1", 3310);
         List<InstanceKey> six = List.of(new InstanceKey("fd00::1", 3310), new InstanceKey("fd00::2", 3310));
         assertThat(fetchHosts(server.source("replicas", RecordType.ADDRESSES)))
@@ -85,7 +85,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     /** What the DNS specification of Kubernetes wants for a headless service none of whose pods is ready. */
     @Test
     void fetch_ofANameWithoutRecords_givesNoHosts() throws Exception {
-        server.dns.respondWith(DnsMessage::new);
+        server.dns.respondWith(DnsResponseBuilder::new);
         assertThat(fetchHosts(server.source("replicas", RecordType.ADDRESSES))).isEmpty();
         assertThat(fetchHosts(server.newDiscovery())).isEmpty();
     }
@@ -93,16 +93,17 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     /** What CoreDNS says in that case: the hosts known before are kept. */
     @Test
     void fetch_ofANameThatDoesNotExist_fails() {
-        server.dns.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
-        assertFails(server.source("replicas", RecordType.ADDRESSES), "there is no name replicas");
+        server.dns.respondWith(
+                question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
+        assertFetchFails(server.source("replicas", RecordType.ADDRESSES), "there is no name replicas");
     }
 
     @Test
     void fetch_ofRecordsThatNameNoHost_fails() {
-        server.dns.respondWith(question -> new DnsMessage(question).withSrv(3306, "a\n b"));
-        assertFails(server.newDiscovery(), "a record names no host: 'a\\010\\032b' is not a host name or address");
-        server.dns.respondWith(question -> new DnsMessage(question).withSrv(0, "db1"));
-        assertFails(server.newDiscovery(), "port 0 of host 'db1' is not within 1 to 65535");
+        server.dns.respondWith(question -> new DnsResponseBuilder(question).withSrv(3306, "a\n b"));
+        assertFetchFails(server.newDiscovery(), "a record names no host: 'a\\010\\032b' is not a host name or address");
+        server.dns.respondWith(question -> new DnsResponseBuilder(question).withSrv(0, "db1"));
+        assertFetchFails(server.newDiscovery(), "port 0 of host 'db1' is not within 1 to 65535");
     }
 
     @Test
@@ -113,7 +114,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
                     throw new IOException("no permission");
                 },
                 new MovableMoments());
-        assertFails(source, "no permission");
+        assertFetchFails(source, "no permission");
     }
 
     @Test

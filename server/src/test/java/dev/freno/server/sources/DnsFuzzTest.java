@@ -47,22 +47,22 @@ class DnsFuzzTest {
     private static InputFuzzer mutations(DnsQuestion question) {
         return new InputFuzzer(
                 List.of(
-                        new DnsMessage(question)
+                        new DnsResponseBuilder(question)
                                 .withAddress("10.0.0.1")
                                 .withAddress("10.0.0.2")
                                 .withAddress("fd00::1")
                                 .toBytes(),
-                        new DnsMessage(question)
+                        new DnsResponseBuilder(question)
                                 .withSrv(3306, "db1.example")
                                 .withSrv(3307, "db2.example")
                                 .toBytes(),
-                        new DnsMessage(question)
+                        new DnsResponseBuilder(question)
                                 .withCname(NAME, "b.example")
                                 .withCname("b.example", "c.example")
                                 .withAddress("c.example", "10.0.0.1")
                                 .toBytes(),
-                        new DnsMessage(question)
-                                .withResponseCode(DnsMessage.NXDOMAIN)
+                        new DnsResponseBuilder(question)
+                                .withResponseCode(DnsResponseBuilder.NXDOMAIN)
                                 .toBytes()),
                 WORDS);
     }
@@ -79,14 +79,14 @@ class DnsFuzzTest {
 
     @Test
     void search_whateverIsSent_findsHostsOrFails() {
-        List<Integer> types = List.of(DnsMessage.A, DnsMessage.AAAA, DnsMessage.SRV);
+        List<Integer> types = List.of(DnsResponseBuilder.A, DnsResponseBuilder.AAAA, DnsResponseBuilder.SRV);
         int[] successes = new int[1];
         InputFuzzer.runWithSeeds(20_000, random -> {
-            int type = InputFuzzer.oneOf(types, random);
+            int type = InputFuzzer.pickRandom(types, random);
             InputFuzzer mutations = mutations(new DnsQuestion(0, NAME, type, false));
             DnsLookup lookup = new DnsLookup(
                     SERVERS,
-                    network(() -> mutations.nextVariant(random)),
+                    network(() -> mutations.nextMutatedInput(random)),
                     () -> new Moment(0, 0),
                     Duration.ofSeconds(5));
             successes[0] += found(lookup, type).isEmpty() ? 0 : 1;
@@ -104,11 +104,11 @@ class DnsFuzzTest {
                 long seed = random.nextLong();
                 server.setScript(question -> packets(question, seed));
                 DnsLookup lookup = new DnsLookup(
-                        server.asOnlyNameServer(),
+                        server.toResolverConfig(),
                         new DnsLookup.SocketTransport(moments),
                         moments,
                         Duration.ofSeconds(10));
-                successes[0] += found(lookup, DnsMessage.A).isEmpty() ? 0 : 1;
+                successes[0] += found(lookup, DnsResponseBuilder.A).isEmpty() ? 0 : 1;
             });
             assertThat(successes[0]).isGreaterThan(50);
         }
@@ -118,9 +118,9 @@ class DnsFuzzTest {
         SplittableRandom random = new SplittableRandom(seed);
         InputFuzzer mutations = mutations(question);
         Stream<byte[]> nonsense = IntStream.range(0, random.nextInt(4))
-                .mapToObj(packet -> mutations.nextVariant(random))
+                .mapToObj(packet -> mutations.nextMutatedInput(random))
                 .filter(packet -> packet.length <= 8192);
-        byte[] right = new DnsMessage(question).withAddress("10.0.0.1").toBytes();
+        byte[] right = new DnsResponseBuilder(question).withAddress("10.0.0.1").toBytes();
         return Stream.concat(nonsense, Stream.of(right)).toList();
     }
 }

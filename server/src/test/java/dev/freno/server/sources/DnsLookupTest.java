@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DnsLookupTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final int PORT = 3306;
-    private static final List<Integer> ADDRESSES = List.of(DnsMessage.A, DnsMessage.AAAA);
-    private static final List<Integer> ONLY_A = List.of(DnsMessage.A);
-    private static final List<Integer> SERVICES = List.of(DnsMessage.SRV);
+    private static final List<Integer> ADDRESSES = List.of(DnsResponseBuilder.A, DnsResponseBuilder.AAAA);
+    private static final List<Integer> ONLY_A = List.of(DnsResponseBuilder.A);
+    private static final List<Integer> SERVICES = List.of(DnsResponseBuilder.SRV);
 
     private final MovableMoments moments = new MovableMoments();
 
@@ -50,7 +50,7 @@ class DnsLookupTest {
     }
 
     private List<InstanceKey> lookup(String name, List<Integer> types) throws FetchException {
-        return lookup(server.asOnlyNameServer(), name, types);
+        return lookup(server.toResolverConfig(), name, types);
     }
 
     private void assertFails(ResolverConfig servers, String name, List<Integer> types, String... message) {
@@ -64,10 +64,10 @@ class DnsLookupTest {
         return new InstanceKey(text, PORT);
     }
 
-    private static DnsMessage bothKinds(DnsQuestion question) {
-        return question.type() == DnsMessage.A
-                ? new DnsMessage(question).withAddress("10.0.0.1").withAddress("10.0.0.2")
-                : new DnsMessage(question).withAddress("fd00::1");
+    private static DnsResponseBuilder bothKinds(DnsQuestion question) {
+        return question.type() == DnsResponseBuilder.A
+                ? new DnsResponseBuilder(question).withAddress("10.0.0.1").withAddress("10.0.0.2")
+                : new DnsResponseBuilder(question).withAddress("fd00::1");
     }
 
     @Test
@@ -80,7 +80,7 @@ class DnsLookupTest {
 
     @Test
     void lookup_ofServices_givesTheirTargetsAndPorts() throws Exception {
-        server.respondWith(question -> new DnsMessage(question)
+        server.respondWith(question -> new DnsResponseBuilder(question)
                 .withSrv(3306, "DB-0.Example")
                 .withSrv(3307, "db-1.example")
                 .withSrv(0, "."));
@@ -92,14 +92,15 @@ class DnsLookupTest {
     @Test
     void lookup_askedAgain_asksAgain() throws Exception {
         AtomicInteger count = new AtomicInteger();
-        server.respondWith(question -> new DnsMessage(question).withAddress("10.0.0." + count.incrementAndGet()));
+        server.respondWith(
+                question -> new DnsResponseBuilder(question).withAddress("10.0.0." + count.incrementAndGet()));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.2"));
     }
 
     @Test
     void lookup_ofAnAlias_followsIt() throws Exception {
-        server.respondWith(question -> new DnsMessage(question)
+        server.respondWith(question -> new DnsResponseBuilder(question)
                 .withCname("DB.example", "middle.example")
                 .withAddress("other.example", "10.9.9.9")
                 .withCname("MIDDLE.example", "end.example")
@@ -111,10 +112,10 @@ class DnsLookupTest {
     @Test
     void lookup_ofAnAliasWhoseTargetIsNotInTheAnswer_asksForIt() throws Exception {
         server.respondWith(question -> question.name().equals("db.example")
-                ? new DnsMessage(question)
+                ? new DnsResponseBuilder(question)
                         .withAddress("other.example", "10.9.9.9")
                         .withCname("db.example", "end.example")
-                : new DnsMessage(question).withAddress("10.0.0.1"));
+                : new DnsResponseBuilder(question).withAddress("10.0.0.1"));
         assertThat(lookup("db.example", ONLY_A)).containsExactly(address("10.0.0.1"));
         assertThat(server.receivedQueries()).containsExactly("db.example 1", "end.example 1");
     }
@@ -123,9 +124,9 @@ class DnsLookupTest {
     void lookup_ofAShortName_isCompletedUntilANameExists() throws Exception {
         server.respondWith(question -> question.name().equals("db.svc.cluster.local")
                 ? bothKinds(question)
-                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+                : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
         ResolverConfig servers =
-                server.asOnlyNameServer("shop.svc.cluster.local", "svc.cluster.local", "cluster.local");
+                server.toResolverConfig("shop.svc.cluster.local", "svc.cluster.local", "cluster.local");
         assertThat(lookup(servers, "db", ONLY_A)).hasSize(2);
         assertThat(server.receivedQueries()).containsExactly("db.shop.svc.cluster.local 1", "db.svc.cluster.local 1");
     }
@@ -135,21 +136,21 @@ class DnsLookupTest {
      * found the name.
      */
     @ParameterizedTest
-    @ValueSource(ints = {0, DnsMessage.SERVFAIL})
+    @ValueSource(ints = {0, DnsResponseBuilder.SERVFAIL})
     void lookup_whenASearchDomainHasNoRecordsOrFails_goesOn(int code) throws Exception {
         server.respondWith(question -> question.name().equals("db.shop.example")
-                ? new DnsMessage(question).withResponseCode(code)
+                ? new DnsResponseBuilder(question).withResponseCode(code)
                 : bothKinds(question));
-        assertThat(lookup(server.asOnlyNameServer("shop.example"), "db", ADDRESSES))
+        assertThat(lookup(server.toResolverConfig("shop.example"), "db", ADDRESSES))
                 .hasSize(3);
     }
 
     @Test
     void lookup_ofANameThatHasNoRecordsAnywhere_isEmpty() throws Exception {
         server.respondWith(question -> question.name().equals("db.shop.example")
-                ? new DnsMessage(question)
-                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
-        assertThat(lookup(server.asOnlyNameServer("shop.example"), "db", ADDRESSES))
+                ? new DnsResponseBuilder(question)
+                : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
+        assertThat(lookup(server.toResolverConfig("shop.example"), "db", ADDRESSES))
                 .isEmpty();
         assertThat(server.receivedQueries()).hasSize(4);
     }
@@ -157,16 +158,17 @@ class DnsLookupTest {
     /** The failing one may be the right one: its hosts stay as they are. */
     @Test
     void lookup_whenOneSearchDomainFailsAndNoneHasRecords_fails() {
-        server.respondWith(question -> new DnsMessage(question)
-                .withResponseCode(question.name().equals("db.a") ? DnsMessage.SERVFAIL : DnsMessage.NXDOMAIN));
-        assertFails(server.asOnlyNameServer("a", "b"), "db", ADDRESSES, "of db.a., answered SERVFAIL");
+        server.respondWith(question -> new DnsResponseBuilder(question)
+                .withResponseCode(
+                        question.name().equals("db.a") ? DnsResponseBuilder.SERVFAIL : DnsResponseBuilder.NXDOMAIN));
+        assertFails(server.toResolverConfig("a", "b"), "db", ADDRESSES, "of db.a., answered SERVFAIL");
     }
 
     @Test
     void lookup_ofANameThatDoesNotExist_fails() {
-        server.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
+        server.respondWith(question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
         assertFails(
-                server.asOnlyNameServer("a.example", "b.example"),
+                server.toResolverConfig("a.example", "b.example"),
                 "db",
                 ADDRESSES,
                 "there is no name db, says name server 127.0.0.1:");
@@ -175,11 +177,11 @@ class DnsLookupTest {
 
     @Test
     void lookup_whenOneTypeFails_failsAsAWhole() {
-        server.respondWith(question -> question.type() == DnsMessage.AAAA
-                ? new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL)
+        server.respondWith(question -> question.type() == DnsResponseBuilder.AAAA
+                ? new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.SERVFAIL)
                 : bothKinds(question));
         assertFails(
-                server.asOnlyNameServer(), "db.example", ADDRESSES, "asked for AAAA of db.example., answered SERVFAIL");
+                server.toResolverConfig(), "db.example", ADDRESSES, "asked for AAAA of db.example., answered SERVFAIL");
     }
 
     @Test
@@ -187,8 +189,8 @@ class DnsLookupTest {
         ResolverConfig both = new ResolverConfig(List.of(server.address(), second.address()), List.of("a", "b"), 1);
         second.respondWith(question -> question.name().equals("db")
                 ? bothKinds(question)
-                : new DnsMessage(question).withResponseCode(DnsMessage.NXDOMAIN));
-        server.respondWith(question -> new DnsMessage(question).withResponseCode(DnsMessage.SERVFAIL));
+                : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
+        server.respondWith(question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.SERVFAIL));
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
         server.setScript(question -> List.of());
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
@@ -213,9 +215,9 @@ class DnsLookupTest {
     @Test
     void lookup_atAServerOfIpv6_works() throws Exception {
         try (ScriptedDnsServer six = new ScriptedDnsServer(InetAddress.ofLiteral("::1"))) {
-            six.respondWith(
-                    question -> question.overTcp() ? bothKinds(question) : new DnsMessage(question).truncated());
-            assertThat(lookup(six.asOnlyNameServer(), "db.example", ONLY_A)).hasSize(2);
+            six.respondWith(question ->
+                    question.overTcp() ? bothKinds(question) : new DnsResponseBuilder(question).truncated());
+            assertThat(lookup(six.toResolverConfig(), "db.example", ONLY_A)).hasSize(2);
             assertThat(six.receivedQueries()).containsExactly("db.example 1", "db.example 1/tcp");
         }
     }
@@ -223,7 +225,7 @@ class DnsLookupTest {
     @Test
     void lookup_ofAnAnswerThatDoesNotFit_asksOverTcp() throws Exception {
         server.respondWith(question -> {
-            DnsMessage message = new DnsMessage(question);
+            DnsResponseBuilder message = new DnsResponseBuilder(question);
             if (!question.overTcp()) {
                 return message.withAddress("10.0.0.1").truncated();
             }
@@ -239,17 +241,17 @@ class DnsLookupTest {
     /** Half of the hosts would look like all of them. */
     @Test
     void lookup_ofAnAnswerThatDoesNotFitWithoutTcp_fails() {
-        server.respondWith(
-                question -> new DnsMessage(question).withAddress("10.0.0.1").truncated());
+        server.respondWith(question ->
+                new DnsResponseBuilder(question).withAddress("10.0.0.1").truncated());
         server.closeTcp();
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave a truncated answer, and none over TCP");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave a truncated answer, and none over TCP");
     }
 
     @Test
     void lookup_ofAnAnswerThatDoesNotFitOverTcp_fails() {
-        server.respondWith(
-                question -> new DnsMessage(question).withAddress("10.0.0.1").truncated());
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
+        server.respondWith(question ->
+                new DnsResponseBuilder(question).withAddress("10.0.0.1").truncated());
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
     }
 
     /** What hangs is not used again, as a connection that is kept would be. */
@@ -257,7 +259,7 @@ class DnsLookupTest {
     void lookup_whenAConnectionHangs_opensAnother() throws Exception {
         AtomicInteger connections = new AtomicInteger();
         server.setScript(question -> {
-            DnsMessage message = bothKinds(question);
+            DnsResponseBuilder message = bothKinds(question);
             boolean hangs = question.overTcp() && connections.getAndIncrement() == 0;
             return hangs ? List.of() : List.of((question.overTcp() ? message : message.truncated()).toBytes());
         });
@@ -269,17 +271,17 @@ class DnsLookupTest {
     @Test
     void lookup_whenTheQuestionComesBack_fails() {
         server.setScript(question -> {
-            byte[] message = new DnsMessage(question).truncated().toBytes();
+            byte[] message = new DnsResponseBuilder(question).truncated().toBytes();
             message[2] ^= (byte) (question.overTcp() ? 0x82 : 0);
             return List.of(message);
         });
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "sent a query instead of a response");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "sent a query instead of a response");
     }
 
     @Test
     void lookup_ofRecordsBesideAnError_fails() {
-        server.respondWith(question -> bothKinds(question).withResponseCode(DnsMessage.SERVFAIL));
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "asked for A of db.example., answered SERVFAIL");
+        server.respondWith(question -> bothKinds(question).withResponseCode(DnsResponseBuilder.SERVFAIL));
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "asked for A of db.example., answered SERVFAIL");
     }
 
     @Test
@@ -287,7 +289,7 @@ class DnsLookupTest {
         server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES)).hasSize(3);
         server.setScript(question -> List.of());
-        assertThatThrownBy(() -> lookup(server.asOnlyNameServer(), "db.example", ADDRESSES, Duration.ofMillis(100)))
+        assertThatThrownBy(() -> lookup(server.toResolverConfig(), "db.example", ADDRESSES, Duration.ofMillis(100)))
                 .isInstanceOf(FetchException.class)
                 .hasMessage("no complete answer within 100 ms from name server 127.0.0.1:"
                         + server.address().getPort());
@@ -297,7 +299,7 @@ class DnsLookupTest {
 
     @Test
     void lookup_whenNoServerGivesAnAnswer_saysWhich() {
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
         assertThat(server.receivedQueries()).hasSize(DnsLookup.ROUNDS);
     }
 
@@ -318,10 +320,10 @@ class DnsLookupTest {
     @Test
     void lookup_whenSomethingElseIsAnswered_fails() {
         server.respondWith(question -> {
-            DnsQuestion other = new DnsQuestion(question.id(), "x.example", DnsMessage.A, false);
-            return new DnsMessage(other).withAddress("10.9.9.9");
+            DnsQuestion other = new DnsQuestion(question.id(), "x.example", DnsResponseBuilder.A, false);
+            return new DnsResponseBuilder(other).withAddress("10.9.9.9");
         });
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "answered another question");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "answered another question");
     }
 
     @Test
@@ -329,15 +331,15 @@ class DnsLookupTest {
         List<byte[]> contents =
                 List.of(new byte[0], new byte[3], new byte[5], new byte[4], new byte[] {(byte) 224, 0, 0, 1});
         for (byte[] content : contents) {
-            server.respondWith(question -> new DnsMessage(question)
+            server.respondWith(question -> new DnsResponseBuilder(question)
                     .withAddress("10.0.0.1")
-                    .withRecord(question.name(), DnsMessage.A, content));
-            assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "");
+                    .withRecord(question.name(), DnsResponseBuilder.A, content));
+            assertFails(server.toResolverConfig(), "db.example", ONLY_A, "");
         }
         for (byte[] content : List.of(new byte[0], new byte[5], new byte[] {0, 0, 0, 0, 1, 1, 63, 65})) {
-            server.respondWith(
-                    question -> new DnsMessage(question).withRecord(question.name(), DnsMessage.SRV, content));
-            assertFails(server.asOnlyNameServer(), "db.example", SERVICES, "");
+            server.respondWith(question ->
+                    new DnsResponseBuilder(question).withRecord(question.name(), DnsResponseBuilder.SRV, content));
+            assertFails(server.toResolverConfig(), "db.example", SERVICES, "");
         }
     }
 
@@ -348,22 +350,23 @@ class DnsLookupTest {
             byte[] whole = bothKinds(question).toBytes();
             return List.of(Arrays.copyOf(whole, whole.length - 20));
         });
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave an answer that cannot be read: ");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave an answer that cannot be read: ");
     }
 
     /** A chain of aliases in a circle, and one that is too long. */
     @Test
     void lookup_ofEndlessAliases_fails() {
-        server.respondWith(question ->
-                new DnsMessage(question).withCname("db.example", "b.example").withCname("b.example", "db.example"));
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave more than 16 aliases");
+        server.respondWith(question -> new DnsResponseBuilder(question)
+                .withCname("db.example", "b.example")
+                .withCname("b.example", "db.example"));
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave more than 16 aliases");
         server.respondWith(question -> {
-            DnsMessage message = new DnsMessage(question).withAddress("n30.example", "10.0.0.1");
+            DnsResponseBuilder message = new DnsResponseBuilder(question).withAddress("n30.example", "10.0.0.1");
             for (int i = 29; i >= 0; i--) {
                 message.withCname("n" + i + ".example", "n" + (i + 1) + ".example");
             }
             return message.withCname("db.example", "n0.example");
         });
-        assertFails(server.asOnlyNameServer(), "db.example", ONLY_A, "gave more than 16 aliases");
+        assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave more than 16 aliases");
     }
 }

@@ -46,22 +46,22 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
+    protected FakeDiscoveryBackend backend() {
         String account = "stats:" + SECRET;
         String encoded = Base64.getEncoder().encodeToString(account.getBytes(StandardCharsets.UTF_8));
         FakeHaProxy proxy = new FakeHaProxy(vertx);
         proxy.requireAuthorization("Basic " + encoded);
         URI address = URI.create(proxy.address().toString().replace("//", "//" + account + "@"));
-        return new Backend() {
+        return new FakeDiscoveryBackend() {
             @Override
             public HostDiscoverySource newDiscovery() {
-                return of(StatsPages.POOL, address);
+                return of(HaProxyStatsPages.POOL, address);
             }
 
             @Override
             public void setHosts(List<InstanceKey> hosts) {
                 pass(ProxyResponseCache.REUSE_PERIOD);
-                proxy.setPage(StatsPages.pageWithHosts(hosts));
+                proxy.setPage(HaProxyStatsPages.pageWithHosts(hosts));
             }
 
             @Override
@@ -91,7 +91,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     private HostDiscoverySource union() {
-        return of(StatsPages.POOL, first.address(), second.address());
+        return of(HaProxyStatsPages.POOL, first.address(), second.address());
     }
 
     private void pass(Duration time) {
@@ -112,8 +112,8 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     @Test
     void fetch_fromSeveralAddresses_isTheirUnion() {
-        first.setPage(StatsPages.pageWithHosts(List.of(ONE, TWO)));
-        second.setPage(StatsPages.pageWithHosts(List.of(TWO, THREE)));
+        first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE, TWO)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO, THREE)));
         assertThat(fetch(union())).containsExactlyInAnyOrder(ONE, TWO, THREE);
     }
 
@@ -121,9 +121,9 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Test
     void fetch_whenOneAddressIsDead_givesTheHostsOfTheOthers() {
         first.close();
-        second.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         assertThat(fetch(union())).containsExactly(ONE);
-        assertThat(fetch(of(StatsPages.POOL, second.address(), first.address())))
+        assertThat(fetch(of(HaProxyStatsPages.POOL, second.address(), first.address())))
                 .containsExactly(ONE);
     }
 
@@ -131,20 +131,21 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Test
     void fetch_whenOnePageIsCutShort_givesTheHostsOfTheOthers() {
         first.setPage("# pxname,svname,qcur,status\nmain_ro,127.0.0.1,0,UP\nmain_ro,127.0");
-        second.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         assertThat(fetch(union())).containsExactly(ONE);
-        assertThatThrownBy(() -> fetch(of(StatsPages.POOL, first.address()))).hasMessageContaining("cut short");
+        assertThatThrownBy(() -> fetch(of(HaProxyStatsPages.POOL, first.address())))
+                .hasMessageContaining("cut short");
     }
 
     /** D33: a page that never ended kept every other HAProxy from being read. */
     @Test
     void fetch_whenAnAddressStalls_delaysNobodyElse() {
         first.startHanging();
-        second.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         var stalled = IntStream.range(0, 50)
-                .mapToObj(i -> fetchAsync(of(StatsPages.POOL, first.address()), LONG))
+                .mapToObj(i -> fetchAsync(of(HaProxyStatsPages.POOL, first.address()), LONG))
                 .toList();
-        assertThat(fetch(of(StatsPages.POOL, second.address()))).containsExactly(ONE);
+        assertThat(fetch(of(HaProxyStatsPages.POOL, second.address()))).containsExactly(ONE);
         assertThat(stalled).noneMatch(CompletableFuture::isDone);
         assertThat(first.requestCount()).isOne();
     }
@@ -162,8 +163,8 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Test
     void fetch_whenAnAddressFailsThatGaveHosts_warnsAndDoubtsThem() {
         HostDiscoverySource source = union();
-        first.setPage(StatsPages.pageWithHosts(List.of(ONE)));
-        second.setPage(StatsPages.pageWithHosts(List.of(TWO)));
+        first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
         assertThat(answer(source)).isEqualTo(list(Duration.ZERO, null, ONE, TWO));
         first.setStatus(503);
         pass(Duration.ofSeconds(30));
@@ -179,7 +180,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Test
     void fetch_whenAnAddressIsLate_goesOnWithoutIt() {
         first.startHanging();
-        second.setPage(StatsPages.pageWithHosts(List.of(TWO)));
+        second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
         DiscoveredHosts alone = fetchAsync(union(), Duration.ofMillis(2_500)).join();
         assertThat(alone.hosts()).containsExactly(TWO);
         assertThat(alone.warning()).contains(first.address() + ": no complete answer within 1000 ms");
@@ -197,9 +198,9 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     @Test
     void fetch_byManyStores_isOneRequestAndOneReading() {
-        first.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+        first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         List<HostDiscoverySource> stores = IntStream.range(0, 300)
-                .mapToObj(i -> of(i < 299 ? StatsPages.POOL : "missing", first.address()))
+                .mapToObj(i -> of(i < 299 ? HaProxyStatsPages.POOL : "missing", first.address()))
                 .toList();
         List<CompletableFuture<DiscoveredHosts>> answers =
                 stores.stream().map(store -> fetchAsync(store, LONG)).toList();
@@ -211,11 +212,11 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     @Test
     void fetch_ofAPageThatAnotherStoreHasJustSeen_sharesItForASecond() {
-        first.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+        first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         List<HostDiscoverySource> stores = new ArrayList<>();
-        IntStream.range(0, 3).forEach(i -> stores.add(of(StatsPages.POOL, first.address())));
+        IntStream.range(0, 3).forEach(i -> stores.add(of(HaProxyStatsPages.POOL, first.address())));
         assertThat(fetch(stores.get(0))).containsExactly(ONE);
-        first.setPage(StatsPages.pageWithHosts(List.of(TWO)));
+        first.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
         pass(Duration.ofMillis(900));
         assertThat(answer(stores.get(1))).isEqualTo(list(Duration.ofMillis(900), null, ONE));
         pass(Duration.ofMillis(100));
@@ -227,26 +228,27 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Test
     void fetch_whenThePageIsTooLarge_fails() {
         first.setPage("# pxname,svname,status\n" + "x".repeat(HaProxyStatsFetcher.MAX_BYTES));
-        assertThatThrownBy(() -> fetch(of(StatsPages.POOL, first.address())))
+        assertThatThrownBy(() -> fetch(of(HaProxyStatsPages.POOL, first.address())))
                 .hasMessageContaining("larger than 8388608 bytes");
     }
 
     @Test
     void fetch_whenTheAccountIsRefused_saysSo() {
         first.requireAuthorization("Basic x");
-        assertThatThrownBy(() -> fetch(of(StatsPages.POOL, first.address()))).hasMessageContaining("HTTP status 401");
+        assertThatThrownBy(() -> fetch(of(HaProxyStatsPages.POOL, first.address())))
+                .hasMessageContaining("HTTP status 401");
     }
 
     @Test
     void fetch_whenPagesFailAndHeal_saysItOnceForAllStores() {
         try (CapturedLog log = new CapturedLog(ProxyResponseCache.class)) {
             List<HostDiscoverySource> stores = List.of(union(), union());
-            second.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+            second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
             first.setStatus(500);
             stores.forEach(HaProxyDiscoveryTest::fetch);
             pass(ProxyResponseCache.REUSE_PERIOD);
             stores.forEach(HaProxyDiscoveryTest::fetch);
-            first.setPage(StatsPages.pageWithHosts(List.of(ONE)));
+            first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
             pass(ProxyResponseCache.REUSE_PERIOD);
             stores.forEach(HaProxyDiscoveryTest::fetch);
             // Other tests may run meanwhile.

@@ -32,9 +32,9 @@ class HaProxyInventoryFuzzTest {
             HostDiscoverySource bad = source(sources, hostile.address());
             HostDiscoverySource fine = source(sources, good.address());
             HostDiscoverySource both = source(sources, hostile.address(), good.address());
-            good.setPage(StatsPages.pageWithHosts(HOSTS));
+            good.setPage(HaProxyStatsPages.pageWithHosts(HOSTS));
             for (int seed = 0; seed < BODIES; seed++) {
-                byte[] body = StatsPages.recordedPage();
+                byte[] body = HaProxyStatsPages.recordedPage();
                 Random random = new Random(seed);
                 hostile.setPage(Buffer.buffer(body)
                         .setByte(random.nextInt(200), (byte) random.nextInt(256))
@@ -52,6 +52,6 @@ class HaProxyInventoryFuzzTest {
     }
 
     private static HostDiscoverySource source(HostDiscoveryFactory sources, URI... addresses) {
-        return sources.create(new HostDiscoverySettings.HaProxy(List.of(addresses), StatsPages.POOL, 3306));
+        return sources.create(new HostDiscoverySettings.HaProxy(List.of(addresses), HaProxyStatsPages.POOL, 3306));
     }
 }

@@ -45,7 +45,7 @@ class HaProxyStatsPageTest {
 
     @Test
     void hosts_ofARecordedPage_areTheServersInService() throws FetchException {
-        DiscoveredHosts readers = StatsPages.recordedPage("main_ro");
+        DiscoveredHosts readers = HaProxyStatsPages.recordedPage("main_ro");
         assertThat(texts(readers.hosts()))
                 .containsExactly(
                         "db1.example:3306",
@@ -56,19 +56,19 @@ class HaProxyStatsPageTest {
         assertThat(texts(readers.removed()))
                 .containsExactly("db4.example:3306", "db5.example:3306", "db8.example:3306");
         // Its rows of frontends and of their sockets are no servers.
-        assertThat(texts(StatsPages.recordedPage("fronted").hosts())).containsExactly("db1.example:3306");
-        assertThat(StatsPages.recordedPage("empty").hosts()).isEmpty();
+        assertThat(texts(HaProxyStatsPages.recordedPage("fronted").hosts())).containsExactly("db1.example:3306");
+        assertThat(HaProxyStatsPages.recordedPage("empty").hosts()).isEmpty();
         // Just after a reload all servers are up by assumption.
-        assertThat(StatsPages.recordedPage("reloading").hosts()).hasSize(2);
+        assertThat(HaProxyStatsPages.recordedPage("reloading").hosts()).hasSize(2);
     }
 
     /** F7: "cut short" was said of a frontend. */
     @Test
     void hosts_ofAPoolThatIsNone_areRefusedWithThoseThatAre() {
-        assertThatThrownBy(() -> StatsPages.recordedPage("mysql_in"))
+        assertThatThrownBy(() -> HaProxyStatsPages.recordedPage("mysql_in"))
                 .hasMessage(
                         "pool mysql_in is a frontend; pools on the page: main_ro, reloading, main_rw, empty, fronted");
-        assertThatThrownBy(() -> StatsPages.recordedPage("main_r"))
+        assertThatThrownBy(() -> HaProxyStatsPages.recordedPage("main_r"))
                 .hasMessage("no pool main_r; pools on the page: main_ro, reloading, main_rw, empty, fronted");
         assertRefused(
                 HEADER + "a,x,0,UP\nb,x,0,UP\nc,x,0,UP\nd,x,0,UP\ne,x,0,UP\nf,x,0,UP\n",
@@ -244,8 +244,8 @@ class HaProxyStatsPageTest {
     /** Wherever a real page is cut, a pool is as it was or refused: no host vanishes silently. */
     @Test
     void hosts_whereverAPageIsCut_areAllOrRefused() throws FetchException {
-        byte[] page = StatsPages.recordedPage();
-        DiscoveredHosts whole = StatsPages.recordedPage("main_ro");
+        byte[] page = HaProxyStatsPages.recordedPage();
+        DiscoveredHosts whole = HaProxyStatsPages.recordedPage("main_ro");
         List<Integer> taken = new ArrayList<>();
         for (int length = 0; length < page.length; length++) {
             try {

@@ -26,13 +26,13 @@ public abstract class HostDiscoverySourceContract {
 
     private final InstanceKey one = new InstanceKey("db1.example", 3306);
     private final InstanceKey two = new InstanceKey("db2.example", 3306);
-    private Backend backend;
+    private FakeDiscoveryBackend backend;
 
     /**
      * The service that host discovery queries, such as a fake HAProxy, under the control of the test. Any configured
      * account has the password {@link #SECRET}.
      */
-    protected interface Backend extends AutoCloseable {
+    protected interface FakeDiscoveryBackend extends AutoCloseable {
         /** Creates a host discovery that queries this backend. */
         HostDiscoverySource newDiscovery();
 
@@ -52,7 +52,7 @@ public abstract class HostDiscoverySourceContract {
         void close();
     }
 
-    protected abstract Backend backend();
+    protected abstract FakeDiscoveryBackend backend();
 
     @BeforeEach
     void open() {
@@ -81,13 +81,13 @@ public abstract class HostDiscoverySourceContract {
         return source.fetchHosts(PATIENCE).hosts();
     }
 
-    protected static void assertFails(HostDiscoverySource source, String message) {
+    protected static void assertFetchFails(HostDiscoverySource source, String message) {
         assertThatThrownBy(() -> fetchHosts(source))
                 .isInstanceOf(FetchException.class)
                 .hasMessageContaining(message);
     }
 
-    private static void assertFails(HostDiscoverySource source) {
+    private static void assertFetchFails(HostDiscoverySource source) {
         assertThatThrownBy(() -> fetchAsync(source, DEADLINE).get())
                 .cause()
                 .isInstanceOf(FetchException.class)
@@ -109,7 +109,7 @@ public abstract class HostDiscoverySourceContract {
     void fetch_whenTheBackendFails_failsAndGivesHostsOnceItIsHealed() throws Exception {
         HostDiscoverySource source = backend.newDiscovery();
         backend.startFailing();
-        assertFails(source);
+        assertFetchFails(source);
         backend.setHosts(List.of(one));
         assertThat(fetchHosts(source)).containsExactly(one);
     }
@@ -118,7 +118,7 @@ public abstract class HostDiscoverySourceContract {
     void fetch_whenTheBackendHangs_failsByItselfAndGivesHostsOnceItIsHealed() throws Exception {
         HostDiscoverySource source = backend.newDiscovery();
         backend.startHanging();
-        assertFails(source);
+        assertFetchFails(source);
         backend.setHosts(List.of(one));
         assertThat(fetchHosts(source)).containsExactly(one);
     }
@@ -127,7 +127,7 @@ public abstract class HostDiscoverySourceContract {
     void fetch_whenNobodyIsThere_fails() {
         HostDiscoverySource source = backend.newDiscovery();
         backend.becomeUnreachable();
-        assertFails(source);
+        assertFetchFails(source);
     }
 
     @Test

@@ -38,7 +38,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     private final Member first = new Member();
 
     /** A member's REST API, which answers as its handler says. */
-    private final class Member implements Backend {
+    private final class Member implements FakeDiscoveryBackend {
         final List<String> asked = new CopyOnWriteArrayList<>();
         volatile Handler<HttpServerRequest> handler =
                 request -> request.response().setStatusCode(503).end();
@@ -93,7 +93,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
+    protected FakeDiscoveryBackend backend() {
         return first;
     }
 

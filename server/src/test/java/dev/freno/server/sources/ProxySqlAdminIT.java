@@ -48,7 +48,8 @@ class ProxySqlAdminIT {
     private CompletableFuture<DiscoveredHosts> fetch(int hostgroup, ScriptedMySqlServer... servers) {
         InstanceKey[] keys =
                 List.of(servers).stream().map(ScriptedMySqlServer::key).toArray(InstanceKey[]::new);
-        return HostDiscoverySourceContract.fetchAsync(sources.create(ProxySqlTable.settings(hostgroup, keys)), LONG);
+        return HostDiscoverySourceContract.fetchAsync(
+                sources.create(FakeProxySqlPoolTable.discoverySettings(hostgroup, keys)), LONG);
     }
 
     @ParameterizedTest

@@ -34,8 +34,8 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     private final MovableMoments moments = new MovableMoments();
     private final Vertx vertx = Vertx.vertx();
     private final HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments);
-    private final ProxySqlTable table =
-            new ProxySqlTable(SharedTestCluster.cluster().primary());
+    private final FakeProxySqlPoolTable table =
+            new FakeProxySqlPoolTable(SharedTestCluster.cluster().primary());
     private final FaultProxy relay = FaultProxy.startForPort(table.port());
 
     @BeforeAll
@@ -56,25 +56,25 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
-        return new Backend() {
+    protected FakeDiscoveryBackend backend() {
+        return new FakeDiscoveryBackend() {
             @Override
             public HostDiscoverySource newDiscovery() {
-                return sources.create(ProxySqlTable.settings(HOSTGROUP, key(relay)));
+                return sources.create(FakeProxySqlPoolTable.discoverySettings(HOSTGROUP, key(relay)));
             }
 
             @Override
             public void setHosts(List<InstanceKey> hosts) {
                 forget();
                 relay.clearFaults();
-                table.clear();
-                hosts.forEach(host -> table.add(HOSTGROUP, host, "ONLINE"));
+                table.deleteAllRows();
+                hosts.forEach(host -> table.addServer(HOSTGROUP, host, "ONLINE"));
             }
 
             @Override
             public void startFailing() {
                 forget();
-                table.drop();
+                table.dropTable();
             }
 
             @Override
@@ -99,7 +99,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     private HostDiscoverySource source(int hostgroup, InstanceKey... addresses) {
-        return sources.create(ProxySqlTable.settings(hostgroup, addresses));
+        return sources.create(FakeProxySqlPoolTable.discoverySettings(hostgroup, addresses));
     }
 
     private static void assertFails(HostDiscoverySource source, Duration deadline, String... words) {
@@ -116,8 +116,8 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         List<HostDiscoverySource> many = IntStream.rangeClosed(1, 100)
                 .mapToObj(hostgroup -> source(hostgroup, key(relay)))
                 .toList();
-        table.add(1, HOST, "ONLINE");
-        table.add(100, OTHER, "ONLINE");
+        table.addServer(1, HOST, "ONLINE");
+        table.addServer(100, OTHER, "ONLINE");
         List<CompletableFuture<DiscoveredHosts>> fetches =
                 many.stream().map(source -> fetchAsync(source, LONG)).toList();
         for (CompletableFuture<DiscoveredHosts> fetch : fetches) {
@@ -131,7 +131,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     /** After a reload with another password or address, the connection with the one before stayed open. */
     @Test
     void fetch_whenItIsOver_leavesNoConnection() throws Exception {
-        table.add(HOSTGROUP, HOST, "ONLINE");
+        table.addServer(HOSTGROUP, HOST, "ONLINE");
         assertThat(fetchHosts(source(HOSTGROUP, key(relay)))).containsExactly(HOST);
         eventually("no connection", () -> table.connectionCount() == 0);
     }
@@ -141,11 +141,11 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     void fetch_whenAServerIsShunnedInOneHostgroup_hasItInTheOther() throws Exception {
         HostDiscoverySource writers = source(1, key(relay));
         HostDiscoverySource readers = source(2, key(relay));
-        table.add(1, HOST, "SHUNNED");
-        table.add(2, HOST, "ONLINE");
+        table.addServer(1, HOST, "SHUNNED");
+        table.addServer(2, HOST, "ONLINE");
         assertThat(fetchHosts(writers)).isEmpty();
         assertThat(fetchHosts(readers)).containsExactly(HOST);
-        table.update(1, "ONLINE");
+        table.setHostgroupStatus(1, "ONLINE");
         forget();
         assertThat(fetchHosts(writers)).isEmpty();
         moments.moveMonotonicClock(Duration.ofSeconds(10));
@@ -154,7 +154,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     @Test
     void fetch_whenTheFirstAddressFails_takesTheNextAndGoesBackAfterItsRest() throws Exception {
-        table.add(HOSTGROUP, HOST, "ONLINE");
+        table.addServer(HOSTGROUP, HOST, "ONLINE");
         try (FaultProxy first = FaultProxy.startForPort(table.port());
                 CapturedLog log = new CapturedLog(ProxyResponseCache.class)) {
             HostDiscoverySource source = source(HOSTGROUP, key(first), key(relay));
@@ -183,7 +183,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         InstanceKey server = new InstanceKey("127.0.0.1", table.port());
         relay.closeAndRefuseConnections();
         HostDiscoverySettings.ProxySql settings =
-                ProxySqlTable.settings(SECRET + "-not", HOSTGROUP, key(relay), server);
+                FakeProxySqlPoolTable.discoverySettings(SECRET + "-not", HOSTGROUP, key(relay), server);
         assertFails(
                 sources.create(settings),
                 LONG,
@@ -195,7 +195,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     @Test
     void fetch_whenTheServerIsSilent_failsInTimeNamingItAndHoldsNobodyElseUp() throws Exception {
-        table.add(HOSTGROUP, HOST, "ONLINE");
+        table.addServer(HOSTGROUP, HOST, "ONLINE");
         try (FaultProxy silent = FaultProxy.startForPort(table.port())) {
             silent.blockTraffic();
             HostDiscoverySource hung = source(HOSTGROUP, key(silent));
@@ -225,7 +225,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     @Test
     void fetch_whenItFailsManyTimes_leavesNoSocketsBehind() throws Exception {
-        table.drop();
+        table.dropTable();
         HostDiscoverySource source = source(HOSTGROUP, key(relay));
         for (int i = 0; i < 50; i++) {
             forget();
@@ -236,7 +236,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         assertFails(source, Duration.ofMillis(20), key(relay) + ": ");
         eventually("no sockets", () -> Sockets.tcpStatesToPort(relay.port()).isEmpty());
         relay.clearFaults();
-        table.clear();
+        table.deleteAllRows();
         forget();
         assertThat(fetchHosts(source)).isEmpty();
         eventually("no sockets", () -> Sockets.tcpStatesToPort(relay.port()).isEmpty());
@@ -254,13 +254,13 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     })
     void fetch_ofAServerInAnyState_saysWhetherItCounts(String status, String kind) throws Exception {
         HostDiscoverySource source = source(HOSTGROUP, key(relay));
-        table.add(HOSTGROUP, HOST, status);
+        table.addServer(HOSTGROUP, HOST, status);
         DiscoveredHosts list = source.fetchHosts(LONG);
         String found = (list.hosts().isEmpty() ? "" : "=")
                 + (list.unconfirmed().isEmpty() ? "" : "?")
                 + (list.removed().isEmpty() ? "" : "-");
         assertThat(found).isEqualTo(kind);
-        table.update(HOSTGROUP, "ONLINE");
+        table.setHostgroupStatus(HOSTGROUP, "ONLINE");
         forget();
         assertThat(source.fetchHosts(LONG).unconfirmed()).hasSize(kind.equals("=") ? 0 : 1);
         moments.moveMonotonicClock(Duration.ofSeconds(10));
@@ -273,21 +273,21 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
      */
     @Test
     void fetch_whenAServerWasMovedToAnotherHostgroup_isInDoubtForAsLong() throws Exception {
-        table.add(HOSTGROUP, HOST, "OFFLINE_HARD");
-        table.add(99, HOST, "ONLINE");
-        table.add(HOSTGROUP, OTHER, "OFFLINE_HARD");
+        table.addServer(HOSTGROUP, HOST, "OFFLINE_HARD");
+        table.addServer(99, HOST, "ONLINE");
+        table.addServer(HOSTGROUP, OTHER, "OFFLINE_HARD");
         HostDiscoverySource source = source(HOSTGROUP, key(relay));
         DiscoveredHosts list = source.fetchHosts(LONG);
         assertThat(list.removed()).containsExactly(OTHER);
         assertThat(list.hosts()).isEmpty();
         assertThat(list.unconfirmed()).containsExactly(entry(HOST, "moved to hostgroup 99"));
 
-        table.clear();
-        table.add(99, HOST, "ONLINE");
-        table.add(99, OTHER, "ONLINE");
+        table.deleteAllRows();
+        table.addServer(99, HOST, "ONLINE");
+        table.addServer(99, OTHER, "ONLINE");
         forget();
         assertThat(source.fetchHosts(LONG).unconfirmed()).containsKey(HOST);
-        table.clear();
+        table.deleteAllRows();
         forget();
         assertThat(source.fetchHosts(LONG).unconfirmed()).isEmpty();
     }

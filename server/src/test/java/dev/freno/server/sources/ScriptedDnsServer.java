@@ -57,11 +57,11 @@ public final class ScriptedDnsServer implements AutoCloseable {
 
         /** Encodes this query as the question section of a DNS message. */
         byte[] toQuestionSection() {
-            byte[] asked = DnsMessage.encodeName(name);
+            byte[] asked = DnsResponseBuilder.encodeName(name);
             return ByteBuffer.allocate(asked.length + 4)
                     .put(asked)
                     .putShort((short) type)
-                    .putShort((short) DnsMessage.IN)
+                    .putShort((short) DnsResponseBuilder.IN)
                     .array();
         }
     }
@@ -116,7 +116,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
     }
 
     /** Makes the server answer each later query with the one DNS message that the function returns. */
-    public void respondWith(Function<DnsQuestion, DnsMessage> answer) {
+    public void respondWith(Function<DnsQuestion, DnsResponseBuilder> answer) {
         script = question -> List.of(answer.apply(question).toBytes());
     }
 
@@ -129,7 +129,7 @@ public final class ScriptedDnsServer implements AutoCloseable {
     }
 
     /** Returns a resolver configuration that has this server as its only name server. */
-    public ResolverConfig asOnlyNameServer(String... searchDomains) {
+    public ResolverConfig toResolverConfig(String... searchDomains) {
         return new ResolverConfig(List.of(address()), List.of(searchDomains), 5);
     }
 

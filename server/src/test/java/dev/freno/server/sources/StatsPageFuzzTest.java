@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class StatsPageFuzzTest {
     private static final int BODIES = 20_000;
     private static final Set<String> POOLS = Set.of("main_ro", "reloading", "empty");
-    private static final byte[] RECORDED = StatsPages.recordedPage();
+    private static final byte[] RECORDED = HaProxyStatsPages.recordedPage();
     private static final String[] FIELDS = {
         "main_ro",
         "reloading",

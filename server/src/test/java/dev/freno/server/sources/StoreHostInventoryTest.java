@@ -331,7 +331,7 @@ class StoreHostInventoryTest {
         List<List<InstanceKey>> heardByNext = new ArrayList<>();
         inventory.addSubscriber(MAIN, host -> false, heardByNext::add);
         assertThat(heardByNext).as("before the source is asked again").containsExactly(List.of(ONE, TWO));
-        answers(20 * SECOND + StoreHostMembership.MAX_MISSING.toNanos(), ONE);
+        answers(20 * SECOND + StoreHostList.MAX_MISSING.toNanos(), ONE);
         assertThat(heardByNext.getLast()).containsExactly(ONE);
     }
 

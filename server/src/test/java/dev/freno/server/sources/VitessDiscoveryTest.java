@@ -27,7 +27,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     private final Vtctld vtctld = new Vtctld();
 
     /** Answers as its handler says. */
-    private final class Vtctld implements Backend {
+    private final class Vtctld implements FakeDiscoveryBackend {
         final List<String> asked = new CopyOnWriteArrayList<>();
         volatile Handler<HttpServerRequest> handler =
                 request -> request.response().setStatusCode(500).end();
@@ -85,7 +85,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
+    protected FakeDiscoveryBackend backend() {
         return vtctld;
     }
 
@@ -114,8 +114,8 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
         vtctld.setHosts(List.of());
         fetchHosts(vtctld.source("commerce", "-80"));
         fetchHosts(vtctld.source("commerce", ""));
-        assertFails(vtctld.source("commerce", "80-", "zone1", "zone2"), "no tablet of the cell zone1, zone2");
-        assertFails(vtctld.source("a b/c?d#e%2F", "ü&=+", "z,1", "z&2"), "no tablet of the cell z,1, z&2");
+        assertFetchFails(vtctld.source("commerce", "80-", "zone1", "zone2"), "no tablet of the cell zone1, zone2");
+        assertFetchFails(vtctld.source("a b/c?d#e%2F", "ü&=+", "z,1", "z&2"), "no tablet of the cell z,1, z&2");
         assertThat(vtctld.asked)
                 .containsExactly(
                         "/api/keyspace/commerce/tablets/-80",
@@ -137,13 +137,13 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     void fetch_whenVtctldKnowsNoSuchShard_saysWhatItSays() {
         vtctld.handler =
                 request -> request.response().setStatusCode(404).end("404 page\nnot found\n" + "x".repeat(10_000));
-        assertFails(vtctld.newDiscovery(), "vtctld answered with status 404: 404 page?not found?xxx");
+        assertFetchFails(vtctld.newDiscovery(), "vtctld answered with status 404: 404 page?not found?xxx");
     }
 
     @Test
     void fetch_whenTheAnswerIsTooLarge_fails() {
         vtctld.answers("[" + " ".repeat(VitessDiscovery.MAX_BODY_BYTES) + "]");
-        assertFails(vtctld.newDiscovery(), "larger than " + VitessDiscovery.MAX_BODY_BYTES + " bytes");
+        assertFetchFails(vtctld.newDiscovery(), "larger than " + VitessDiscovery.MAX_BODY_BYTES + " bytes");
     }
 
     @Test

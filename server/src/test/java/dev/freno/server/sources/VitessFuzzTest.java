@@ -109,8 +109,8 @@ class VitessFuzzTest {
     private static byte[] generated(RandomGenerator random) {
         return IntStream.range(0, random.nextInt(6))
                 .mapToObj(tablet -> IntStream.range(0, random.nextInt(8))
-                        .mapToObj(entry ->
-                                "\"" + InputFuzzer.oneOf(KEYS, random) + "\":" + InputFuzzer.oneOf(VALUES, random))
+                        .mapToObj(entry -> "\"" + InputFuzzer.pickRandom(KEYS, random) + "\":"
+                                + InputFuzzer.pickRandom(VALUES, random))
                         .collect(Collectors.joining(",", "{", "}")))
                 .collect(Collectors.joining(",", "[", "]"))
                 .getBytes(StandardCharsets.UTF_8);
@@ -119,16 +119,16 @@ class VitessFuzzTest {
     /** The same tablets as bytes of gRPC. */
     @Test
     void read_ofAnyBytes_isHostsOrAFailure() {
-        byte[] whole = GrpcVtctld.encodeTabletsResponse(
-                GrpcVtctld.encodeTablet("zone1", "-80", 2, "db1", 3306),
-                GrpcVtctld.encodeTablet("zone2", "80-", 1, "db2", 3307));
+        byte[] whole = FakeVtctld.encodeTabletsResponse(
+                FakeVtctld.encodeTablet("zone1", "-80", 2, "db1", 3306),
+                FakeVtctld.encodeTablet("zone2", "80-", 1, "db2", 3307));
         InputFuzzer mutations = new InputFuzzer(
                 List.of(whole),
                 List.of(new byte[] {-1, -1, -1, -1, 15}, new byte[] {10}, new byte[] {8, 2}, new byte[] {104}));
         InputFuzzer.runWithSeeds(20_000, random -> {
             VitessTabletCollector tablets = new VitessTabletCollector("", List.of());
             try {
-                VtctldGrpcClient.readTablets(UnknownFieldSet.parseFrom(mutations.nextVariant(random)), tablets);
+                VtctldGrpcClient.readTablets(UnknownFieldSet.parseFrom(mutations.nextMutatedInput(random)), tablets);
                 assertThat(tablets.toDiscoveredHosts().hosts()).doesNotContainNull();
             } catch (FetchException | InvalidProtocolBufferException refused) {
                 assertThat(refused).message().isNotBlank();
@@ -148,7 +148,7 @@ class VitessFuzzTest {
     @Test
     void replicas_ofAnyBody_areHostsOrAFailure() throws Exception {
         InputFuzzer mutations = mutations();
-        InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(mutations.nextVariant(random)));
+        InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(mutations.nextMutatedInput(random)));
         InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(generated(random)));
     }
 
@@ -180,7 +180,7 @@ class VitessFuzzTest {
         Vertx vertx = Vertx.vertx();
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(request -> request.response()
-                        .end(Buffer.buffer(mutations.nextVariant(new SplittableRandom(sent.incrementAndGet())))));
+                        .end(Buffer.buffer(mutations.nextMutatedInput(new SplittableRandom(sent.incrementAndGet())))));
         int port = server.listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()

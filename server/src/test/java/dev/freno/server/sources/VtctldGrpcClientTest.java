@@ -1,8 +1,8 @@
 package dev.freno.server.sources;
 
-import static dev.freno.server.sources.GrpcVtctld.encodeMessage;
-import static dev.freno.server.sources.GrpcVtctld.encodeTablet;
-import static dev.freno.server.sources.GrpcVtctld.encodeTabletsResponse;
+import static dev.freno.server.sources.FakeVtctld.encodeMessage;
+import static dev.freno.server.sources.FakeVtctld.encodeTablet;
+import static dev.freno.server.sources.FakeVtctld.encodeTabletsResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,8 +34,8 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     }
 
     /** A vtctld as a test commands it. */
-    private static final class Vtctld implements Backend {
-        final GrpcVtctld server = new GrpcVtctld();
+    private static final class Vtctld implements FakeDiscoveryBackend {
+        final FakeVtctld server = new FakeVtctld();
 
         HostDiscoverySource source(String shard, String... cells) {
             return new VitessDiscovery(
@@ -86,7 +86,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     }
 
     @Override
-    protected Backend backend() {
+    protected FakeDiscoveryBackend backend() {
         return vtctld;
     }
 

@@ -10,7 +10,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -39,7 +39,7 @@ class ExplainedTest {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main1"),
                 List.of(new MetricSpec("lag", 1, 1_000_000_000L), new MetricSpec("threads", 2, 1_000_000_000L)),
-                IgnoreRules.NONE));
+                HostIgnoreRules.NONE));
         if (random.nextInt(8) > 0) {
             store.setHosts(random.nextInt(8) > 0 ? List.of(HOST) : List.of(), now);
             for (int metric = 0; metric < 2; metric++) {
@@ -68,7 +68,7 @@ class ExplainedTest {
                         random.nextBoolean() ? null : "main1",
                         random.nextInt(3) / 2.0,
                         new Expiry(now.epochMillis() + random.nextInt(-100, 1_000)),
-                        RuleOrigin.ofTime(0)));
+                        RuleOrigin.ofTimestampOnly(0)));
             }
         }
         return Rules.of(rules);

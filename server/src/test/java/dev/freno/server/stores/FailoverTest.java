@@ -20,7 +20,7 @@ import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.postgresql.WalPosition;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
@@ -447,7 +447,7 @@ class FailoverTest extends ThreeServerFixture {
                 .addUnlistedServer(primary)
                 .addUnlistedServer(new ScriptedServer(7))
                 .advanceTime(MOMENT);
-        store.store.setDiscoveryDown(true);
+        store.store.setHostDiscoveryFailing(true);
         one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, foreign);
         store.advanceTime(Duration.ofSeconds(20));
@@ -455,7 +455,7 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail()).contains("another database");
         assertThat(foreign.countRequests("connect")).isLessThan(10);
 
-        store.store.setDiscoveryDown(false);
+        store.store.setHostDiscoveryFailing(false);
         store.advanceTime(MOMENT);
         assertThat(store.allowsWrites()).as("it belongs to the store").isTrue();
     }
@@ -471,7 +471,7 @@ class FailoverTest extends ThreeServerFixture {
                     .addUnlistedServer(primary)
                     .addUnlistedServer(new ScriptedServer(7))
                     .advanceTime(MOMENT);
-            store.store.setDiscoveryDown(true);
+            store.store.setHostDiscoveryFailing(true);
             one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
             store.servers.put(one.address, foreign);
             store.advanceTime(known);
@@ -486,7 +486,7 @@ class FailoverTest extends ThreeServerFixture {
                     .advanceTime(Duration.ofSeconds(20));
             assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                     .contains("another database");
-            store.store.setDiscoveryDown(false);
+            store.store.setHostDiscoveryFailing(false);
             store.advanceTime(MOMENT);
             assertThat(store.allowsWrites()).isTrue();
             one.breaks = null;
@@ -499,7 +499,7 @@ class FailoverTest extends ThreeServerFixture {
         ScriptedServer rebuilt = new ScriptedServer(2).replicatingFrom(primary);
         rebuilt.id = "rebuilt";
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
-        store.store.setDiscoveryDown(true);
+        store.store.setHostDiscoveryFailing(true);
         one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, rebuilt);
         store.advanceTime(Duration.ofSeconds(5));
@@ -601,7 +601,7 @@ class FailoverTest extends ThreeServerFixture {
         store.listHosts(two);
         pointServiceAddressTo(primary);
         store.advanceTime(Duration.ofSeconds(3));
-        store.store.setDiscoveryDown(true);
+        store.store.setHostDiscoveryFailing(true);
         one.replicatingFrom();
         pointServiceAddressTo(one);
         store.advanceTime(Duration.ofSeconds(5));
@@ -701,12 +701,13 @@ class FailoverTest extends ThreeServerFixture {
         InstanceKey slot = new InstanceKey("slot.s", InstanceKey.NO_PORT);
         primary.term = new Timeline(true, 1, "a");
         one.replicatingFrom().term = new Timeline(true, 1, "b");
-        one.followers = Map.of(slot, new ConsumerReading(new Value(0.1, store.now), false));
-        store.world = () -> primary.followers = Map.of(slot, new ConsumerReading(new Value(1.19, store.now), false));
+        one.followers = Map.of(slot, new StandbyOrSlotReading(new Value(0.1, store.now), false));
+        store.world =
+                () -> primary.followers = Map.of(slot, new StandbyOrSlotReading(new Value(1.19, store.now), false));
         store.listHosts(primary, one).advanceTime(Duration.ofSeconds(1));
         assertRefusesFor(Duration.ofSeconds(5));
-        store.world = () ->
-                primary.followers = one.followers = Map.of(slot, new ConsumerReading(new Value(0.1, store.now), false));
+        store.world = () -> primary.followers =
+                one.followers = Map.of(slot, new StandbyOrSlotReading(new Value(0.1, store.now), false));
         store.advanceTime(Duration.ofSeconds(2));
         assertThat(store.allowsWrites()).isTrue();
     }
@@ -724,8 +725,9 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.live.hostReadings(0))
                 .extracting(HostReading::status)
                 .containsExactly(HostStatus.PRIMARY, HostStatus.COUNTED, HostStatus.PRIMARY);
-        assertThat(store.live.hostReadings(0).getLast().reading()).asString().contains("the lag between them"
-                + " is not measured");
+        assertThat(store.live.hostReadings(0).getLast().reading())
+                .asString()
+                .contains("the lag between them" + " is not measured");
     }
 
     /** The defect: after an upgrade of the primary, freno said of an old standby only that it follows no server. */

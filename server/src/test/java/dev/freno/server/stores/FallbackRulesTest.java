@@ -13,7 +13,7 @@ import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -38,7 +38,7 @@ class FallbackRulesTest {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "orders"),
                 List.of(new MetricSpec("default", 5, 100_000_000_000L)),
-                IgnoreRules.NONE,
+                HostIgnoreRules.NONE,
                 0,
                 new StoreSpec.CheckPolicy(List.of(), null, true)));
         store.setHosts(List.of(HOST), NOW);
@@ -51,7 +51,7 @@ class FallbackRulesTest {
 
     private static CheckReason check(String app, String store, double lag, Rule... rules) {
         Checker checker = checker(lag, rules);
-        CheckRequest check = checker.resolveFallbackStore(CheckRequest.writeCheck(app, "mysql", store));
+        CheckRequest check = checker.resolveFallbackStore(CheckRequest.forWriteCheck(app, "mysql", store));
         CheckVerdict verdict = checker.check(check);
         assertThat(checker.explain(check, store(checker, check).state(), Map.of(), NOW)
                         .verdict())
@@ -64,7 +64,7 @@ class FallbackRulesTest {
     }
 
     private static Throttle throttle(String app, String store, double ratio) {
-        return new Throttle(app, store, ratio, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new Throttle(app, store, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
     /** Rules for a name that the fallback answers for were kept and listed, but held no app. */
@@ -74,16 +74,21 @@ class FallbackRulesTest {
                 .isEqualTo(CheckReason.APP_DENIED);
         assertThat(check("job", "orders-0017", 0, throttle("all", "orders-0017", 1)))
                 .isEqualTo(CheckReason.APP_DENIED);
-        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders-0017", SOON, RuleOrigin.ofTime(0))))
+        assertThat(check(
+                        "job",
+                        "orders-0017",
+                        60,
+                        new Exemption("job", "orders-0017", SOON, RuleOrigin.ofTimestampOnly(0))))
                 .isEqualTo(CheckReason.EXEMPT);
-        Throttle ofAlert = new Throttle("job", "orders-0017", new Alert("a1", 1), 1, SOON, RuleOrigin.ofTime(0));
+        Throttle ofAlert =
+                new Throttle("job", "orders-0017", new Alert("a1", 1), 1, SOON, RuleOrigin.ofTimestampOnly(0));
         assertThat(check("job", "orders-0017", 0, ofAlert)).isEqualTo(CheckReason.APP_DENIED);
     }
 
     @Test
     void check_whenARuleIsForTheFallbackItself_appliesItToEachNameThatItAnswersFor() {
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders", 1))).isEqualTo(CheckReason.APP_DENIED);
-        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders", SOON, RuleOrigin.ofTime(0))))
+        assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders", SOON, RuleOrigin.ofTimestampOnly(0))))
                 .isEqualTo(CheckReason.EXEMPT);
     }
 

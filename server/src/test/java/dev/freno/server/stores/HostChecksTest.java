@@ -279,6 +279,6 @@ class HostChecksTest {
     @ParameterizedTest
     @CsvSource({"up, /up", "ä?b=ü#c, /%C3%A4?b=%C3%BC", "'', /"})
     void target_isSentInAsciiAndWithoutAFragment(String path, String sent) {
-        assertThat(HostHttpChecks.toRequestTarget(path)).isEqualTo(sent);
+        assertThat(HostHttpChecks.encodePathAndQuery(path)).isEqualTo(sent);
     }
 }

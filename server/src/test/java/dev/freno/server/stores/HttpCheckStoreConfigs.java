@@ -1,6 +1,6 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
@@ -18,7 +18,7 @@ final class HttpCheckStoreConfigs {
 
     static StoreConfig of(StoreConfig.@Nullable HttpCheck check) {
         StoreSpec spec = new StoreSpec(
-                new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE);
+                new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1)), HostIgnoreRules.NONE);
         ProbeSettings settings = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(1));
         return new StoreConfig(
                 spec,

@@ -10,7 +10,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -27,7 +27,7 @@ import dev.freno.server.config.StoreConfig.HttpCheck;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.HostHttpChecks;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.topology.ReplicationRoles;
@@ -73,7 +73,7 @@ class MetricHostSelectorTest {
     private List<InstanceKey> listed = List.of(PRIMARY, REPLICA);
     private List<String> ignored = List.of();
     private List<String> skipped = List.of();
-    private IgnoreRules mayMisbehave = IgnoreRules.NONE;
+    private HostIgnoreRules mayMisbehave = HostIgnoreRules.NONE;
     private boolean hasHttpCheck = true;
 
     private final class Store {
@@ -118,7 +118,7 @@ class MetricHostSelectorTest {
 
         /** Does in each second what a running store does. */
         Store pass(int seconds) {
-            hosts.setListedHosts(listed);
+            hosts.setDiscoveredHosts(listed);
             checks.setHosts(listed);
             roles = new ReplicationRoles(
                     listed.contains(REPLICA) ? Map.of(REPLICA, Set.of(PRIMARY)) : Map.of(),
@@ -128,7 +128,7 @@ class MetricHostSelectorTest {
                     null,
                     Map.of());
             hosts.setRules(Rules.of(skipped.stream()
-                    .map(host -> new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTime(0)))
+                    .map(host -> new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                     .toList()));
             for (int i = 0; i < seconds; i++) {
                 now = new Moment(now.nanos() + SECOND, 1000);
@@ -206,7 +206,7 @@ class MetricHostSelectorTest {
     /** A primary that took over had the grace of a replica, and one that hosts may do without was left out: its load did not count. */
     @Test
     void metricOfThePrimary_isNotExcusedAsAReplicaIs() {
-        mayMisbehave = new IgnoreRules(1, 0, true);
+        mayMisbehave = new HostIgnoreRules(1, 0, true);
         assertLoadDecides();
     }
 
@@ -261,9 +261,9 @@ class MetricHostSelectorTest {
     void metricOfAnotherProgram_whoseOnlySeriesIsOfASkippedHost_stillCounts() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         Store store = new Store(0, metric);
-        Map<InstanceKey, ConsumerReading> told =
-                Map.of(SERIES, new ConsumerReading(new MetricReading.Value(0, SECOND), false));
-        store.hosts.updateConsumers(metric, told);
+        Map<InstanceKey, StandbyOrSlotReading> told =
+                Map.of(SERIES, new StandbyOrSlotReading(new MetricReading.Value(0, SECOND), false));
+        store.hosts.updateStandbysAndSlots(metric, told);
         skipped = List.of("r");
         values.put(SERIES, 0.5);
         assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
@@ -276,13 +276,13 @@ class MetricHostSelectorTest {
     void metricOfAnotherProgram_whoseHostIsSkippedOrIgnoredWithItsPort_doesNotCount() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         InstanceKey other = new InstanceKey("p", 9104);
-        ConsumerReading follower = new ConsumerReading(new MetricReading.Value(0, SECOND), false);
+        StandbyOrSlotReading follower = new StandbyOrSlotReading(new MetricReading.Value(0, SECOND), false);
         values.putAll(Map.of(SERIES, 2.0, other, 0.5));
         for (List<String> left : List.of(List.of("r:3306"), List.of("=r:3306"))) {
             skipped = left;
             ignored = left;
             Store store = new Store(0, metric);
-            store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
+            store.hosts.updateStandbysAndSlots(metric, Map.of(SERIES, follower, other, follower));
             assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.OK);
         }
 
@@ -290,7 +290,7 @@ class MetricHostSelectorTest {
         ignored = List.of();
         listed = List.of(PRIMARY, REPLICA, new InstanceKey("r", 3307));
         Store store = new Store(0, metric);
-        store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
+        store.hosts.updateStandbysAndSlots(metric, Map.of(SERIES, follower, other, follower));
         assertThat(store.pass(3).verdict().reason())
                 .as("it may be that of the other server there")
                 .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);

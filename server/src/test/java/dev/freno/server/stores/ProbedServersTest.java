@@ -19,7 +19,7 @@ import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +103,7 @@ class ProbedServersTest extends ThreeServerFixture {
         restart();
         store.listHosts(one, two)
                 .addUnlistedServer(primary)
-                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
+                .advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
         assertThat(store.live.isDormant()).isTrue();
         for (int i = 0; i < 20; i++) {
             assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
@@ -112,7 +112,7 @@ class ProbedServersTest extends ThreeServerFixture {
             }
             assertThat(store.check(null).reason()).as("wake %s", i).isEqualTo(CheckReason.OK);
             store.advanceTime(
-                    DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5).plusMillis(i * 377L));
+                    IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5).plusMillis(i * 377L));
         }
     }
 
@@ -198,7 +198,7 @@ class ProbedServersTest extends ThreeServerFixture {
         restart();
         store.listHosts(one, two)
                 .addUnlistedServer(primary)
-                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(15));
+                .advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(15));
         long before = one.requests.size();
         store.advanceTime(Duration.ofMinutes(1));
         assertThat(one.requests.size() - before).isBetween(5L, 7L);
@@ -211,7 +211,7 @@ class ProbedServersTest extends ThreeServerFixture {
         restart();
         store.listHosts(one, two)
                 .addUnlistedServer(primary)
-                .advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
+                .advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(25));
         assertThat(store.live.isDormant()).isTrue();
         for (int i = 0; i < 20; i++) {
             store.advanceTime(Duration.ofMillis(977));
@@ -375,7 +375,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     private static Rules skipping(ScriptedServer... servers) {
         return Rules.of(Stream.of(servers)
-                .map(server -> new SkippedHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .map(server -> new SkippedHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                 .toList());
     }
 }

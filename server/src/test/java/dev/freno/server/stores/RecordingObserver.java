@@ -1,11 +1,11 @@
 package dev.freno.server.stores;
 
-import dev.freno.server.stores.probe.HostCheckObserver;
+import dev.freno.server.stores.probe.HttpCheckCounters;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Remembers what it is told, as text. */
-final class RecordingObserver implements HostCheckObserver {
+final class RecordingObserver implements HttpCheckCounters {
     final List<String> recorded = new ArrayList<>();
 
     @Override

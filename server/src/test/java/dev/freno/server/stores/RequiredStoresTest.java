@@ -7,7 +7,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricReading;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -17,8 +17,8 @@ import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.OnDemandProbing;
-import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ class RequiredStoresTest {
                 new StoreSpec(
                         new StoreKey("mysql", name),
                         List.of(new MetricSpec("default", 5, 100 * SECOND)),
-                        IgnoreRules.NONE,
+                        HostIgnoreRules.NONE,
                         0,
                         policy),
                 dormancy);
@@ -64,7 +64,7 @@ class RequiredStoresTest {
     }
 
     private static CheckRequest asks(String store) {
-        return CheckRequest.writeCheck("job", "mysql", store);
+        return CheckRequest.forWriteCheck("job", "mysql", store);
     }
 
     /** {@code freno explain} said that nothing is known of a required store, only because nobody had asked about it. */
@@ -126,7 +126,7 @@ class RequiredStoresTest {
         group.leading = true;
         readAll();
         read(primary, 6);
-        primary.setRefusalPeriod(new RefusalPeriod(now.nanos(), now.nanos()));
+        primary.setWriteRefusalPeriod(new WriteRefusalPeriod(now.nanos(), now.nanos()));
         now = new Moment(now.nanos() + 7 * SECOND, 0);
         CheckVerdict refused = checker.check(asks("orders"));
         assertThat(checker.retryAfterSeconds(asks("orders"), refused, now)).isEqualTo(7);

@@ -20,8 +20,8 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
-import dev.freno.server.stores.check.DormancySettings;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
@@ -106,26 +106,26 @@ class RunningStoreTest {
     @Test
     void tick_whenRefusedForLong_countsFromTheFirstRefusal() {
         store.listHosts(server).advanceTime(SECOND);
-        assertThat(store.live.refusalDurationNanos(store.now)).isZero();
+        assertThat(store.live.writeRefusalDurationNanos(store.now)).isZero();
         server.number = 7;
         store.advanceTime(SECOND);
         hang();
         store.advanceTime(Duration.ofSeconds(30));
         assertThat(found()).isInstanceOf(MetricAggregate.Failed.class);
-        assertThat(Duration.ofNanos(store.live.refusalDurationNanos(store.now)))
+        assertThat(Duration.ofNanos(store.live.writeRefusalDurationNanos(store.now)))
                 .isBetween(Duration.ofMillis(30_400), Duration.ofSeconds(31));
         server.breaks = null;
         server.refuses = null;
         server.number = 0;
         store.advanceTime(SECOND);
-        assertThat(store.live.refusalDurationNanos(store.now)).isZero();
+        assertThat(store.live.writeRefusalDurationNanos(store.now)).isZero();
     }
 
     @Test
     void tick_whenNobodyAsks_fallsAsleepUntilTheFirstCheck() {
         store.close();
         store = setup(true);
-        store.listHosts(server).advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
+        store.listHosts(server).advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
         assertThat(store.live.isDormant()).isTrue();
         long before = server.countRequests("ask 0");
         store.advanceTime(Duration.ofSeconds(30));
@@ -146,7 +146,7 @@ class RunningStoreTest {
     void tick_whenAWakeBringsNothing_endsItAtItsLimit() {
         store.close();
         store = setup(true);
-        store.listHosts(server).advanceTime(DormancySettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
+        store.listHosts(server).advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
         ScriptedServer gone = new ScriptedServer(1) {
             @Override
             void beforeAnswer(String question) throws ServerException {
@@ -163,7 +163,7 @@ class RunningStoreTest {
                 ended[0] = ended[0] == 0 && !store.live.onDemandProbing().isProbeRoundRunning() ? store.now : ended[0];
         store.advanceTime(SECOND);
         assertThat(Duration.ofNanos(ended[0] - began))
-                .isBetween(DormancySettings.WAKE_LIMIT, DormancySettings.WAKE_LIMIT.plusMillis(5));
+                .isBetween(IdleStoreSettings.WAKE_LIMIT, IdleStoreSettings.WAKE_LIMIT.plusMillis(5));
     }
 
     /** It began with what had been read of it before it left. */
@@ -190,7 +190,7 @@ class RunningStoreTest {
         store.listHosts(server).advanceTime(SECOND);
         Expiry soon = new Expiry(store.currentMoment().epochMillis() + 1_000);
         store.store.rulesChanged(
-                Rules.of(List.of(new SkippedHost(server.address.toString(), soon, RuleOrigin.ofTime(0)))));
+                Rules.of(List.of(new SkippedHost(server.address.toString(), soon, RuleOrigin.ofTimestampOnly(0)))));
         assertThat(status()).isEqualTo(HostStatus.SKIPPED);
         store.advanceTime(Duration.ofMillis(1_300));
         assertThat(status()).isEqualTo(HostStatus.COUNTED);
@@ -209,7 +209,7 @@ class RunningStoreTest {
     }
 
     private void skip(String host) {
-        store.store.rulesChanged(Rules.of(List.of(new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTime(0)))));
+        store.store.rulesChanged(Rules.of(List.of(new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))));
     }
 
     /** What was asked when a host left may be answered later. */
@@ -254,7 +254,7 @@ class RunningStoreTest {
             assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
             store.advanceTime(Duration.ofMillis(100));
             assertThat(store.allowsWrites()).isFalse();
-            assertThat(Duration.ofNanos(store.live.refusalDurationNanos(store.now)))
+            assertThat(Duration.ofNanos(store.live.writeRefusalDurationNanos(store.now)))
                     .isBetween(Duration.ofMillis(1), Duration.ofMillis(100));
         }
     }
@@ -274,7 +274,7 @@ class RunningStoreTest {
             store.events.clear();
             store.store.leadershipChanged(true);
             store.advanceTime(Duration.ofMillis(100));
-            assertThat(store.live.refusalDurationNanos(store.now)).isZero();
+            assertThat(store.live.writeRefusalDurationNanos(store.now)).isZero();
             store.advanceTime(SECOND);
             assertThat(store.events).as("offset %s", offset).isEmpty();
         }
@@ -397,6 +397,6 @@ class RunningStoreTest {
         report = store.store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
         assertThat(report.failureStartNanos(report.state().spec().metrics().getFirst(), server.address))
                 .isNull();
-        assertThat(report.refusal()).isEqualTo(RefusalPeriod.NONE);
+        assertThat(report.refusal()).isEqualTo(WriteRefusalPeriod.NONE);
     }
 }

@@ -6,7 +6,7 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.reading.MetricReading;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -23,7 +23,7 @@ import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostDiscoveryFactory;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ProbeObserver;
@@ -70,16 +70,16 @@ class RunningStoresTest {
     private final ProbeThreads threads = new ProbeThreads(MOMENTS);
     private final HostInventory inventory = new HostInventory(events::add, MOMENTS, new SplittableRandom(1));
     private final ScheduledExecutorService time = RunningStores.newTimerThread();
-    private final GroupChangeDispatcher group = new GroupChangeDispatcher(events::add, MOMENTS);
+    private final NodeGroupEventDispatcher group = new NodeGroupEventDispatcher(events::add, MOMENTS);
     private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of());
     private final Checker checker = new Checker(stores, new ScriptedGroup(), MOMENTS, () -> 0);
-    private final RunningStores running = new RunningStores(new RunningStores.Services(
+    private final RunningStores running = new RunningStores(new RunningStores.StoreDependencies(
             stores,
-            DormancySettings.DEFAULT,
+            IdleStoreSettings.DEFAULT,
             inventory,
             sources::create,
             group,
-            new RunningStore.Services(
+            new RunningStore.SharedServices(
                     threads,
                     ProbeObserver.NONE,
                     new RecordingObserver(),
@@ -151,7 +151,7 @@ class RunningStoresTest {
                         new StoreSpec(
                                 new StoreKey("mysql", cluster.name),
                                 cluster.metrics,
-                                IgnoreRules.NONE,
+                                HostIgnoreRules.NONE,
                                 cluster.graceNanos,
                                 cluster.policy),
                         kind,
@@ -174,7 +174,7 @@ class RunningStoresTest {
     }
 
     private CheckVerdict check(String store) {
-        CheckRequest request = checker.resolveFallbackStore(CheckRequest.writeCheck("job", "mysql", store));
+        CheckRequest request = checker.resolveFallbackStore(CheckRequest.forWriteCheck("job", "mysql", store));
         return checker.check(request);
     }
 
@@ -291,7 +291,7 @@ class RunningStoresTest {
         Eventually.eventually("refusal", () -> told(Event.StoreRefusesWrites.class) == 1);
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 2, 5 * SECOND)));
         assertThat(checker.retryAfterSeconds(
-                        CheckRequest.writeCheck("job", "mysql", "main"), check("main"), MOMENTS.now()))
+                        CheckRequest.forWriteCheck("job", "mysql", "main"), check("main"), MOMENTS.now()))
                 .isPositive();
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 6, 5 * SECOND)));
         Eventually.eventually("end", () -> told(Event.StoreAllowsWrites.class) == 1);

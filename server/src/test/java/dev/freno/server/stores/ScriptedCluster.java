@@ -345,11 +345,11 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     void skipHost(ScriptedDatabase server) {
-        apply(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)));
+        apply(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)));
     }
 
     void recoverHost(ScriptedDatabase server) {
-        apply(new RuleCommand.RecoverHost(server.address.toString(), RuleOrigin.ofTime(0)));
+        apply(new RuleCommand.RecoverHost(server.address.toString(), RuleOrigin.ofTimestampOnly(0)));
     }
 
     private void apply(RuleCommand command) {

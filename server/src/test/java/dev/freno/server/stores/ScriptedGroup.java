@@ -26,7 +26,7 @@ final class ScriptedGroup implements Group {
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(RuleCommand command) {
+    public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
         return CompletableFuture.completedStage(new CommandResult.NoLeader());
     }
 

@@ -60,7 +60,7 @@ class ScriptedServer {
     double number;
 
     /** What it tells of those that follow it besides servers. */
-    Map<InstanceKey, DatabaseSession.ConsumerReading> followers = Map.of();
+    Map<InstanceKey, DatabaseSession.StandbyOrSlotReading> followers = Map.of();
 
     /** Why it has none; null if it has. */
     @Nullable ProbeFailureKind hasNoNumber;
@@ -133,8 +133,8 @@ class ScriptedServer {
             }
 
             @Override
-            public Map<InstanceKey, DatabaseSession.ConsumerReading> readConsumerMetrics(int metric, long askedNanos)
-                    throws ServerException {
+            public Map<InstanceKey, DatabaseSession.StandbyOrSlotReading> readStandbyOrSlotMetrics(
+                    int metric, long askedNanos) throws ServerException {
                 recordRequestOrFail("followers " + metric);
                 return followers;
             }
@@ -167,7 +167,7 @@ class ScriptedServer {
             }
 
             @Override
-            public WritePosition readLatestWrite() throws ServerException {
+            public WritePosition readPrimaryWritePosition() throws ServerException {
                 recordRequestOrFail("written");
                 WritePosition answer = answersWithErrors
                         ? WritePosition.failed(SHUTDOWN)

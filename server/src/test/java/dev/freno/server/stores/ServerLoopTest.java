@@ -11,8 +11,8 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
-import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -172,7 +172,7 @@ class ServerLoopTest {
         server.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(server).advanceTime(Duration.ofSeconds(100));
         assertThat(server.countRequests("connect")).isBetween(120L, 260L);
-        assertThat(store.events.stream().filter(Event.HostFails.class::isInstance))
+        assertThat(store.events.stream().filter(Event.HostProbeFailed.class::isInstance))
                 .hasSize(1);
     }
 
@@ -192,7 +192,9 @@ class ServerLoopTest {
                         throw failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
                     }
                     store.advanceTime(SECOND);
-                    waits = LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean();
+                    waits = TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN
+                            .get()
+                            .getAsBoolean();
                 }
             }
         };

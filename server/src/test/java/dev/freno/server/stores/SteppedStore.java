@@ -5,7 +5,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -20,7 +20,7 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.probe.ProbeLoop;
@@ -168,7 +168,7 @@ final class SteppedStore implements AutoCloseable {
         metrics.add(new MetricSpec(
                 "lag",
                 setup.threshold,
-                setup.probe.defaultFreshness(true).toNanos(),
+                setup.probe.defaultMaxReadingAge(true).toNanos(),
                 MetricUnitKind.AGE,
                 false,
                 byPosition ? setup.ask : ProbeTarget.ALL));
@@ -176,7 +176,7 @@ final class SteppedStore implements AutoCloseable {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "main"),
                 metrics,
-                new IgnoreRules(setup.ignoredHosts, 0, false),
+                new HostIgnoreRules(setup.ignoredHosts, 0, false),
                 0,
                 new StoreSpec.CheckPolicy(List.of(), setup.recovery, false));
         this.config = new StoreConfig(
@@ -191,12 +191,12 @@ final class SteppedStore implements AutoCloseable {
         this.live = new LiveStore(
                 spec,
                 setup.sleeps
-                        ? new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, DormancySettings.WAKE_LIMIT, now)
+                        ? new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, IdleStoreSettings.WAKE_LIMIT, now)
                         : new OnDemandProbing());
         this.store = new RunningStore(
                 config,
                 live,
-                new RunningStore.Services(
+                new RunningStore.SharedServices(
                         threads,
                         ProbeObserver.NONE,
                         new RecordingObserver(),

@@ -88,7 +88,8 @@ abstract class ThreeServerFixture {
 
     void skipHost(ScriptedServer server) {
         store.store.rulesChanged(Rules.NONE
-                .applyCommand(new RuleCommand.SkipHost(server.address.toString(), Expiry.NEVER, RuleOrigin.ofTime(0)))
+                .applyCommand(new RuleCommand.SkipHost(
+                        server.address.toString(), Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                 .rules());
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricReading;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -33,12 +33,12 @@ class ThresholdProofTest {
         return new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 List.of(new MetricSpec("default", 1, 2 * SECOND, measure, false)),
-                IgnoreRules.NONE));
+                HostIgnoreRules.NONE));
     }
 
     @BeforeEach
     void read() {
-        store.onDemandProbing().setProbeAllCallback(alarms::incrementAndGet);
+        store.onDemandProbing().setProbeAllHostsCallback(alarms::incrementAndGet);
         store.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(0));
         store.setHosts(List.of(ONE, TWO), at(0));
         read(ONE, 0);
@@ -152,10 +152,10 @@ class ThresholdProofTest {
 
     @Test
     void load_whenNobodyAskedForTenSeconds_isNotWanted() {
-        assertThat(store.onDemandProbing().isLoadRequested(0)).isFalse();
-        store.onDemandProbing().recordLoadRequest(SECOND);
-        assertThat(store.onDemandProbing().isLoadRequested(10 * SECOND)).isTrue();
-        assertThat(store.onDemandProbing().isLoadRequested(11 * SECOND)).isFalse();
+        assertThat(store.onDemandProbing().hasClientRequestedLoad(0)).isFalse();
+        store.onDemandProbing().recordClientRequestForLoad(SECOND);
+        assertThat(store.onDemandProbing().hasClientRequestedLoad(10 * SECOND)).isTrue();
+        assertThat(store.onDemandProbing().hasClientRequestedLoad(11 * SECOND)).isFalse();
     }
 
     @Test

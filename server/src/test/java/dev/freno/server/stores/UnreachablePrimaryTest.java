@@ -377,9 +377,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         store.addUnlistedServer(middle).listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
-                .endsWith(
-                        "replicates from it; db:4 may do so, but refuses freno's login: set Primary to"
-                                + " the server that takes writes");
+                .endsWith("replicates from it; db:4 may do so, but refuses freno's login: set Primary to"
+                        + " the server that takes writes");
     }
 
     /** freno had a way to the standbys only, and the advice was to create an account that was there. */

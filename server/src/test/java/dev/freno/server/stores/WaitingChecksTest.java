@@ -10,7 +10,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -47,7 +47,7 @@ class WaitingChecksTest {
             STORE,
             List.of(new MetricSpec(
                     MetricSpec.DEFAULT_NAME, 1, Duration.ofMinutes(5).toNanos())),
-            IgnoreRules.NONE));
+            HostIgnoreRules.NONE));
     private final List<String> allowed = new ArrayList<>();
     private final List<CheckReason> refused = new ArrayList<>();
     private Moment now = new Moment(10_000_000_000L, 1_767_323_045_000L);
@@ -78,7 +78,7 @@ class WaitingChecksTest {
     }
 
     private WaitingChecks.WaitingCheck wait(CheckRequest request, Duration atMost, String client) {
-        RandomGenerator draw = checker.newFixedRandom();
+        RandomGenerator draw = checker.newConstantRandomGenerator();
         WaitingChecks.WaitingCheck check =
                 waiting.startWaiting(request, draw, client, checker.check(request, now, draw), atMost);
         var _ = check.verdict().thenAccept(verdict -> ended(request, verdict));
@@ -99,7 +99,7 @@ class WaitingChecksTest {
     }
 
     private static CheckRequest write(String app) {
-        return CheckRequest.writeCheck(app, "mysql", "main1");
+        return CheckRequest.forWriteCheck(app, "mysql", "main1");
     }
 
     private static CheckRequest low(String app) {
@@ -108,7 +108,7 @@ class WaitingChecksTest {
 
     private void throttle(String app, double ratio) {
         group.rules = Rules.NONE
-                .withRule(new Throttle(app, null, ratio, Expiry.NEVER, RuleOrigin.ofTime(now.epochMillis())))
+                .withRule(new Throttle(app, null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(now.epochMillis())))
                 .rules();
     }
 
@@ -158,7 +158,7 @@ class WaitingChecksTest {
     void begin_ofAStoreThatIsNotServedYet_waitsForIt() {
         read(0.5);
         stores.replaceStores(List.of(), List.of(store.state().spec()));
-        assertThat(checker.isWorthWaiting(write("archiver"), checker.check(write("archiver"))))
+        assertThat(checker.mayPassAfterWaiting(write("archiver"), checker.check(write("archiver"))))
                 .isTrue();
         wait("archiver", 1);
         pass(Duration.ofSeconds(1));
@@ -238,7 +238,7 @@ class WaitingChecksTest {
                         null,
                         1,
                         new Expiry(now.epochMillis() + 2_000),
-                        RuleOrigin.ofTime(now.epochMillis())))
+                        RuleOrigin.ofTimestampOnly(now.epochMillis())))
                 .rules();
         wait("archiver", 1);
         pass(Duration.ofMillis(1_990));
@@ -325,14 +325,15 @@ class WaitingChecksTest {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(), null, true);
         List<MetricSpec> metrics = store.state().spec().metrics();
         LiveStore fallback =
-                new LiveStore(new StoreSpec(new StoreKey("mysql", "others"), metrics, IgnoreRules.NONE, 0, policy));
+                new LiveStore(new StoreSpec(new StoreKey("mysql", "others"), metrics, HostIgnoreRules.NONE, 0, policy));
         StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(fallback));
         Checker reloaded = new Checker(stores, group, () -> now, () -> drawn);
         WaitingChecks checks = new WaitingChecks(reloaded, loop.eventLoop());
         CheckRequest job = reloaded.resolveFallbackStore(write("job"));
         fallback.setHosts(List.of(HOST), now);
         fallback.recordReading(HOST, 0, MetricReading.ofMeasurement(5, now.nanos()), now);
-        WaitingCheck check = checks.startWaiting(job, reloaded.newFixedRandom(), "client", reloaded.check(job), LONG);
+        WaitingCheck check =
+                checks.startWaiting(job, reloaded.newConstantRandomGenerator(), "client", reloaded.check(job), LONG);
         pass(Duration.ofSeconds(1));
         assertThat(check.verdict().toCompletableFuture()).isNotDone();
 
@@ -347,17 +348,18 @@ class WaitingChecksTest {
     void begin_whereTheStoreRequiresAnother_isLetGoByTheNextReadingOfEither() {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(STORE), null, false);
         LiveStore orders = new LiveStore(new StoreSpec(
-                new StoreKey("mysql", "orders"), store.state().spec().metrics(), IgnoreRules.NONE, 0, policy));
+                new StoreKey("mysql", "orders"), store.state().spec().metrics(), HostIgnoreRules.NONE, 0, policy));
         Checker both =
                 new Checker(new StoreRegistry(Set.of("mysql"), List.of(store, orders)), group, () -> now, () -> drawn);
         WaitingChecks checks = new WaitingChecks(both, loop.eventLoop());
-        CheckRequest job = CheckRequest.writeCheck("job", "mysql", "orders");
+        CheckRequest job = CheckRequest.forWriteCheck("job", "mysql", "orders");
         orders.setHosts(List.of(HOST), now);
         for (LiveStore behind : List.of(store, orders)) {
             for (LiveStore each : List.of(store, orders)) {
                 each.recordReading(HOST, 0, MetricReading.ofMeasurement(each == behind ? 5 : 0, now.nanos()), now);
             }
-            WaitingCheck check = checks.startWaiting(job, both.newFixedRandom(), "client", both.check(job), LONG);
+            WaitingCheck check =
+                    checks.startWaiting(job, both.newConstantRandomGenerator(), "client", both.check(job), LONG);
             pass(Duration.ofMillis(2_100));
             assertThat(check.verdict().toCompletableFuture()).isNotDone();
             behind.recordReading(HOST, 0, MetricReading.ofMeasurement(0, now.nanos()), now);

@@ -55,7 +55,7 @@ final class ReplicaSet implements AutoCloseable {
     static ReplicaSet ofMariaDb(boolean logsReplicaUpdates) {
         MariaDbCluster cluster = MariaDbCluster.start(
                 TestClusterConfig.ofReplicas(2).withSetting("log-slave-updates", logsReplicaUpdates ? "ON" : "OFF"));
-        cluster.heartbeat().close();
+        cluster.heartbeatWriter().close();
         return new ReplicaSet(cluster.servers(), true, cluster::close);
     }
 

@@ -125,7 +125,7 @@ final class TrialNode implements AutoCloseable {
     TrialNode(String keys, Store... stores) {
         MariaDbCluster lab = SharedTestCluster.cluster();
         this.stores = List.of(stores);
-        lab.heartbeat().setInterval(PRECISION);
+        lab.heartbeatWriter().setInterval(PRECISION);
         this.truth = new TrueLagMonitor(lab, PRECISION);
         try {
             Path directory = Files.createTempDirectory(lab.directory(), "trial-");
@@ -227,6 +227,6 @@ final class TrialNode implements AutoCloseable {
         running = false;
         node.close();
         truth.close();
-        SharedTestCluster.cluster().heartbeat().setInterval(SharedTestCluster.HEARTBEAT_INTERVAL);
+        SharedTestCluster.cluster().heartbeatWriter().setInterval(SharedTestCluster.HEARTBEAT_INTERVAL);
     }
 }

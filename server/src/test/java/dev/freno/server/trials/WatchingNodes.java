@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.server.LocalNode;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,13 +37,13 @@ final class WatchingNodes implements AutoCloseable {
         String clusters = stores.entrySet().stream()
                 .map(store -> LocalNode.clusterJson(
                         store.getKey(),
-                        LocalNode.PATIENT,
+                        LocalNode.LONG_TIMEOUT_KEYS,
                         store.getValue().stream().map(DatabaseServer::address).toArray(String[]::new)))
                 .collect(Collectors.joining(", "));
         String section = """
             "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": %d, "Clusters": {%s}}
             """.formatted(ReplicaSet.USER, ReplicaSet.PASSWORD, THRESHOLD.toSeconds(), clusters);
-        LocalNode node = LocalNode.prepareWith("", section).start();
+        LocalNode node = LocalNode.prepareConfigWithKeys("", section).start();
         nodes.add(node);
         node.awaitStatus("/leader-check", 200);
         skipped.forEach(host -> node.awaitStatus("/skip-host/" + host.address(), 200));
@@ -56,7 +56,7 @@ final class WatchingNodes implements AutoCloseable {
 
     /** Waits until each node has allowed a write to each store. */
     void awaitFirstPermission() {
-        nodes.forEach(node -> stores.keySet().forEach(store -> node.awaitCheck(store, 200)));
+        nodes.forEach(node -> stores.keySet().forEach(store -> node.awaitCheckStatus(store, 200)));
     }
 
     /**
@@ -66,7 +66,7 @@ final class WatchingNodes implements AutoCloseable {
     void awaitLastingPermission() {
         long countsFromNanos = System.nanoTime() + THRESHOLD.toNanos();
         AtomicInteger rounds = new AtomicInteger();
-        Eventually.eventually(LocalNode.SOON, () -> {
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             int before = rounds.getAndSet(0);
             boolean counts = System.nanoTime() - countsFromNanos > 0;
             for (Answer answer : checkAll()) {
@@ -99,9 +99,9 @@ final class WatchingNodes implements AutoCloseable {
 
     /** Waits until each node refuses writes to each store because of the lag of this replica. */
     void awaitLagOf(DatabaseServer replica) {
-        Eventually.eventually(LocalNode.SOON, () -> {
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             for (Answer answer : checkAll()) {
-                assertThat(List.of(answer.reply().reason(), answer.reply().text("Host")))
+                assertThat(List.of(answer.reply().reason(), answer.reply().stringField("Host")))
                         .as(answer::explanation)
                         .containsExactly("THRESHOLD_EXCEEDED", replica.address());
             }
@@ -111,7 +111,7 @@ final class WatchingNodes implements AutoCloseable {
     /** Waits until each node refuses writes to each store, for whatever reason. */
     void awaitRefusal() {
         Eventually.eventually(
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> assertThat(checkAll()).noneMatch(answer -> answer.reply().status() == 200));
     }
 
@@ -120,7 +120,7 @@ final class WatchingNodes implements AutoCloseable {
         return checkAll().stream().map(Answer::explanation).toList();
     }
 
-    private record Answer(int nodeNumber, LocalNode node, String store, Reply reply) {
+    private record Answer(int nodeNumber, LocalNode node, String store, JsonResponse reply) {
         String explanation() {
             return "node " + nodeNumber + ": " + node.text("/explain/app/mysql/" + store);
         }
@@ -130,7 +130,7 @@ final class WatchingNodes implements AutoCloseable {
         List<Answer> answers = new ArrayList<>();
         for (LocalNode node : nodes) {
             stores.keySet()
-                    .forEach(store -> answers.add(new Answer(nodes.indexOf(node), node, store, node.check(store))));
+                    .forEach(store -> answers.add(new Answer(nodes.indexOf(node), node, store, node.sendCheck(store))));
         }
         return answers;
     }

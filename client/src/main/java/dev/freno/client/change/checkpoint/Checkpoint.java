@@ -20,7 +20,7 @@ public record Checkpoint(
         String runId,
         String keyColumns,
         JobPosition position,
-        @Nullable KeyList list,
+        @Nullable KeyListMetadata list,
         TableSample sample,
         boolean canStartOver,
         long reportedMicros) {
@@ -40,7 +40,8 @@ public record Checkpoint(
     }
 
     /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
-    public Checkpoint withProgress(JobPosition otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
+    public Checkpoint withProgress(
+            JobPosition otherPosition, @Nullable KeyListMetadata otherList, TableSample otherSample) {
         State next = State.RUNNING;
         if (otherPosition.finished()) {
             next = State.FINISHED;

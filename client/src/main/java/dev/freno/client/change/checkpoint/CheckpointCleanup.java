@@ -2,7 +2,7 @@ package dev.freno.client.change.checkpoint;
 
 import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.checkpoint.CheckpointFormat.Row;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -32,10 +32,10 @@ public final class CheckpointCleanup {
     private static final int MAX_CHECKPOINTS = 100;
 
     /** An SQL statement that removes a part of a key list, removes a checkpoint, or marks a checkpoint as expired. */
-    private record Removal(String sql, List<Object> values, boolean isOfPart) {}
+    private record CleanupStatement(String sql, List<Object> values, boolean isOfPart) {}
 
     private final TransactionRunner transactions;
-    private final Deque<Removal> removals = new ArrayDeque<>();
+    private final Deque<CleanupStatement> removals = new ArrayDeque<>();
     private final boolean mayDelete;
 
     private CheckpointCleanup(TransactionRunner transactions, boolean mayDelete) {
@@ -51,10 +51,10 @@ public final class CheckpointCleanup {
     public static CheckpointCleanup findObsoleteRows(TransactionRunner transactions, String ownName)
             throws SQLException {
         boolean mayDelete = transactions.runReadOnly(
-                SessionSource.TransactionPurpose.CHANGE,
+                JobConnectionFactory.TransactionPurpose.CHANGE,
                 connection -> Sql.isStatementAllowed(connection, "EXPLAIN DELETE FROM freno_jobs WHERE name = ''"));
         CheckpointCleanup cleanup = new CheckpointCleanup(transactions, mayDelete);
-        return transactions.runReadOnly(SessionSource.TransactionPurpose.CHANGE, connection -> {
+        return transactions.runReadOnly(JobConnectionFactory.TransactionPurpose.CHANGE, connection -> {
             // A job writes its checkpoint before its key list. So read the key lists first: otherwise the list of a job
             // that is just starting could seem to have no checkpoint, and be removed.
             List<String> parts = Sql.queryColumn(
@@ -64,7 +64,7 @@ public final class CheckpointCleanup {
             Set<String> listsInUse = cleanup.examineCheckpoints(connection, ownName);
             for (String part : parts) {
                 if (!listsInUse.contains(part.substring(0, part.lastIndexOf(" keys ")))) {
-                    cleanup.schedulePartRemoval(part);
+                    cleanup.scheduleKeyListPartRemoval(part);
                 }
             }
             return cleanup;
@@ -88,7 +88,7 @@ public final class CheckpointCleanup {
                     continue; // This row holds a script's user variables, not a checkpoint.
                 }
                 Checkpoint checkpoint = CheckpointFormat.decode(row);
-                KeyList list = checkpoint.list();
+                KeyListMetadata list = checkpoint.list();
                 boolean isOld = result.getBoolean("is_old") && !row.name().equals(ownName);
                 boolean isUnfinished = checkpoint.state() == State.LISTING || checkpoint.state() == State.RUNNING;
                 boolean isAbandoned =
@@ -117,14 +117,14 @@ public final class CheckpointCleanup {
                 || checkpoint.state() == State.EXPIRED;
         if (!isNeeded && mayDelete) {
             List<Object> values = List.of(row.name(), row.endsAt(), row.chunks());
-            removals.add(new Removal("DELETE FROM freno_jobs" + unchanged, values, false));
+            removals.add(new CleanupStatement("DELETE FROM freno_jobs" + unchanged, values, false));
             return true;
         }
         if (checkpoint.list() != null && checkpoint.state() == State.RUNNING) {
             String expired = CheckpointFormat.encode(row.name(), checkpoint.withState(State.EXPIRED, 0))
                     .endsAt();
             List<Object> values = List.of(expired, row.name(), row.endsAt(), row.chunks());
-            removals.add(new Removal("UPDATE freno_jobs SET ends_at = ?" + unchanged, values, false));
+            removals.add(new CleanupStatement("UPDATE freno_jobs SET ends_at = ?" + unchanged, values, false));
             return true;
         }
         return false;
@@ -134,11 +134,11 @@ public final class CheckpointCleanup {
      * Schedules a part of a key list for removal. An account without the {@code DELETE} privilege empties the row
      * instead.
      */
-    private void schedulePartRemoval(String name) {
+    private void scheduleKeyListPartRemoval(String name) {
         String sql = mayDelete
                 ? "DELETE FROM freno_jobs WHERE name = ?"
                 : "UPDATE freno_jobs SET work = '', done_to = NULL, finished = TRUE WHERE name = ?";
-        removals.add(new Removal(sql, List.of(name), true));
+        removals.add(new CleanupStatement(sql, List.of(name), true));
     }
 
     public boolean isDone() {
@@ -146,8 +146,8 @@ public final class CheckpointCleanup {
     }
 
     /** Removes the next obsolete row from {@code freno_jobs}, in a separate transaction. */
-    public void removeNextRow() throws SQLException {
-        Removal removal = removals.element();
+    public void removeNextObsoleteRow() throws SQLException {
+        CleanupStatement removal = removals.element();
         int rows;
         try {
             rows = transactions.runAndCommit(

@@ -78,7 +78,7 @@ final class CheckpointFormat {
                 encodeRows(checkpoint.sample().rows().stream()
                         .map(row -> List.of(row.key(), row.before(), row.after()))
                         .toList()));
-        KeyList list = checkpoint.list();
+        KeyListMetadata list = checkpoint.list();
         if (list != null) {
             BigInteger checksum = list.checksum();
             values.put("list", list.name());
@@ -119,9 +119,9 @@ final class CheckpointFormat {
                 .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2)))
                 .toList();
         String checksum = values.getOrDefault("checksum", "");
-        KeyList list = !values.containsKey("list")
+        KeyListMetadata list = !values.containsKey("list")
                 ? null
-                : new KeyList(
+                : new KeyListMetadata(
                         values.getOrDefault("list", ""),
                         (int) parseLongField(values, "parts"),
                         (int) parseLongField(values, "written_parts"),
@@ -148,12 +148,12 @@ final class CheckpointFormat {
         String doneTo = row.doneTo();
         long reported = doneTo != null && doneTo.startsWith(OLD_REPORTED) ? Long.parseLong(doneTo.substring(1)) : 0;
         State state = row.finished() ? State.FINISHED : State.RUNNING;
-        KeyList list = null;
+        KeyListMetadata list = null;
         if (parts[0].startsWith(OLD_LIST)) {
             int count = Integer.parseInt(parts[0].substring(1));
             String name = String.format(
                     Locale.ROOT, "%.90s %08x", row.name(), row.name().hashCode());
-            list = new KeyList(name, count, count, 0, null);
+            list = new KeyListMetadata(name, count, count, 0, null);
         }
         return new Checkpoint(
                 reported > 0 ? State.REPORTED : state,

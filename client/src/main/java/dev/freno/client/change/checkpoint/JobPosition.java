@@ -42,12 +42,12 @@ public record JobPosition(
     }
 
     /** Returns a position with the same row counts, but a different remaining range of keys. */
-    public JobPosition withRange(@Nullable String otherAt, String otherEnd) {
+    public JobPosition withRemainingKeyRange(@Nullable String otherAt, String otherEnd) {
         return new JobPosition(otherAt, otherEnd, estimatedRows, chunks, seen, changed, tables, kept, finished);
     }
 
     /** Returns the position after a chunk that ends at the key {@code last} and contains the given number of rows. */
-    public JobPosition afterChunk(@Nullable String last, long rows) {
+    public JobPosition advancePastChunk(@Nullable String last, long rows) {
         return new JobPosition(last, end, estimatedRows, chunks, seen + rows, changed, tables, kept, finished);
     }
 
@@ -56,7 +56,7 @@ public record JobPosition(
     }
 
     /** Returns this position with the row counts of one more chunk added. */
-    public JobPosition plusChunkCounts(long firstStatement, List<TableRowCount> more, long moreKept) {
+    public JobPosition addChunkRowCounts(long firstStatement, List<TableRowCount> more, long moreKept) {
         List<TableRowCount> sums = TableRowCount.sum(tables, more);
         return new JobPosition(
                 doneTo,

@@ -121,7 +121,7 @@ public final class TableCheckpointStore implements CheckpointStore {
 
     private void insertCheckpoint(Connection connection, Row row) throws SQLException {
         try {
-            Sql.execute(connection, INSERT, parameterValues(row, CheckpointFormat.VERSION + work, name));
+            Sql.execute(connection, INSERT, bindValuesForRow(row, CheckpointFormat.VERSION + work, name));
         } catch (SQLException failed) {
             throw String.valueOf(failed.getSQLState()).startsWith(CONSTRAINT) ? concurrentRunException(failed) : failed;
         }
@@ -138,9 +138,9 @@ public final class TableCheckpointStore implements CheckpointStore {
                 + (isNewRun ? ", work = ?, started_at = CURRENT_TIMESTAMP" : "")
                 + " WHERE name = ? AND ends_at = ? AND chunks = ?";
         @Nullable Object[] values = isNewRun
-                ? parameterValues(row, CheckpointFormat.VERSION + work, name, before.endsAt(), before.chunks())
-                : parameterValues(row, name, before.endsAt(), before.chunks());
-        try (PreparedStatement statement = Sql.prepare(connection, dialect.withCtidLookup(sql, ctid), values)) {
+                ? bindValuesForRow(row, CheckpointFormat.VERSION + work, name, before.endsAt(), before.chunks())
+                : bindValuesForRow(row, name, before.endsAt(), before.chunks());
+        try (PreparedStatement statement = Sql.prepare(connection, dialect.addCtidLookupToUpdate(sql, ctid), values)) {
             boolean returnsAddress = statement.execute();
             if (returnsAddress) {
                 try (ResultSet result = statement.getResultSet()) {
@@ -153,7 +153,7 @@ public final class TableCheckpointStore implements CheckpointStore {
         }
     }
 
-    private static @Nullable Object[] parameterValues(Row row, Object... more) {
+    private static @Nullable Object[] bindValuesForRow(Row row, Object... more) {
         @Nullable Object[] first = {
             row.doneTo(), row.endsAt(), row.about(), row.chunks(), row.seen(), row.changed(), row.finished()
         };
@@ -172,7 +172,7 @@ public final class TableCheckpointStore implements CheckpointStore {
      *
      * @return false if the job is not finished, or if another run has reported it
      */
-    public boolean markResultReported(Connection connection) throws SQLException {
+    public boolean markResultShownToUser(Connection connection) throws SQLException {
         SavedCheckpoint saved = read(connection);
         if (saved == null || saved.checkpoint().state() != State.FINISHED) {
             return false;
@@ -194,7 +194,7 @@ public final class TableCheckpointStore implements CheckpointStore {
      *
      * @return whether there was such a checkpoint
      */
-    public boolean adoptOldCheckpoint(Connection connection, TableCheckpointStore unscoped) throws SQLException {
+    public boolean migrateLegacyCheckpoint(Connection connection, TableCheckpointStore unscoped) throws SQLException {
         SavedCheckpoint old = read(connection) == null ? unscoped.read(connection) : null;
         if (old == null || unscoped.storedRun != null || old.checkpoint().state() == State.REPORTED) {
             return false;

@@ -46,7 +46,7 @@ public final class ChunkSize {
     }
 
     /** Returns the number of keys that an {@link IndexChunker} reads per page. */
-    public int keysPerPage() {
+    public int keysPerIndexRead() {
         return fixedRows > 0 ? FIXED_CHUNKS_PER_PAGE * fixedRows : PAGE_ROWS;
     }
 

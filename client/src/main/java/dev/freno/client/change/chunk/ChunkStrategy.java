@@ -2,14 +2,14 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.keyless.KeylessStrategy;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.plan.ConditionAnalysis;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
-import dev.freno.client.change.sql.IndexAccess;
+import dev.freno.client.change.sql.IndexAccessPlan;
 import dev.freno.client.change.sql.IndexCursor;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.PostgreSqlDialect;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableKey.Column;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -44,20 +44,20 @@ public final class ChunkStrategy {
     }
 
     /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
-    public boolean needsKeyList() throws SQLException {
-        return transactions.runReadOnly(TransactionPurpose.CHANGE, open -> computeNeedsKeyList());
+    public boolean mustCollectKeysFirst() throws SQLException {
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, open -> decideWhetherToCollectKeys());
     }
 
-    private boolean computeNeedsKeyList() throws SQLException {
-        MatchingChange matching = plan.matching();
+    private boolean decideWhetherToCollectKeys() throws SQLException {
+        ChangeWithWhereClause matching = plan.matching();
         if (matching == null || !key.isUnique()) {
             return false;
         }
         boolean canChangeTwice = !matching.deletesRows() && !matching.isIdempotent();
-        return !plan.keyListReason().isEmpty()
+        return !plan.reasonToCollectKeysFirst().isEmpty()
                 || !key.supportsKeysetPagination()
                 || (canChangeTwice
-                        && keyBeginsWithStateColumn(key)
+                        && keyStartsWithStatusColumn(key)
                         && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
     }
 
@@ -65,7 +65,7 @@ public final class ChunkStrategy {
      * Returns whether a key looks like {@code (state, id)}, as in a table that is partitioned by state. If the
      * application changes the state of an already processed row, keyset pagination can reach that row a second time.
      */
-    private static boolean keyBeginsWithStateColumn(TableKey key) {
+    private static boolean keyStartsWithStatusColumn(TableKey key) {
         List<Column> columns = key.columns();
         Column first = columns.get(0);
         boolean isText = first.sqlType() == Types.VARCHAR
@@ -83,9 +83,9 @@ public final class ChunkStrategy {
         if (!key.isUnique()) {
             return KeylessStrategy.of(transactions, plan).chunker();
         }
-        MatchingChange matching = plan.matching();
-        Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canStartOver());
-        if (matching == null || !matching.analysis().isUnaffectedByJob()) {
+        ChangeWithWhereClause matching = plan.matching();
+        Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canRestartFromFirstRow());
+        if (matching == null || !matching.analysis().isUnaffectedByOwnWrites()) {
             return keysetChunker;
         }
         if (matching.hasChildren() && dialect.hasRestrictingSelfReference(connection, key.table())) {
@@ -93,7 +93,7 @@ public final class ChunkStrategy {
             // first. So read the keys in descending order.
             return createIndexChunker(matching, List.of(), true, pageSize, 0);
         }
-        IndexAccess access = dialect.explainIndexAccess(
+        IndexAccessPlan access = dialect.explainIndexAccess(
                 connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
         long tableRows = key.estimatedRows(connection);
         if (access == null || access.estimatedRows() > tableRows / TABLE_ROWS_PER_MATCH) {
@@ -107,7 +107,7 @@ public final class ChunkStrategy {
         return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
     }
 
-    private List<Column> indexColumns(IndexAccess access) throws SQLException {
+    private List<Column> indexColumns(IndexAccessPlan access) throws SQLException {
         if (access.index().isEmpty()) {
             return List.of();
         }
@@ -119,7 +119,7 @@ public final class ChunkStrategy {
     }
 
     private Chunker createIndexChunker(
-            MatchingChange matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
+            ChangeWithWhereClause matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
         IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
         return new IndexChunker(transactions, key, matching, cursor, pageSize, rows);
     }
@@ -127,7 +127,7 @@ public final class ChunkStrategy {
     /**
      * Chooses the cheapest {@link ChunkWriter} that tests the job's condition safely.
      *
-     * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingWriter}
+     * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingChunkWriter}
      */
     public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
         return transactions.runReadOnly(
@@ -138,9 +138,9 @@ public final class ChunkStrategy {
         if (!key.isUnique()) {
             return KeylessStrategy.of(transactions, plan).writer();
         }
-        MatchingChange matching = plan.matching();
+        ChangeWithWhereClause matching = plan.matching();
         if (matching == null) {
-            return new StatementWriter(plan, plan.statements());
+            return new StatementChunkWriter(plan, plan.statements());
         }
         ConditionAnalysis analysis = matching.analysis();
         boolean locksFirst = hasKeyList
@@ -152,10 +152,10 @@ public final class ChunkStrategy {
                 || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
                 || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));
         if (!locksFirst) {
-            return new StatementWriter(plan, plan.statements());
+            return new StatementChunkWriter(plan, plan.statements());
         }
         RowSelector selector = new RowSelector(plan, matching, dialect.canLockRows(connection, key.table()));
-        LockingWriter writer = new LockingWriter(dialect, plan, matching, selector, refusalIfStillMatching);
-        return hasKeyList ? new KeyListWriter(transactions, plan, matching, selector, writer) : writer;
+        LockingChunkWriter writer = new LockingChunkWriter(dialect, plan, matching, selector, refusalIfStillMatching);
+        return hasKeyList ? new KeyListChunkWriter(transactions, plan, matching, selector, writer) : writer;
     }
 }

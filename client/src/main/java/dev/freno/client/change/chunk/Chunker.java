@@ -50,7 +50,7 @@ public interface Chunker {
     }
 
     /** Returns a message for the user about how this job finds its rows; usually empty. */
-    default String userNotice(JobPosition position) {
+    default String strategyMessageForUser(JobPosition position) {
         return "";
     }
 

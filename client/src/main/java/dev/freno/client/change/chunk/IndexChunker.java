@@ -1,11 +1,11 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.JobPosition;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.IndexCursor;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexChunker implements Chunker {
     private final TransactionRunner transactions;
     private final TableKey key;
-    private final MatchingChange matching;
+    private final ChangeWithWhereClause matching;
     private final IndexCursor cursor;
     private final int pageSize;
     private final long estimatedRows;
@@ -59,7 +59,7 @@ public final class IndexChunker implements Chunker {
     public IndexChunker(
             TransactionRunner transactions,
             TableKey key,
-            MatchingChange matching,
+            ChangeWithWhereClause matching,
             IndexCursor cursor,
             int pageSize,
             long estimatedRows) {
@@ -84,7 +84,8 @@ public final class IndexChunker implements Chunker {
         if (last == null) {
             return earlier.asFinished();
         }
-        JobPosition position = earlier.withRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
+        JobPosition position =
+                earlier.withRemainingKeyRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
         rowsInPass = 0;
         readPage(position, List.of());
         return page.keys().isEmpty() ? position.asFinished() : setCurrentPosition(position);
@@ -136,7 +137,7 @@ public final class IndexChunker implements Chunker {
         String at = matching.deletesRows() || keys.isEmpty()
                 ? before.doneTo()
                 : keys.get(keys.size() - 1).encode();
-        JobPosition after = before.afterChunk(at, keys.size());
+        JobPosition after = before.advancePastChunk(at, keys.size());
         if (end == page.keys().size() && isLastPage() && !needsAnotherIndexScan()) {
             after = after.asFinished();
         }

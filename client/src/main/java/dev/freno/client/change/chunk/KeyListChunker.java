@@ -2,10 +2,10 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.CheckpointStore;
 import dev.freno.client.change.checkpoint.JobPosition;
-import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,13 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a job's saved {@link KeyList} into chunks. A position consists of the number of a part of the list and the
+ * Splits a job's saved {@link KeyListMetadata} into chunks. A position consists of the number of a part of the list and the
  * index of a key in that part, such as {@code 3,1200}.
  */
 public final class KeyListChunker implements Chunker {
     private final TransactionRunner transactions;
     private final CheckpointStore store;
-    private final KeyList list;
+    private final KeyListMetadata list;
     private final long rows;
 
     private int openPart = -1;
@@ -31,7 +31,7 @@ public final class KeyListChunker implements Chunker {
      *
      * @param rows the number of keys in the list
      */
-    public KeyListChunker(TransactionRunner transactions, CheckpointStore store, KeyList list, long rows) {
+    public KeyListChunker(TransactionRunner transactions, CheckpointStore store, KeyListMetadata list, long rows) {
         this.transactions = transactions;
         this.store = store;
         this.list = list;
@@ -41,10 +41,11 @@ public final class KeyListChunker implements Chunker {
 
     /** Reads the unprocessed keys of a key list, from a position up to the end of the list's current part. */
     public static List<RowKey> readNextKeys(
-            Connection connection, CheckpointStore store, KeyList list, JobPosition position) throws SQLException {
-        List<RowKey> keys =
-                RowKey.decodeLines(store.readKeyListPart(connection, list.name(), parsePositionPart(position, 0)));
-        return keys.subList(parsePositionPart(position, 1), keys.size());
+            Connection connection, CheckpointStore store, KeyListMetadata list, JobPosition position)
+            throws SQLException {
+        List<RowKey> keys = RowKey.decodeOneKeyPerLine(
+                store.readKeyListPart(connection, list.name(), parsePartNumberOrOffset(position, 0)));
+        return keys.subList(parsePartNumberOrOffset(position, 1), keys.size());
     }
 
     /**
@@ -52,7 +53,7 @@ public final class KeyListChunker implements Chunker {
      *
      * @param half 0 for the number of the list's part, 1 for the index of the key in that part
      */
-    private static int parsePositionPart(JobPosition position, int half) {
+    private static int parsePartNumberOrOffset(JobPosition position, int half) {
         String at = position.doneTo();
         return at == null ? 0 : Integer.parseInt(RowKey.decode(at).parts().get(half));
     }
@@ -70,16 +71,16 @@ public final class KeyListChunker implements Chunker {
 
     @Override
     public Chunk nextChunk(JobPosition before, int size) throws SQLException {
-        int part = parsePositionPart(before, 0);
-        int first = parsePositionPart(before, 1);
+        int part = parsePartNumberOrOffset(before, 0);
+        int first = parsePartNumberOrOffset(before, 1);
         if (part != openPart) {
-            openKeys = RowKey.decodeLines(transactions.runReadOnly(
+            openKeys = RowKey.decodeOneKeyPerLine(transactions.runReadOnly(
                     TransactionPurpose.CHANGE, connection -> store.readKeyListPart(connection, list.name(), part)));
             openPart = part;
         }
         int end = Math.min(openKeys.size(), first + size);
         boolean isEndOfPart = end == openKeys.size();
-        JobPosition after = before.afterChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
+        JobPosition after = before.advancePastChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
         return new Chunk(
                 new ChunkRows.ByKeys(openKeys.subList(first, end)),
                 end - first,

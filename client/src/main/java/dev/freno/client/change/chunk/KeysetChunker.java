@@ -2,8 +2,8 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -86,19 +86,19 @@ public final class KeysetChunker implements Chunker {
         }
         boolean startsOver = canStartOver && fresh.end().equals(earlier.doneTo());
         resumedAt = canStartOver && !startsOver ? earlier.doneTo() : null;
-        return earlier.withRange(startsOver ? null : earlier.doneTo(), fresh.end());
+        return earlier.withRemainingKeyRange(startsOver ? null : earlier.doneTo(), fresh.end());
     }
 
     @Override
     public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
         ChunkRows.Range ahead = remainingRange(before);
         ChunkEnd end = findChunkEnd(ahead.after(), ahead.upTo(), rows);
-        JobPosition after = before.afterChunk(end.last().encode(), end.rows());
+        JobPosition after = before.advancePastChunk(end.last().encode(), end.rows());
         if (end.last().equals(ahead.upTo())) {
             String resumed = resumedAt;
             after = resumed == null || resumed.equals(before.end())
                     ? after.asFinished()
-                    : after.withRange(null, resumed);
+                    : after.withRemainingKeyRange(null, resumed);
         }
         return new Chunk(new ChunkRows.Range(ahead.after(), end.last()), end.maxRows(), after);
     }

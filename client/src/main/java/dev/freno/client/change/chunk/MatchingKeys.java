@@ -1,8 +1,8 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -40,14 +40,14 @@ public record MatchingKeys(
      *
      * @throws IllegalArgumentException if too many rows match
      */
-    public static MatchingKeys read(TransactionRunner transactions, ChangePlan plan, MatchingChange matching)
+    public static MatchingKeys read(TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching)
             throws SQLException {
         return read(transactions, plan, matching, (long) (Runtime.getRuntime().maxMemory() * MAX_HEAP_FRACTION));
     }
 
     /** Reads the keys of all matching rows, and fails if the keys need more than {@code maxBytes} of memory. */
     public static MatchingKeys read(
-            TransactionRunner transactions, ChangePlan plan, MatchingChange matching, long maxBytes)
+            TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching, long maxBytes)
             throws SQLException {
         transactions.begin(TransactionPurpose.SEARCH, true);
         Connection connection = transactions.connection();
@@ -70,7 +70,7 @@ public record MatchingKeys(
                     String key = plan.key().readKey(row).encode();
                     bytes += key.length() + 1;
                     if (++rows > MAX_ROWS || bytes > maxBytes) {
-                        throw tooManyRowsException(rows - 1, plan.keyListReason());
+                        throw tooManyRowsException(rows - 1, plan.reasonToCollectKeysFirst());
                     }
                     if (part.length() + key.length() >= LONGEST_PART) {
                         parts.add(part.toString());
@@ -83,8 +83,8 @@ public record MatchingKeys(
         BigInteger checksum = null;
         if (rows > 0) {
             parts.add(part.toString());
-            checksum =
-                    new ConditionDataChecksum(transactions.dialect(), plan.key(), matching).computeInitial(connection);
+            checksum = new WhereClauseDataChecksum(transactions.dialect(), plan.key(), matching)
+                    .computeInitialChecksum(connection);
         }
         transactions.rollback();
         return new MatchingKeys(parts, rows, checksum);

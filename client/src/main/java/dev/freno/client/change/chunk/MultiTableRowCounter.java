@@ -66,7 +66,8 @@ final class MultiTableRowCounter {
     }
 
     /** Counts the rows that the statement is about to change in each target table that has a unique key. */
-    List<TableRowCount> countBeforeStatement(Connection connection, TableKey key, ChunkRows rows) throws SQLException {
+    List<TableRowCount> countRowsAboutToChange(Connection connection, TableKey key, ChunkRows rows)
+            throws SQLException {
         List<TableRowCount> counts = new ArrayList<>();
         if (countedTables.isEmpty()) {
             return counts;
@@ -84,7 +85,7 @@ final class MultiTableRowCounter {
     /**
      * Returns the row counts of all target tables, attributing the rest of the server's total to the uncounted tables.
      */
-    List<TableRowCount> splitTotal(List<TableRowCount> before, long sum) {
+    List<TableRowCount> splitAffectedRowsByTable(List<TableRowCount> before, long sum) {
         long left = sum - before.stream().mapToLong(TableRowCount::rows).sum();
         List<TableRowCount> counts = new ArrayList<>(before);
         if (!uncountedTables.isEmpty()) {

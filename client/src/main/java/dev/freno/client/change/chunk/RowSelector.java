@@ -1,7 +1,7 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
@@ -25,7 +25,7 @@ import java.util.List;
  */
 public final class RowSelector {
     private final ChangePlan plan;
-    private final MatchingChange matching;
+    private final ChangeWithWhereClause matching;
     private final boolean canLock;
 
     /**
@@ -35,18 +35,18 @@ public final class RowSelector {
      *     {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another session has changed, or has
      *     inserted a child row for
      */
-    public RowSelector(ChangePlan plan, MatchingChange matching, boolean canLock) {
+    public RowSelector(ChangePlan plan, ChangeWithWhereClause matching, boolean canLock) {
         this.plan = plan;
         this.matching = matching;
         this.canLock = canLock;
     }
 
-    public boolean canLock() {
+    public boolean canLockRows() {
         return canLock;
     }
 
     /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
-    public List<RowKey> lockMatching(Connection connection, ChunkRows candidates) throws SQLException {
+    public List<RowKey> lockMatchingRows(Connection connection, ChunkRows candidates) throws SQLException {
         if (!canLock || !matching.analysis().readsOtherRows()) {
             return lockRows(connection, matching.where(), candidates);
         }
@@ -56,7 +56,7 @@ public final class RowSelector {
         List<RowKey> locked = isPostgres && !(candidates instanceof ChunkRows.ByKeys)
                 ? lockRows(connection, matching.where(), candidates)
                 : lockRows(connection, "TRUE", candidates);
-        return filterLockedRows(connection, matching.where(), locked);
+        return selectMatchingLockedRows(connection, matching.where(), locked);
     }
 
     /** Locks the candidate rows that match a condition, and returns their keys. */
@@ -65,7 +65,7 @@ public final class RowSelector {
     }
 
     /** Returns the keys of those already locked rows that match a condition. */
-    public List<RowKey> filterLockedRows(Connection connection, String condition, List<RowKey> locked)
+    public List<RowKey> selectMatchingLockedRows(Connection connection, String condition, List<RowKey> locked)
             throws SQLException {
         return locked.isEmpty() ? locked : selectKeys(connection, condition, new ChunkRows.ByKeys(locked), "");
     }

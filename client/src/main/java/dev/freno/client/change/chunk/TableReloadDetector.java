@@ -2,7 +2,7 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.checkpoint.TableSample;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.RowKey;
@@ -54,7 +54,7 @@ public final class TableReloadDetector {
     public TableReloadDetector(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         this.dialect = dialect;
         this.plan = plan;
-        List<String> columns = plan.columnsShowingProgress(
+        List<String> columns = plan.columnsToDetectProcessedRows(
                 dialect.writableColumns(connection, plan.key().table()));
         // For a delete, or if the account may not read the updated columns, hash only the key. The sample then shows
         // only whether its rows exist.
@@ -79,24 +79,24 @@ public final class TableReloadDetector {
 
     /** Reads the hashes of a few rows of a chunk, before the chunk is changed. */
     public Map<RowKey, String> readHashesBeforeChange(Connection connection, ChunkRows rows) throws SQLException {
-        MatchingChange matching = plan.matching();
+        ChangeWithWhereClause matching = plan.matching();
         boolean isCheap = matching != null
-                && matching.analysis().isUnaffectedByJob()
+                && matching.analysis().isUnaffectedByOwnWrites()
                 && !matching.analysis().readsOtherRows();
         return matching != null && isCheap
-                ? readHashes(connection, matching.from(), matching.alias(), matching.where(), rows, ROWS_PER_CHUNK)
-                : readHashes(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
+                ? readRowHashes(connection, matching.from(), matching.alias(), matching.where(), rows, ROWS_PER_CHUNK)
+                : readRowHashes(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
     }
 
     /**
      * Adds rows that the current transaction has changed to the sample. If the sample is full, its oldest rows are
      * dropped, except for the rows of the first chunk.
      */
-    public TableSample extendSample(Connection connection, TableSample sample, Map<RowKey, String> before)
+    public TableSample addChangedRowsToSample(Connection connection, TableSample sample, Map<RowKey, String> before)
             throws SQLException {
         List<TableSample.Row> changed = new ArrayList<>();
         List<TableSample.Row> unchanged = new ArrayList<>();
-        Map<RowKey, String> after = readHashes(connection, List.copyOf(before.keySet()));
+        Map<RowKey, String> after = readRowHashes(connection, List.copyOf(before.keySet()));
         before.forEach((key, hashBefore) -> {
             TableSample.Row row = new TableSample.Row(key.encode(), hashBefore, after.getOrDefault(key, DELETED));
             if (row.key().length() <= LONGEST_KEY) {
@@ -119,7 +119,7 @@ public final class TableReloadDetector {
         if (hasSameRelfilenode(connection, sample)) {
             return false;
         }
-        Map<RowKey, String> now = readHashes(
+        Map<RowKey, String> now = readRowHashes(
                 connection,
                 sample.rows().stream().map(row -> RowKey.decode(row.key())).toList());
         int intact = 0;
@@ -138,16 +138,16 @@ public final class TableReloadDetector {
      * Returns whether most of the next rows of a key list no longer exist, as after a reload with different keys. The
      * sample of a delete cannot reveal such a reload, because the sampled rows are deleted anyway.
      */
-    public boolean areListedRowsMissing(Connection connection, TableSample sample, List<RowKey> next)
+    public boolean areUpcomingKeysMissing(Connection connection, TableSample sample, List<RowKey> next)
             throws SQLException {
-        MatchingChange matching = plan.matching();
+        ChangeWithWhereClause matching = plan.matching();
         if (matching == null || next.size() < ROWS_PER_CHUNK || hasSameRelfilenode(connection, sample)) {
             return false;
         }
         List<RowKey> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
-        boolean isMostlyGone = 2 * readHashes(connection, examined).size() < examined.size();
+        boolean isMostlyGone = 2 * readRowHashes(connection, examined).size() < examined.size();
         // The missing rows may have been deleted by cascades or triggers of the job's own deletes.
-        return isMostlyGone && !plan.deletesOtherRowsOfItsTable(connection, dialect);
+        return isMostlyGone && !plan.deleteCascadesToSameTable(connection, dialect);
     }
 
     /**
@@ -159,13 +159,13 @@ public final class TableReloadDetector {
         return !identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity());
     }
 
-    private Map<RowKey, String> readHashes(Connection connection, List<RowKey> keys) throws SQLException {
+    private Map<RowKey, String> readRowHashes(Connection connection, List<RowKey> keys) throws SQLException {
         return keys.isEmpty()
                 ? Map.of()
-                : readHashes(connection, plan.key().table(), "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
+                : readRowHashes(connection, plan.key().table(), "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
     }
 
-    private Map<RowKey, String> readHashes(
+    private Map<RowKey, String> readRowHashes(
             Connection connection, String from, String alias, String where, ChunkRows rows, int limit)
             throws SQLException {
         TableKey key = plan.key().of(alias);

@@ -3,7 +3,7 @@ package dev.freno.client.change.family;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.ForeignKey.ReferentialAction;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
@@ -90,7 +90,7 @@ public final class CascadeReport {
         for (List<ForeignKey> chain : chains) {
             samples.add(parents != null && System.nanoTime() - deadline < 0 ? countChildRows(parents, chain) : null);
         }
-        Set<String> undercounted = tablesReachedTwice(chains, samples);
+        Set<String> undercounted = tablesWithSeveralCascadePaths(chains, samples);
         List<String> lines = new ArrayList<>();
         List<ChildRowCount> cascadeCounts = new ArrayList<>();
         boolean isComplete = true;
@@ -100,7 +100,7 @@ public final class CascadeReport {
             ChildRowCount sample = samples.get(i);
             boolean isLowerBound = chain.stream().anyMatch(key -> undercounted.contains(key.parent()));
             lines.add(displayName(last.child()) + ": " + formatRowCount(sample, isLowerBound) + " "
-                    + describeAction(last) + " (" + describeForeignKey(last) + ")");
+                    + describeOnDeleteAction(last) + " (" + describeForeignKey(last) + ")");
             if (!isChildrenFirst || last.onDelete() == ReferentialAction.SET_NULL) {
                 isComplete &= sample != null
                         && sample.parents() < MAX_SAMPLED_PARENTS
@@ -136,7 +136,7 @@ public final class CascadeReport {
      * cascades to itself. Only the first chain is followed further, so the counts for their child tables are lower
      * bounds.
      */
-    private static Set<String> tablesReachedTwice(
+    private static Set<String> tablesWithSeveralCascadePaths(
             List<List<ForeignKey>> chains, List<@Nullable ChildRowCount> samples) {
         Set<String> reached = new HashSet<>();
         Set<String> reachedTwice = new HashSet<>();
@@ -165,7 +165,7 @@ public final class CascadeReport {
      */
     private List<List<ForeignKey>> foreignKeyChains() throws SQLException {
         Catalog ownDatabase = Catalog.of(transactions.connection(), transactions.dialect());
-        Catalog catalog = isChildrenFirst ? ownDatabase.inAllDatabases() : ownDatabase;
+        Catalog catalog = isChildrenFirst ? ownDatabase.withCrossDatabaseForeignKeys() : ownDatabase;
         List<List<ForeignKey>> chains = new ArrayList<>();
         Set<String> visited = new HashSet<>(Set.of(catalog.canonicalName(table)));
         Deque<List<ForeignKey>> pendingChains = new ArrayDeque<>(List.of(List.of()));
@@ -215,7 +215,7 @@ public final class CascadeReport {
                 + ") children GROUP BY "
                 + prefixedColumnList("children.", referenced) + ") families) sizes";
         try {
-            transactions.begin(SessionSource.TransactionPurpose.CHANGE, false);
+            transactions.begin(JobConnectionFactory.TransactionPurpose.CHANGE, false);
             Map<String, String> row =
                     Sql.queryRows(transactions.connection(), sql).get(0);
             return new ChildRowCount(number(row, "parents"), number(row, "total"), number(row, "largest"));
@@ -240,7 +240,7 @@ public final class CascadeReport {
                 : rows + " for the first " + number(MAX_SAMPLED_PARENTS) + " matching rows";
     }
 
-    private String describeAction(ForeignKey key) {
+    private String describeOnDeleteAction(ForeignKey key) {
         if (key.onDelete() == ReferentialAction.SET_NULL) {
             return "will be updated by ON DELETE SET NULL or SET DEFAULT";
         }

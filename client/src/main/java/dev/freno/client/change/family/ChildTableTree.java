@@ -61,7 +61,7 @@ public record ChildTableTree(
      * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
      */
     public static ChildTableTree read(Connection connection, Dialect dialect, String table) throws SQLException {
-        Reader reader = new Reader(connection, dialect);
+        CatalogReader reader = new CatalogReader(connection, dialect);
         return reader.read(reader.catalog.canonicalName(table));
     }
 
@@ -96,7 +96,7 @@ public record ChildTableTree(
      * Builds the tree of child tables from the catalog, and reads each table once, even if several foreign keys lead to
      * it.
      */
-    private static final class Reader {
+    private static final class CatalogReader {
         private final Connection connection;
         private final Dialect dialect;
         private final Catalog catalog;
@@ -105,10 +105,10 @@ public record ChildTableTree(
         /** The chain of tables that leads through foreign keys from the job's table to the table that is being read. */
         private final List<String> path = new ArrayList<>();
 
-        Reader(Connection connection, Dialect dialect) {
+        CatalogReader(Connection connection, Dialect dialect) {
             this.connection = connection;
             this.dialect = dialect;
-            this.catalog = Catalog.of(connection, dialect).inAllDatabases();
+            this.catalog = Catalog.of(connection, dialect).withCrossDatabaseForeignKeys();
         }
 
         ChildTableTree read(String table) throws SQLException {
@@ -128,8 +128,8 @@ public record ChildTableTree(
                                         + ", which is a part of " + table + ". Run a job for each part");
                     }
                     indexes = indexes == null ? Index.readAll(connection, dialect, table) : indexes;
-                    List<Column> parentColumns = Index.findColumns(indexes, key.parentColumns());
-                    refuseSharedChildren(key, indexes);
+                    List<Column> parentColumns = Index.findIndexedColumns(indexes, key.parentColumns());
+                    refuseNonUniqueParentKey(key, indexes);
                     childReferences.add(readChildReference(key, parentColumns));
                 }
             }
@@ -156,7 +156,7 @@ public record ChildTableTree(
          * Refuses a foreign key to non-unique columns, which InnoDB allows: a child row could then have a second parent
          * that stays.
          */
-        private void refuseSharedChildren(ForeignKey key, List<Index> parentIndexes) throws SQLException {
+        private void refuseNonUniqueParentKey(ForeignKey key, List<Index> parentIndexes) throws SQLException {
             if (!(dialect instanceof PostgreSqlDialect)
                     && parentIndexes.stream().noneMatch(index -> index.guaranteesUniquenessOf(key.parentColumns()))) {
                 throw new IllegalArgumentException(

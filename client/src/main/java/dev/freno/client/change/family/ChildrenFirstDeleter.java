@@ -103,14 +103,14 @@ public final class ChildrenFirstDeleter {
     private record PlannedDelete(ChildTableTree table, Condition rows, List<ParentRow> parents) {}
 
     /** Some parent rows, and the {@code DELETE} statements for all their descendants, in the order of execution. */
-    private static final class Batch {
+    private static final class DeleteBatch {
         final List<ParentRow> parents;
         final List<PlannedDelete> deletions = new ArrayList<>();
 
         /** How many more rows fit into the transaction; negative if the batch is too large. */
         long remainingRows;
 
-        Batch(List<ParentRow> parents, int rowBudget) {
+        DeleteBatch(List<ParentRow> parents, int rowBudget) {
             this.parents = parents;
             this.remainingRows = (long) rowBudget - parents.size();
         }
@@ -145,7 +145,7 @@ public final class ChildrenFirstDeleter {
         }
     }
 
-    private SQLTransientException recordConflict(String reason) {
+    private SQLTransientException countConflictForRetry(String reason) {
         if (++conflicts >= MAX_CONSECUTIVE_CONFLICTS) {
             throw new IllegalStateException("rolled back " + conflicts + " times in a row, because " + reason
                     + ". A trigger or a foreign key may cause that when a child row is deleted. Run the job without"
@@ -167,8 +167,8 @@ public final class ChildrenFirstDeleter {
         }
 
         DeletedRows run(List<RowKey> keys) throws SQLException {
-            List<ParentRow> parents = readFirstParents(keys, estimateParentsPerChunk(root));
-            Batch batch = largestBatchWithinBudget(root, parents);
+            List<ParentRow> parents = readNextParentRows(keys, estimateParentsPerChunk(root));
+            DeleteBatch batch = largestBatchWithinRowLimit(root, parents);
             if (batch != null) {
                 execute(batch.deletions);
                 deleteParents(batch.parents);
@@ -178,9 +178,9 @@ public final class ChildrenFirstDeleter {
             // Roll back only if the parent row matches the condition before its children are deleted, and not
             // afterwards. A row from a saved key list may have stopped matching earlier, and is deleted anyway.
             boolean hasMatched = matchesCondition(parent);
-            deleteSomeDescendants(root, parent);
+            deleteChunkOfDescendants(root, parent);
             if (hasMatched && !matchesCondition(parent)) {
-                throw recordConflict("the row " + parent.key() + " of " + root.name()
+                throw countConflictForRetry("the row " + parent.key() + " of " + root.name()
                         + " stopped matching the condition while its children were deleted");
             }
             return new DeletedRows(counts, false);
@@ -194,7 +194,7 @@ public final class ChildrenFirstDeleter {
          * Reads the first parent rows in key order. If a transaction has deleted only some children of a parent, the
          * next transaction thus continues with the same parent.
          */
-        private List<ParentRow> readFirstParents(List<RowKey> keys, int limit) throws SQLException {
+        private List<ParentRow> readNextParentRows(List<RowKey> keys, int limit) throws SQLException {
             TableKey aliased = key.of("p.");
             Condition rows = aliased.chunkCondition(new ChunkRows.ByKeys(keys));
             String sql = "SELECT " + aliased.selectList() + ", " + referencedColumnsSql(root, "p.") + " FROM "
@@ -204,14 +204,15 @@ public final class ChildrenFirstDeleter {
             List<ParentRow> parents = readParentRows(
                     root, sql + root.lockClause(), rows, key.columnNames().size());
             if (parents.isEmpty()) {
-                throw recordConflict("the rows of " + root.name() + " were not found again");
+                throw countConflictForRetry("the rows of " + root.name() + " were not found again");
             }
             return parents;
         }
 
         private boolean matchesCondition(ParentRow parent) throws SQLException {
-            Condition row = key.of(alias).chunkCondition(keysOf(List.of(parent)));
-            return Sql.countUpTo(connection, from, new Condition("(" + where + ")", List.of()).and(row), 1) > 0;
+            Condition row = key.of(alias).chunkCondition(keysOfParentRows(List.of(parent)));
+            return Sql.countRowsUpToLimit(connection, from, new Condition("(" + where + ")", List.of()).and(row), 1)
+                    > 0;
         }
 
         /**
@@ -247,11 +248,11 @@ public final class ChildrenFirstDeleter {
          * Returns a batch of the first parent rows that fit into the transaction with their descendants; null if not
          * even one parent fits.
          */
-        private @Nullable Batch largestBatchWithinBudget(ChildTableTree table, List<ParentRow> parents)
+        private @Nullable DeleteBatch largestBatchWithinRowLimit(ChildTableTree table, List<ParentRow> parents)
                 throws SQLException {
             for (int size = parents.size(); size > 0; size /= 2) {
-                Batch batch = new Batch(parents.subList(0, size), rowBudget);
-                addDescendants(table, batch.parents, batch);
+                DeleteBatch batch = new DeleteBatch(parents.subList(0, size), rowBudget);
+                planDescendantDeletes(table, batch.parents, batch);
                 if (batch.remainingRows >= 0) {
                     rowsPerParentByTable.put(table.name(), (rowBudget - batch.remainingRows) / (double) size);
                     return batch;
@@ -265,7 +266,8 @@ public final class ChildrenFirstDeleter {
          * Adds the {@code DELETE} statements for the descendants of some rows to a batch. Stops as soon as the batch
          * exceeds its row budget.
          */
-        private void addDescendants(ChildTableTree table, List<ParentRow> parents, Batch batch) throws SQLException {
+        private void planDescendantDeletes(ChildTableTree table, List<ParentRow> parents, DeleteBatch batch)
+                throws SQLException {
             for (int i = 0; i < table.childReferences().size() && batch.remainingRows >= 0; i++) {
                 ChildTableTree child = table.childReferences().get(i).child();
                 Condition children = childRowsCondition(table, i, parents);
@@ -274,14 +276,14 @@ public final class ChildrenFirstDeleter {
                 }
                 if (child.childReferences().isEmpty()) {
                     batch.remainingRows -=
-                            Sql.countUpTo(connection, child.fromClause(), children, batch.remainingRows + 1);
+                            Sql.countRowsUpToLimit(connection, child.fromClause(), children, batch.remainingRows + 1);
                     batch.deletions.add(new PlannedDelete(child, children, List.of()));
                     continue;
                 }
                 List<ParentRow> rows = lockRows(child, children, batch.remainingRows + 1);
                 batch.remainingRows -= rows.size();
                 if (!rows.isEmpty() && batch.remainingRows >= 0) {
-                    addDescendants(child, rows, batch);
+                    planDescendantDeletes(child, rows, batch);
                     batch.deletions.add(
                             new PlannedDelete(child, children.and(referencedKeysCondition(child, rows)), rows));
                 }
@@ -289,20 +291,20 @@ public final class ChildrenFirstDeleter {
         }
 
         /** Deletes some descendants of a parent row that has too many descendants for one transaction. */
-        private void deleteSomeDescendants(ChildTableTree table, ParentRow parent) throws SQLException {
+        private void deleteChunkOfDescendants(ChildTableTree table, ParentRow parent) throws SQLException {
             for (int i = 0; i < table.childReferences().size(); i++) {
                 Condition children = childRowsCondition(table, i, List.of(parent));
                 if (children != null
-                        && deleteSomeWithDescendants(
+                        && deleteChunkWithDescendants(
                                 table.childReferences().get(i).child(), children)) {
                     return;
                 }
             }
-            throw recordConflict("no child row of " + table.name() + " could be deleted");
+            throw countConflictForRetry("no child row of " + table.name() + " could be deleted");
         }
 
         /** Deletes up to a chunk of the selected rows and their descendants. Returns whether any row was found. */
-        private boolean deleteSomeWithDescendants(ChildTableTree table, Condition rows) throws SQLException {
+        private boolean deleteChunkWithDescendants(ChildTableTree table, Condition rows) throws SQLException {
             if (table.childReferences().isEmpty()) {
                 return deleteUpToRowLimit(table, rows) > 0;
             }
@@ -313,11 +315,11 @@ public final class ChildrenFirstDeleter {
             if (parents.stream().anyMatch(ChildrenFirstDeleter::hasOnlyNullKeys)) {
                 // A row whose referenced columns are NULL has no children, and no key that identifies the row. So
                 // delete such rows with a LIMIT instead of by key.
-                return deleteUpToRowLimit(table, rows.and(nullKeysCondition(table))) > 0;
+                return deleteUpToRowLimit(table, rows.and(referencedKeysAreNullSql(table))) > 0;
             }
-            Batch batch = largestBatchWithinBudget(table, parents);
+            DeleteBatch batch = largestBatchWithinRowLimit(table, parents);
             if (batch == null) {
-                deleteSomeDescendants(table, parents.get(0));
+                deleteChunkOfDescendants(table, parents.get(0));
             } else {
                 batch.deletions.add(new PlannedDelete(
                         table, rows.and(referencedKeysCondition(table, batch.parents)), batch.parents));
@@ -358,17 +360,18 @@ public final class ChildrenFirstDeleter {
             List<ParentRow> rowsWithKeys =
                     parents.stream().filter(parent -> !hasOnlyNullKeys(parent)).toList();
             if (!rowsWithKeys.isEmpty()
-                    && Sql.countUpTo(connection, table.fromClause(), referencedKeysCondition(table, rowsWithKeys), 1)
+                    && Sql.countRowsUpToLimit(
+                                    connection, table.fromClause(), referencedKeysCondition(table, rowsWithKeys), 1)
                             > 0) {
-                throw recordConflict("a row of " + table.name() + " stayed after its children were deleted");
+                throw countConflictForRetry("a row of " + table.name() + " stayed after its children were deleted");
             }
         }
 
         private void deleteParents(List<ParentRow> parents) throws SQLException {
-            Condition rows = key.chunkCondition(keysOf(parents));
+            Condition rows = key.chunkCondition(keysOfParentRows(parents));
             String sql = "DELETE FROM " + key.table() + " WHERE " + rows.sql();
             if (delete(root, sql, rows) < parents.size()) {
-                throw recordConflict("a row of " + root.name() + " stayed after its children were deleted");
+                throw countConflictForRetry("a row of " + root.name() + " stayed after its children were deleted");
             }
         }
 
@@ -417,7 +420,7 @@ public final class ChildrenFirstDeleter {
             }
         }
         if (!remaining.isEmpty()) {
-            alternatives.add(nullKeysCondition(table));
+            alternatives.add(referencedKeysAreNullSql(table));
         }
         return Condition.anyOf(alternatives);
     }
@@ -428,7 +431,7 @@ public final class ChildrenFirstDeleter {
     }
 
     /** Builds the condition for the rows that no child can refer to, because each referenced key contains a NULL. */
-    private Condition nullKeysCondition(ChildTableTree table) {
+    private Condition referencedKeysAreNullSql(ChildTableTree table) {
         String sql = table.childReferences().stream()
                 .map(link -> link.parentColumns().stream()
                         .map(column -> dialect.isNullSql(column.name()))
@@ -447,7 +450,7 @@ public final class ChildrenFirstDeleter {
                 .collect(Collectors.joining(", "));
     }
 
-    private static ChunkRows keysOf(List<ParentRow> parents) {
+    private static ChunkRows keysOfParentRows(List<ParentRow> parents) {
         return new ChunkRows.ByKeys(parents.stream()
                 .map(parent -> Objects.requireNonNull(parent.key()))
                 .toList());

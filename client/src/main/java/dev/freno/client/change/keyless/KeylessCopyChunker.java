@@ -4,8 +4,8 @@ import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Index;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableKey;
@@ -69,7 +69,8 @@ final class KeylessCopyChunker implements Chunker {
     private boolean hasFewRowsPerIndexValue(Connection connection, TableKey key) throws SQLException {
         String largeGroup = "SELECT 1 FROM " + table.table() + " GROUP BY " + String.join(", ", key.columnNames())
                 + " HAVING COUNT(*) > " + MAX_ROWS_PER_INDEX_VALUE + " LIMIT 1";
-        return Sql.countUpTo(connection, table.table(), anyColumnNullCondition(key), MAX_ROWS_PER_INDEX_VALUE + 1L)
+        return Sql.countRowsUpToLimit(
+                                connection, table.table(), anyColumnNullCondition(key), MAX_ROWS_PER_INDEX_VALUE + 1L)
                         <= MAX_ROWS_PER_INDEX_VALUE
                 && Sql.queryString(connection, largeGroup).isEmpty();
     }
@@ -82,7 +83,7 @@ final class KeylessCopyChunker implements Chunker {
                 List.of());
     }
 
-    private IndexScan decodeScan(JobPosition position) {
+    private IndexScan decodeIndexScan(JobPosition position) {
         IndexScan pass = IndexScan.decode(position.end(), table, indexes);
         if (pass == null) {
             throw new IllegalStateException("the index of " + tableName() + " along which this copy has begun is gone."
@@ -92,9 +93,9 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     @Override
-    public String userNotice(JobPosition position) {
+    public String strategyMessageForUser(JobPosition position) {
         String columns =
-                String.join(", ", decodeScan(position).key().columnNames()).replace("`", "");
+                String.join(", ", decodeIndexScan(position).key().columnNames()).replace("`", "");
         return tableName() + " has no primary key, so the copy goes along the index on (" + columns
                 + "). If another session"
                 + " updates these columns meanwhile, the copy can miss that row, or contain it with both values.";
@@ -107,7 +108,7 @@ final class KeylessCopyChunker implements Chunker {
     }
 
     private Chunk findNextChunk(Connection connection, JobPosition before, int rows) throws SQLException {
-        IndexScan pass = decodeScan(before);
+        IndexScan pass = decodeIndexScan(before);
         TableKey key = pass.key();
         RowKey last = pass.highestValue();
         String at = before.doneTo();
@@ -115,7 +116,7 @@ final class KeylessCopyChunker implements Chunker {
         if (last == null || last.equals(after)) {
             ChunkRows nulls = new ChunkRows.ByCondition(alias -> anyColumnNullCondition(key.of(alias)), 0);
             long size = key.countRows(connection, nulls);
-            return new Chunk(nulls, size, before.afterChunk(at, size).asFinished());
+            return new Chunk(nulls, size, before.advancePastChunk(at, size).asFinished());
         }
         // A range includes all rows with its last index value and can exceed the chunk size, so it is halved until it
         // fits.
@@ -126,7 +127,8 @@ final class KeylessCopyChunker implements Chunker {
             if (size <= rows || offset == 1) {
                 ChunkRows selected =
                         new ChunkRows.ByCondition(alias -> key.of(alias).chunkCondition(range), 0);
-                return new Chunk(selected, size, before.afterChunk(range.upTo().encode(), size));
+                return new Chunk(
+                        selected, size, before.advancePastChunk(range.upTo().encode(), size));
             }
         }
     }

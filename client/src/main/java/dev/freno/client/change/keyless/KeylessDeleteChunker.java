@@ -2,8 +2,8 @@ package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.chunk.Chunker;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.RowKey;
-import dev.freno.client.change.sql.SessionSource.TransactionPurpose;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -85,8 +85,8 @@ final class KeylessDeleteChunker implements Chunker {
      * @param failedSearches how many earlier searches have listed rows that were not deleted afterwards
      */
     private record SearchProgress(long searchId, int processedLocations, long deletedBefore, int failedSearches) {
-        JobPosition storeInPosition(JobPosition position) {
-            return position.withRange(
+        JobPosition saveInJobPosition(JobPosition position) {
+            return position.withRemainingKeyRange(
                     null,
                     SEARCH_PHASE_PREFIX + searchId + " " + processedLocations + " " + deletedBefore + " "
                             + failedSearches);
@@ -104,7 +104,8 @@ final class KeylessDeleteChunker implements Chunker {
 
     @Override
     public JobPosition startPosition() throws SQLException {
-        String end = scansTableFirst ? transactions.runReadOnly(TransactionPurpose.CHANGE, locator::findScanEnd) : "";
+        String end =
+                scansTableFirst ? transactions.runReadOnly(TransactionPurpose.CHANGE, locator::findEndOfTableScan) : "";
         return end.isEmpty()
                 ? searchMatchingRows(JobPosition.atStart("", 0), 0)
                 : JobPosition.atStart(end, estimatedRows);
@@ -121,7 +122,7 @@ final class KeylessDeleteChunker implements Chunker {
     @Override
     public Chunk nextChunk(JobPosition before, int rows) throws SQLException {
         if (before.end().startsWith(SEARCH_PHASE_PREFIX)) {
-            return nextChunkOfSearchResult(before, rows);
+            return nextChunkOfMatchingRows(before, rows);
         }
         RowLocator.Range range = transactions.runReadOnly(
                 TransactionPurpose.CHANGE,
@@ -129,14 +130,14 @@ final class KeylessDeleteChunker implements Chunker {
         if (range == null) {
             return new Chunk(null, 0, searchMatchingRows(before, 0));
         }
-        JobPosition after = before.afterChunk(range.last(), range.size());
+        JobPosition after = before.advancePastChunk(range.last(), range.size());
         return new Chunk(
                 range.rows(),
                 range.size(),
-                range.isLast() ? new SearchProgress(0, 0, 0, 0).storeInPosition(after) : after);
+                range.isLast() ? new SearchProgress(0, 0, 0, 0).saveInJobPosition(after) : after);
     }
 
-    private Chunk nextChunkOfSearchResult(JobPosition before, int rows) throws SQLException {
+    private Chunk nextChunkOfMatchingRows(JobPosition before, int rows) throws SQLException {
         SearchProgress progress = SearchProgress.of(before);
         if (progress.searchId() != listing.id()) {
             return new Chunk(null, 0, searchMatchingRows(before, progress.failedSearches()));
@@ -149,9 +150,9 @@ final class KeylessDeleteChunker implements Chunker {
             SearchProgress next =
                     new SearchProgress(listing.id(), end, progress.deletedBefore(), progress.failedSearches());
             return new Chunk(
-                    locator.rowsAtLocations(listing.locations().subList(progress.processedLocations(), end)),
+                    locator.conditionForRowAddresses(listing.locations().subList(progress.processedLocations(), end)),
                     size,
-                    next.storeInPosition(before.afterChunk(null, size)));
+                    next.saveInJobPosition(before.advancePastChunk(null, size)));
         }
         long deleted = before.changed() - progress.deletedBefore();
         if (listing.isComplete() && deleted >= listing.rows()) {
@@ -168,10 +169,10 @@ final class KeylessDeleteChunker implements Chunker {
         List<List<@Nullable String>> rows = transactions.runReadOnly(
                 TransactionPurpose.SEARCH,
                 connection -> matching.readColumns(
-                        connection, locator.locationColumns(), MatchingRows.WHOLE_TABLE, MAX_LISTED_ROWS));
+                        connection, locator.rowAddressColumns(), MatchingRows.WHOLE_TABLE, MAX_LISTED_ROWS));
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         listing = new SearchResult(id, List.copyOf(new LinkedHashSet<>(rows)), rows.size());
-        JobPosition after = new SearchProgress(id, 0, before.changed(), failedSearches).storeInPosition(before);
+        JobPosition after = new SearchProgress(id, 0, before.changed(), failedSearches).saveInJobPosition(before);
         if (rows.isEmpty()) {
             return after.asFinished();
         }
@@ -179,7 +180,7 @@ final class KeylessDeleteChunker implements Chunker {
         // their deletion, or concurrent updates keep moving those rows.
         return failedSearches < MAX_FAILED_SEARCHES
                 ? after
-                : after.plusChunkCounts(0, List.of(), rows.size()).asFinished();
+                : after.addChunkRowCounts(0, List.of(), rows.size()).asFinished();
     }
 
     @Override

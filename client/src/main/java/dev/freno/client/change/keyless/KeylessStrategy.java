@@ -2,12 +2,12 @@ package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
-import dev.freno.client.change.chunk.StatementWriter;
+import dev.freno.client.change.chunk.StatementChunkWriter;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.MatchingChange;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
-import dev.freno.client.change.sql.IndexAccess;
+import dev.freno.client.change.sql.IndexAccessPlan;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TransactionRunner;
@@ -30,22 +30,23 @@ public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
         TableKey key = plan.key();
         String table = key.table();
         List<Index> indexes = IndexScan.usableIndexes(Index.readAll(connection, dialect, table));
-        MatchingChange matching = plan.matching();
+        ChangeWithWhereClause matching = plan.matching();
         if (matching == null) {
             return new KeylessStrategy(
-                    new KeylessCopyChunker(transactions, key, indexes), new StatementWriter(plan, plan.statements()));
+                    new KeylessCopyChunker(transactions, key, indexes),
+                    new StatementChunkWriter(plan, plan.statements()));
         }
         MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), matching.where());
         List<String> movedColumns = matching.move() == null ? List.of() : dialect.writableColumns(connection, table);
         RowLocator locator = dialect instanceof PostgreSqlDialect
-                ? new CtidLocator(connection, dialect, table, rows)
-                : new IndexLocator(dialect, key, rows, indexes, movedColumns);
+                ? new CtidRowLocator(connection, dialect, table, rows)
+                : new NonUniqueIndexRowLocator(dialect, key, rows, indexes, movedColumns);
         String select = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
-        IndexAccess access = dialect.explainIndexAccess(connection, table, matching.alias(), select);
+        IndexAccessPlan access = dialect.explainIndexAccess(connection, table, matching.alias(), select);
         long tableRows = key.estimatedRows(connection);
         boolean scansTableFirst = access == null || access.estimatedRows() > tableRows / MIN_INDEX_SELECTIVITY;
         return new KeylessStrategy(
                 new KeylessDeleteChunker(transactions, locator, rows, scansTableFirst, tableRows),
-                new KeylessWriter(dialect, plan, matching, locator));
+                new KeylessChunkWriter(dialect, plan, matching, locator));
     }
 }

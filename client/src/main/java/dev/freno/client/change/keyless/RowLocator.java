@@ -32,7 +32,7 @@ interface RowLocator {
     record RowSelection(@Nullable ByCondition rows, boolean coversAllMatches) {}
 
     /** Returns the end of the table scan for the checkpoint, as a text without spaces; empty if the scan is skipped. */
-    String findScanEnd(Connection connection) throws SQLException;
+    String findEndOfTableScan(Connection connection) throws SQLException;
 
     /**
      * Returns the next range of the table scan, with about {@code size} rows.
@@ -43,10 +43,10 @@ interface RowLocator {
     @Nullable Range nextRange(Connection connection, @Nullable String after, String end, int size) throws SQLException;
 
     /** Returns the columns that locate a row: {@code tableoid} and {@code ctid}, or the columns of an index. */
-    List<Column> locationColumns();
+    List<Column> rowAddressColumns();
 
     /** Builds the condition for the rows at these locations. The list must not be empty. */
-    ByCondition rowsAtLocations(List<List<@Nullable String>> locations);
+    ByCondition conditionForRowAddresses(List<List<@Nullable String>> locations);
 
     /** Narrows a selection of rows down until at most {@code size} of them match the job's condition. */
     RowSelection selectRowsUpToLimit(Connection connection, ByCondition rows, int size) throws SQLException;

@@ -112,14 +112,14 @@ final class ArchiveColumns {
         if (source != null
                 && target != null
                 && decimalPlaces(target) < decimalPlaces(source)
-                && areBothNumbersOrTimes(source, target)) {
+                && bothTypesHaveDecimalPlaces(source, target)) {
             throw new IllegalArgumentException("the column " + unquote(column) + " of " + archive
                     + " would round the values that it gets. Give it the type of the original first:"
                     + " nothing was changed");
         }
     }
 
-    private static boolean areBothNumbersOrTimes(ColumnType source, ColumnType target) {
+    private static boolean bothTypesHaveDecimalPlaces(ColumnType source, ColumnType target) {
         return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
     }
 

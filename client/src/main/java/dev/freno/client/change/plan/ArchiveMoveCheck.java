@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.SideEffects.TableChange;
+import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
@@ -38,7 +38,7 @@ final class ArchiveMoveCheck {
         this.connection = connection;
         this.dialect = dialect;
         this.dependencies = dependencies;
-        this.catalog = dependencies.catalog().inAllDatabases();
+        this.catalog = dependencies.catalog().withCrossDatabaseForeignKeys();
         this.isPostgres = dialect instanceof PostgreSqlDialect;
     }
 
@@ -48,10 +48,10 @@ final class ArchiveMoveCheck {
      * @param from the table with its alias, as the condition names it
      * @throws IllegalArgumentException if rows would be lost, or if the account cannot see all foreign keys
      */
-    MoveConstraints check(String table, String from, SqlTemplate condition) throws SQLException {
-        refuseChangesToOwnTable(table);
+    ArchiveMoveForeignKeys check(String table, String from, SqlTemplate condition) throws SQLException {
+        refuseSideEffectsOnSourceTable(table);
         String name = dependencies.displayName(table);
-        for (TableChange effect : SideEffects.of(catalog, table, TriggerEvent.DELETE, null)) {
+        for (TableChange effect : TriggerAndCascadeEffects.of(catalog, table, TriggerEvent.DELETE, null)) {
             if (effect.isCausedByTrigger() && effect.event() == TriggerEvent.DELETE) {
                 throw new IllegalArgumentException(effect.cause() + " deletes further rows when one of " + name
                         + " is deleted, and these would have no copy. There is no command that moves them, too");
@@ -69,23 +69,24 @@ final class ArchiveMoveCheck {
                         + ", which would be deleted without a copy. Move " + name + " as a role that sees all of them");
             }
             if (hasChildRows(key, from, condition.toString())) {
-                throw new ChildrenWithoutCopy(
+                throw new UncopiedChildRowsException(
                         "the foreign key " + key.name() + " would delete rows of "
                                 + dependencies.displayName(key.child()) + " without a copy. "
                                 + adviceToMoveChildrenFirst(table, from, condition),
                         key.child());
             }
         }
-        return new MoveConstraints(cascades);
+        return new ArchiveMoveForeignKeys(cascades);
     }
 
     /**
      * Refuses a move if deleting one row changes other rows of the same table, which a later chunk would then copy in
      * their changed state.
      */
-    void refuseChangesToOwnTable(String table) throws SQLException {
+    void refuseSideEffectsOnSourceTable(String table) throws SQLException {
         String rootTable = catalog.partitionRoot(table);
-        for (TableChange effect : SideEffects.of(dependencies.catalog(), table, TriggerEvent.DELETE, null)) {
+        for (TableChange effect :
+                TriggerAndCascadeEffects.of(dependencies.catalog(), table, TriggerEvent.DELETE, null)) {
             boolean isDirect = effect.foreignKey() != null || effect.isCausedByTrigger();
             if (isDirect && (effect.rootTable() == null ? isPostgres : rootTable.equals(effect.rootTable()))) {
                 throw new IllegalArgumentException(effect.cause() + " can change or delete other rows of "
@@ -125,7 +126,7 @@ final class ArchiveMoveCheck {
         Set<String> path = new HashSet<>(Set.of(catalog.partitionRoot(table)));
         TableReads reads = TableReads.of(catalog, condition);
         boolean isPossible = !reads.isNondeterministic()
-                && addMoveCommands(table, from, condition.toString(), path, children, moves);
+                && suggestChildArchiveCommands(table, from, condition.toString(), path, children, moves);
         for (String child : children) {
             isPossible &= !reads.mayReadTable(catalog.partitionRoot(child));
         }
@@ -147,7 +148,7 @@ final class ArchiveMoveCheck {
      * Appends a move command for each child table that has affected rows. Returns false if the foreign keys form a
      * cycle.
      */
-    private boolean addMoveCommands(
+    private boolean suggestChildArchiveCommands(
             String table, String from, String where, Set<String> path, Set<String> children, List<String> moves)
             throws SQLException {
         for (ForeignKey key : cascadingForeignKeys(table)) {
@@ -158,7 +159,7 @@ final class ArchiveMoveCheck {
             String ofParents =
                     "(" + String.join(", ", key.columns()) + ") IN (" + selectParentsSql(key, from, where) + ")";
             if (!path.add(catalog.partitionRoot(child))
-                    || !addMoveCommands(child, child, ofParents, path, children, moves)) {
+                    || !suggestChildArchiveCommands(child, child, ofParents, path, children, moves)) {
                 return false;
             }
             path.remove(catalog.partitionRoot(child));

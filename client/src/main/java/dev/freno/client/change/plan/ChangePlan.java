@@ -1,7 +1,7 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.family.ChildTableTree;
-import dev.freno.client.change.plan.SideEffects.TableChange;
+import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
@@ -33,7 +33,7 @@ public record ChangePlan(
         TableKey key,
         List<SqlTemplate> statements,
         List<String> tables,
-        @Nullable MatchingChange matching) {
+        @Nullable ChangeWithWhereClause matching) {
 
     /**
      * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
@@ -48,7 +48,7 @@ public record ChangePlan(
      * @param move null unless the rows are copied before they are deleted
      * @param childTables the tree of child tables if the job runs with {@code --children-first}; otherwise null
      */
-    public record MatchingChange(
+    public record ChangeWithWhereClause(
             String from,
             String alias,
             String where,
@@ -57,7 +57,7 @@ public record ChangePlan(
             ConditionAnalysis analysis,
             boolean isIdempotent,
             boolean hasChildren,
-            @Nullable MoveConstraints move,
+            @Nullable ArchiveMoveForeignKeys move,
             @Nullable ChildTableTree childTables) {
 
         /** Whether the job deletes or moves the matching rows, as opposed to updating them. */
@@ -138,11 +138,13 @@ public record ChangePlan(
         String set = rows.set();
         Set<String> assigned = set == null ? Set.of() : assignedColumns(chosen.get(0));
         List<TableChange> effects = set == null
-                ? SideEffects.of(catalog, table, TriggerEvent.DELETE, null)
-                : SideEffects.of(catalog, table, TriggerEvent.UPDATE, assigned);
-        MoveConstraints move = null;
+                ? TriggerAndCascadeEffects.of(catalog, table, TriggerEvent.DELETE, null)
+                : TriggerAndCascadeEffects.of(catalog, table, TriggerEvent.UPDATE, assigned);
+        ArchiveMoveForeignKeys move = null;
         boolean hasKnownValues = set != null
-                && TableReads.of(catalog, condition.of(set)).hiddenFunction().isEmpty();
+                && TableReads.of(catalog, condition.of(set))
+                        .unanalyzableFunctionName()
+                        .isEmpty();
         if (set != null) {
             new StatementCheck(connection, dialect, key).refuseKeyUpdate(statements.get(0));
             ReadWriteConflictCheck overlap = new ReadWriteConflictCheck(dependencies);
@@ -158,22 +160,22 @@ public record ChangePlan(
                 String archive = tables.get(0);
                 effects.add(
                         new TableChange(catalog.partitionRoot(archive), TriggerEvent.INSERT, null, "the job", null));
-                effects.addAll(SideEffects.of(catalog, archive, TriggerEvent.INSERT, null));
+                effects.addAll(TriggerAndCascadeEffects.of(catalog, archive, TriggerEvent.INSERT, null));
             }
             dependencies.refuseTriggersOnSetNull(table, effects);
         }
         ConditionAnalysis analysis = dependencies.analyseCondition(key, rows.alias(), condition, effects);
-        boolean isIdempotent = analysis.isUnaffectedByJob()
+        boolean isIdempotent = analysis.isUnaffectedByOwnWrites()
                 && (set == null
                         || (hasKnownValues
-                                && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
+                                && !isNonIdempotentUpdate(condition.of("UPDATE t SET " + set), assigned)
                                 && catalog.triggers(table, TriggerEvent.UPDATE).isEmpty()));
         boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(
                 key,
                 statements,
                 tables,
-                new MatchingChange(
+                new ChangeWithWhereClause(
                         rows.from(),
                         rows.alias(),
                         where,
@@ -192,32 +194,33 @@ public record ChangePlan(
      *
      * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
      */
-    public ChangePlan withChildrenFirst(Connection connection, Dialect dialect) throws SQLException {
+    public ChangePlan withChildRowsDeletedFirst(Connection connection, Dialect dialect) throws SQLException {
         DependencyAnalyzer dependencies = new DependencyAnalyzer(connection, dialect);
-        Catalog catalog = dependencies.catalog().inAllDatabases();
+        Catalog catalog = dependencies.catalog().withCrossDatabaseForeignKeys();
         if (!isDelete()
                 || catalog.foreignKeysTo(key.table()).stream()
                         .allMatch(foreignKey -> foreignKey.onDelete() == ForeignKey.ReferentialAction.SET_NULL)) {
             return this;
         }
-        MatchingChange rows = ChildrenFirstCheck.requirePlainDelete(this);
+        ChangeWithWhereClause rows = ChildrenFirstDeleteCheck.requirePlainDelete(this);
         ChildTableTree family = ChildTableTree.read(connection, dialect, key.table());
         SqlTemplate condition = SqlTemplate.of(connection, rows.where());
-        new ChildrenFirstCheck(catalog, key, dialect.writableColumns(connection, key.table()), condition).check(family);
+        new ChildrenFirstDeleteCheck(catalog, key, dialect.writableColumns(connection, key.table()), condition)
+                .check(family);
         ConditionAnalysis analysis = dependencies.analyseCondition(
-                key, rows.alias(), condition, SideEffects.ofChildrenFirstDelete(catalog, key.table()));
+                key, rows.alias(), condition, TriggerAndCascadeEffects.ofChildrenFirstDelete(catalog, key.table()));
         return new ChangePlan(
                 key,
                 statements,
                 tables,
-                new MatchingChange(
+                new ChangeWithWhereClause(
                         rows.from(),
                         rows.alias(),
                         rows.where(),
                         rows.statementsWithoutCondition(),
                         Set.of(),
                         analysis,
-                        analysis.isUnaffectedByJob(),
+                        analysis.isUnaffectedByOwnWrites(),
                         true,
                         null,
                         family));
@@ -250,7 +253,7 @@ public record ChangePlan(
     }
 
     /** Whether repeating an {@code UPDATE} can give other values, as with {@code SET n = n + 1} or {@code random()}. */
-    private static boolean readsWhatItAssigns(SqlTemplate update, Set<String> assigned) {
+    private static boolean isNonIdempotentUpdate(SqlTemplate update, Set<String> assigned) {
         long mentions = IntStream.range(0, update.tokens.size())
                 .mapToObj(update::qualifiedNameAt)
                 .filter(name -> !name.isEmpty() && assigned.contains(SqlTextSearch.normalizeName(name.get(0))))
@@ -259,13 +262,14 @@ public record ChangePlan(
     }
 
     /** Refuses a move (copy and delete) if deleting a row changes other rows of the same table, as a trigger can. */
-    public static void refuseUnsafeMove(Connection connection, Dialect dialect, String table) throws SQLException {
+    public static void refuseUnsafeArchiveMove(Connection connection, Dialect dialect, String table)
+            throws SQLException {
         new ArchiveMoveCheck(connection, dialect, new DependencyAnalyzer(connection, dialect))
-                .refuseChangesToOwnTable(table);
+                .refuseSideEffectsOnSourceTable(table);
     }
 
     /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
-    public String keyListReason() {
+    public String reasonToCollectKeysFirst() {
         return matching == null ? "" : matching.analysis().keyListReason();
     }
 
@@ -273,37 +277,37 @@ public record ChangePlan(
     public boolean isIdempotent() {
         return matching == null
                 ? statements.stream()
-                        .allMatch(
-                                sql -> sql.isTokenAt(0, "DELETE") && !SqlTextSearch.isNondeterministic(sql.toString()))
+                        .allMatch(sql ->
+                                sql.tokenEquals(0, "DELETE") && !SqlTextSearch.isNondeterministic(sql.toString()))
                 : matching.isIdempotent();
     }
 
     /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */
-    public boolean canStartOver() {
+    public boolean canRestartFromFirstRow() {
         return isIdempotent() && isDelete();
     }
 
     /** Whether the job's last statement deletes the processed rows, so that no row can be processed twice. */
     public boolean isDelete() {
         SqlTemplate last = statements.get(statements.size() - 1);
-        return last.isTokenAt(0, "DELETE")
-                || (last.isTokenAt(0, "WITH")
+        return last.tokenEquals(0, "DELETE")
+                || (last.tokenEquals(0, "WITH")
                         && last.containsKeyword(Set.of("DELETE"))
                         && last.assignedColumnIndexes().isEmpty());
     }
 
     /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */
-    public boolean deletesOtherRowsOfItsTable(Connection connection, Dialect dialect) throws SQLException {
+    public boolean deleteCascadesToSameTable(Connection connection, Dialect dialect) throws SQLException {
         Catalog catalog = Catalog.of(connection, dialect);
         String family = catalog.partitionRoot(key.table());
-        return SideEffects.of(catalog, key.table(), TriggerEvent.DELETE, null).stream()
+        return TriggerAndCascadeEffects.of(catalog, key.table(), TriggerEvent.DELETE, null).stream()
                 .anyMatch(effect -> effect.rootTable() == null
                         || (effect.event() == TriggerEvent.DELETE && family.equals(effect.rootTable())));
     }
 
     /** Whether a statement can change only rows of the chunk, each of them once. */
-    public boolean changesOnlyTheChunk(int statement) {
-        return !statements.get(statement).isTokenAt(0, "INSERT")
+    public boolean changesOnlyRowsInChunk(int statement) {
+        return !statements.get(statement).tokenEquals(0, "INSERT")
                 && tables.get(statement).equals(key.table());
     }
 
@@ -312,9 +316,9 @@ public record ChangePlan(
         SqlTemplate sql = statements.get(statement);
         int verb = sql.findKeyword(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
         TableRowCount.Action action = TableRowCount.Action.UPDATED;
-        if (sql.isTokenAt(verb, "INSERT") || sql.isTokenAt(verb, "REPLACE")) {
+        if (sql.tokenEquals(verb, "INSERT") || sql.tokenEquals(verb, "REPLACE")) {
             action = TableRowCount.Action.INSERTED;
-        } else if (sql.isTokenAt(verb, "DELETE")
+        } else if (sql.tokenEquals(verb, "DELETE")
                 || (verb == sql.tokens.size() && sql.containsKeyword(Set.of("DELETE")))) {
             action = TableRowCount.Action.DELETED;
         }
@@ -326,7 +330,7 @@ public record ChangePlan(
         return TableRowCount.sum(
                 List.of(),
                 IntStream.range(0, statements.size())
-                        .filter(i -> !statements.get(i).isTokenAt(0, "SET"))
+                        .filter(i -> !statements.get(i).tokenEquals(0, "SET"))
                         .mapToObj(i -> toTableRowCount(i, 0))
                         .toList());
     }
@@ -334,12 +338,12 @@ public record ChangePlan(
     /**
      * Selects the columns whose values show whether the job has processed a row, such as an update's assigned columns.
      */
-    public List<String> columnsShowingProgress(List<String> columns) {
+    public List<String> columnsToDetectProcessedRows(List<String> columns) {
         if (matching == null && statements.stream().anyMatch(ChangePlan::selectsAllColumns)) {
             return columns;
         }
         Set<String> mentionedNames = matching == null
-                ? SqlTextSearch.findWords(String.join(
+                ? SqlTextSearch.findKeywordsAndIdentifiers(String.join(
                         " ", statements.stream().map(SqlTemplate::toString).toList()))
                 : matching.assignedColumns();
         return columns.stream()
@@ -349,8 +353,8 @@ public record ChangePlan(
 
     private static boolean selectsAllColumns(SqlTemplate statement) {
         return IntStream.range(0, statement.tokens.size())
-                .anyMatch(i -> statement.isTokenAt(i, "*")
-                        && (statement.isTokenAt(i - 1, "SELECT") || statement.isTokenAt(i - 1, ".")));
+                .anyMatch(i -> statement.tokenEquals(i, "*")
+                        && (statement.tokenEquals(i - 1, "SELECT") || statement.tokenEquals(i - 1, ".")));
     }
 
     /** Builds a {@code SELECT} for the keys of the rows that match a condition. */

@@ -74,10 +74,11 @@ final class ChunkExplainer {
         // explained.
         SqlTemplate full = statement.of(sql);
         int where = full.findKeyword(0, "WHERE");
-        boolean isChange = (full.isTokenAt(0, "DELETE") || full.isTokenAt(0, "UPDATE")) && where < full.tokens.size();
+        boolean isChange =
+                (full.tokenEquals(0, "DELETE") || full.tokenEquals(0, "UPDATE")) && where < full.tokens.size();
         String query = isChange
-                ? "SELECT 1 FROM " + SingleTableChange.from(full) + " "
-                        + full.textOfRange(where, full.findKeyword(where, "RETURNING"))
+                ? "SELECT 1 FROM " + SingleTableChange.buildFromClause(full) + " "
+                        + full.textOfTokenRange(where, full.findKeyword(where, "RETURNING"))
                 : sql;
         return Sql.queryRows(connection, dialect.explainPrefix() + query).stream()
                 .anyMatch(step -> OUTER_SELECT_TYPES.contains(step.getOrDefault("select_type", ""))

@@ -29,7 +29,7 @@ public record ConditionAnalysis(
     public record ChecksummedTable(String name, List<String> columns) {}
 
     /** Whether a matching row keeps matching the condition unless another session writes. */
-    public boolean isUnaffectedByJob() {
+    public boolean isUnaffectedByOwnWrites() {
         return keyListReason.isEmpty() && !isNondeterministic;
     }
 }

@@ -61,7 +61,7 @@ final class CorrelatedSubqueries {
      * key.
      */
     boolean readsOnlyOuterRow(TableReference use, List<String> key) {
-        boolean isSame = isJoinedToOuterRow(use, key, key) || matchesInSubqueryPattern(use, key, key);
+        boolean isSame = isJoinedToOuterRow(use, key, key) || isInSubqueryOnColumns(use, key, key);
         if (isSame
                 && condition.tableReferences().stream()
                                 .filter(other -> alias(other).equals(alias(use)))
@@ -81,7 +81,7 @@ final class CorrelatedSubqueries {
                 && key != null
                 && (isJoinedToOuterRow(use, key.columns(), key.parentColumns())
                         || (key.onDelete() == ForeignKey.ReferentialAction.CASCADE
-                                && matchesInSubqueryPattern(use, key.columns(), key.parentColumns())));
+                                && isInSubqueryOnColumns(use, key.columns(), key.parentColumns())));
     }
 
     /**
@@ -100,7 +100,7 @@ final class CorrelatedSubqueries {
                     on = findKeywordInSubquery(use, on + 1, Set.of("ON"))) {
                 conjuncts.addAll(conjunctsOfClause(use, on, "ON", KEYWORDS_AFTER_ON));
             }
-        } else if (condition.isTokenAt(use.at() - 1, "JOIN")
+        } else if (condition.tokenEquals(use.at() - 1, "JOIN")
                 && findKeywordInSubquery(use, use.at(), Set.of("ON"))
                         < findKeywordInSubquery(use, use.at(), KEYWORDS_AFTER_ON)) {
             conjuncts.addAll(conjunctsOfClause(use, use.at(), "ON", KEYWORDS_AFTER_ON));
@@ -111,7 +111,7 @@ final class CorrelatedSubqueries {
                 .allMatch(i -> outerRowAliases.stream()
                         .filter(row -> !row.equals(alias(use)))
                         .map(row -> row + "." + SqlTextSearch.normalizeName(rowColumns.get(i)))
-                        .anyMatch(outer -> columnSpellings(use, columns.get(i)).stream()
+                        .anyMatch(outer -> plainAndQualifiedColumnName(use, columns.get(i)).stream()
                                 .anyMatch(inner -> equalities.contains(inner + "=" + outer)
                                         || equalities.contains(outer + "=" + inner))));
     }
@@ -120,7 +120,7 @@ final class CorrelatedSubqueries {
      * Whether the condition is an {@code IN} or {@code NOT IN} subquery on the given columns, such as {@code id NOT IN
      * (SELECT cart_id FROM orders)}.
      */
-    boolean matchesInSubqueryPattern(TableReference use, List<String> columns, List<String> rowColumns) {
+    boolean isInSubqueryOnColumns(TableReference use, List<String> columns, List<String> rowColumns) {
         int open = condition.tokens.get(use.enclosingQueryStart()).group();
         boolean isOuterSide = !subqueryHasKeyword(use, Set.of("LEFT"))
                 || use.at() < findKeywordInSubquery(use, use.enclosingQueryStart(), Set.of("LEFT"));
@@ -132,7 +132,7 @@ final class CorrelatedSubqueries {
             return false;
         }
         String start = normalizeSql(
-                condition.textOfRange(0, findKeywordInSubquery(use, use.enclosingQueryStart(), Set.of("FROM"))));
+                condition.textOfTokenRange(0, findKeywordInSubquery(use, use.enclosingQueryStart(), Set.of("FROM"))));
         return start.matches("\\(?" + columnListPattern(outerName, rowColumns) + "\\)?(not)?in\\(select(distinct)?"
                 + columnListPattern(alias(use), columns));
     }
@@ -144,7 +144,7 @@ final class CorrelatedSubqueries {
                 .collect(Collectors.joining(","));
     }
 
-    private List<String> columnSpellings(TableReference use, String column) {
+    private List<String> plainAndQualifiedColumnName(TableReference use, String column) {
         return List.of(SqlTextSearch.normalizeName(column), alias(use) + "." + SqlTextSearch.normalizeName(column));
     }
 
@@ -164,7 +164,7 @@ final class CorrelatedSubqueries {
 
     private List<String> conjunctsOfClause(TableReference use, int from, String keyword, Set<String> ends) {
         int start = findKeywordInSubquery(use, from, Set.of(keyword));
-        return Conjuncts.of(condition, start + 1, findKeywordInSubquery(use, start + 1, ends));
+        return AndedConditions.of(condition, start + 1, findKeywordInSubquery(use, start + 1, ends));
     }
 
     private boolean subqueryHasKeyword(TableReference use, Set<String> keywords) {

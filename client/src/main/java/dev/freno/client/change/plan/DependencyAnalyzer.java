@@ -1,8 +1,8 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.plan.ConditionAnalysis.ChecksummedTable;
-import dev.freno.client.change.plan.SideEffects.TableChange;
 import dev.freno.client.change.plan.TableReads.Read;
+import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
@@ -72,7 +72,7 @@ public final class DependencyAnalyzer {
         boolean usesChance = false;
         List<String> stable = new ArrayList<>();
         List<String> unstable = new ArrayList<>();
-        for (String text : Conjuncts.of(condition)) {
+        for (String text : AndedConditions.of(condition)) {
             SqlTemplate conjunct = condition.of(text);
             TableReads reads = TableReads.of(catalog, conjunct);
             String cause = describeSubqueryConflict(
@@ -120,8 +120,8 @@ public final class DependencyAnalyzer {
             CorrelatedSubqueries correlation,
             TableReads reads,
             List<TableChange> effects) {
-        if (!reads.hiddenFunction().isEmpty()) {
-            return "the condition calls " + reads.hiddenFunction() + "(), which can read any table";
+        if (!reads.unanalyzableFunctionName().isEmpty()) {
+            return "the condition calls " + reads.unanalyzableFunctionName() + "(), which can read any table";
         }
         if (!reads.unreadableViews().isEmpty()) {
             return "the account may not see what the view "
@@ -159,7 +159,8 @@ public final class DependencyAnalyzer {
             Set<String> columns = effect.columns();
             if (isOnTable
                     && effect.event() != TriggerEvent.DELETE
-                    && (columns == null || !Collections.disjoint(columns, SqlTextSearch.findWords(conjunct)))) {
+                    && (columns == null
+                            || !Collections.disjoint(columns, SqlTextSearch.findKeywordsAndIdentifiers(conjunct)))) {
                 return effect.cause() + " can change other rows of " + displayName(table);
             }
         }
@@ -169,7 +170,7 @@ public final class DependencyAnalyzer {
     private List<ChecksummedTable> findTablesToChecksum(TableKey key, SqlTemplate condition, TableReads reads)
             throws SQLException {
         Set<String> names = new LinkedHashSet<>(List.of(catalog.canonicalName(key.table())));
-        if (!reads.hiddenFunction().isEmpty()) {
+        if (!reads.unanalyzableFunctionName().isEmpty()) {
             List<String> all = catalog.tablesInSameSchema(key.table());
             if (all.size() > MAX_CHECKSUMMED_TABLES
                     || !catalog.missingGrantSql(key.table()).isEmpty()) {
@@ -179,7 +180,8 @@ public final class DependencyAnalyzer {
         }
         reads.tables().forEach(read -> names.add(read.table()));
         names.addAll(reads.unreadableViews());
-        Set<String> words = SqlTextSearch.findWords(condition + " " + String.join(" ", key.columnNames()));
+        Set<String> words =
+                SqlTextSearch.findKeywordsAndIdentifiers(condition + " " + String.join(" ", key.columnNames()));
         boolean namesAllReadColumns = reads.areAllTablesKnown()
                 && reads.tables().stream().allMatch(read -> read.use() != null)
                 && !condition.containsKeyword(Set.of("NATURAL", "DISTINCT", "UNION", "EXCEPT", "INTERSECT"));

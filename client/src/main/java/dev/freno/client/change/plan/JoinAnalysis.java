@@ -56,12 +56,13 @@ final class JoinAnalysis {
             return null;
         }
         ParsedQuery query = new ParsedQuery(statement, verb);
-        List<String> alias =
-                statement.of(statement.tokens.get(chunks.get(0)).aliasPrefix()).qualifiedNameAt(0);
+        List<String> alias = statement
+                .of(statement.tokens.get(chunks.get(0)).tableAliasPrefix())
+                .qualifiedNameAt(0);
         List<FromItem> drivers = alias.isEmpty()
                 ? query.changedTables()
                 : query.sources.stream()
-                        .filter(source -> query.isQualifier(alias.get(alias.size() - 1), source))
+                        .filter(source -> query.isTableNameOrAlias(alias.get(alias.size() - 1), source))
                         .toList();
         return drivers.size() == 1 ? new JoinAnalysis(connection, dialect, query, drivers.get(0), key) : null;
     }
@@ -112,7 +113,8 @@ final class JoinAnalysis {
                         && !descendants.contains(child)
                         && parentKeys.stream()
                                 .anyMatch(columns -> columns.stream()
-                                        .allMatch(column -> refersTo(child, parent, sql.unquoteIdentifier(column))))) {
+                                        .allMatch(column -> isJoinedOnParentColumn(
+                                                child, parent, sql.unquoteIdentifier(column))))) {
                     descendants.add(child);
                 }
             }
@@ -120,10 +122,11 @@ final class JoinAnalysis {
         return descendants;
     }
 
-    private boolean refersTo(FromItem child, FromItem parent, String column) {
+    private boolean isJoinedOnParentColumn(FromItem child, FromItem parent, String column) {
         return query.columnEqualities(child).stream()
                 .anyMatch(equality -> equality.left().size() > 1
-                        && query.isQualifier(equality.left().get(equality.left().size() - 2), child)
+                        && query.isTableNameOrAlias(
+                                equality.left().get(equality.left().size() - 2), child)
                         && query.refersToColumn(equality.right(), parent, column));
     }
 
@@ -181,7 +184,7 @@ final class JoinAnalysis {
         if (!key.isUnique()) {
             return false;
         }
-        if (isLookupOfOwnKey(use)) {
+        if (isSelfLookupByKey(use)) {
             return true;
         }
         for (FromItem source : query.sources) {
@@ -200,20 +203,20 @@ final class JoinAnalysis {
         return false;
     }
 
-    private boolean isLookupOfOwnKey(SqlTemplate.TableReference use) {
+    private boolean isSelfLookupByKey(SqlTemplate.TableReference use) {
         ParsedQuery inner = new ParsedQuery(sql, use.enclosingQueryStart());
         String column = sql.unquoteIdentifier(key.columnNames().get(0));
         List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
         return key.columnNames().size() == 1
                 && hasNoGroupingOrLimit(inner)
-                && sql.isTokenAt(inner.verb + 2 * selected.size(), "FROM")
+                && sql.tokenEquals(inner.verb + 2 * selected.size(), "FROM")
                 && inner.sources.stream()
                         .anyMatch(table -> table.start() == use.at() && inner.refersToColumn(selected, table, column))
                 && query.conjuncts(query.where + 1, query.tail).stream().anyMatch(part -> {
                     List<String> tested = sql.qualifiedNameAt(part.start());
                     int in = part.start() + 2 * tested.size() - 1;
                     return query.refersToColumn(tested, chunkedTable, column)
-                            && sql.isTokenAt(in, "IN")
+                            && sql.tokenEquals(in, "IN")
                             && in + 2 == inner.verb
                             && inner.end + 1 == part.end();
                 });
@@ -223,8 +226,8 @@ final class JoinAnalysis {
         return inner.tail == inner.end
                 && inner.sources.stream().noneMatch(source -> source.join() == JoinType.OTHER)
                 && IntStream.range(inner.verb, inner.end)
-                        .noneMatch(i ->
-                                WholeTableClauses.needsWholeTable(sql, i) && sql.enclosingQueryStart(i) == inner.verb);
+                        .noneMatch(i -> UnchunkableClauseCheck.clauseNeedsAllRows(sql, i)
+                                && sql.enclosingQueryStart(i) == inner.verb);
     }
 
     /** Returns the columns in a subquery's select list that the join equates with a column of the chunked table. */
@@ -234,7 +237,7 @@ final class JoinAnalysis {
                 new TokenRange(inner.verb + 1, inner.findKeyword(inner.verb, inner.where, "FROM")))) {
             int nameEnd = item.start() + 2 * sql.qualifiedNameAt(item.start()).size() - 1;
             List<String> label = sql.qualifiedNameAt(item.end() - 1);
-            boolean isPlain = nameEnd == item.end() || nameEnd == item.end() - (sql.isTokenAt(nameEnd, "AS") ? 2 : 1);
+            boolean isPlain = nameEnd == item.end() || nameEnd == item.end() - (sql.tokenEquals(nameEnd, "AS") ? 2 : 1);
             if (!isPlain || label.isEmpty() || nameEnd < item.start()) {
                 continue;
             }
@@ -255,7 +258,7 @@ final class JoinAnalysis {
      * Restricts a {@code GROUP BY} subquery to the chunk's keys, if the subquery is joined to the chunked table's key
      * by a grouping column. Otherwise the database would compute all groups again for each chunk.
      */
-    SqlTemplate restrictGroupsToChunk() {
+    SqlTemplate pushChunkFilterIntoGroupBy() {
         // On MySQL, rewrite the subquery only for an integer key. For a text key, GROUP BY and the join could use
         // different collations, and the rewrite could change the result.
         if (!key.isUnique() || key.columnNames().size() != 1 || !(sql.isPostgres() || key.isSingleIntegerColumn())) {
@@ -267,11 +270,11 @@ final class JoinAnalysis {
         for (int i = query.sources.size() - 1; i >= 0; i--) {
             FromItem source = query.sources.get(i);
             ParsedQuery inner = query.subquery(source);
-            if (inner == null || !hasIndependentGroups(inner)) {
+            if (inner == null || !canComputeGroupsSeparately(inner)) {
                 continue;
             }
             for (TokenRange item : columnsJoinedToKey(source, inner, sql.unquoteIdentifier(keyColumn))) {
-                String column = sql.textOfRange(
+                String column = sql.textOfTokenRange(
                         item.start(),
                         item.start() + 2 * sql.qualifiedNameAt(item.start()).size() - 1);
                 if (isGroupedBy(inner, item, column)) {
@@ -297,18 +300,18 @@ final class JoinAnalysis {
                         + ofChunk;
     }
 
-    private boolean hasIndependentGroups(ParsedQuery inner) {
+    private boolean canComputeGroupsSeparately(ParsedQuery inner) {
         Set<String> acrossGroups = Set.of(
                 "LIMIT", "OFFSET", "FETCH", "OVER", "ROLLUP", "CUBE", "GROUPING", "UNION", "EXCEPT", "INTERSECT");
-        return sql.isTokenAt(inner.tail, "GROUP")
-                && !sql.isTokenAt(inner.verb + 1, "DISTINCT")
+        return sql.tokenEquals(inner.tail, "GROUP")
+                && !sql.tokenEquals(inner.verb + 1, "DISTINCT")
                 && IntStream.range(inner.verb, inner.end).noneMatch(i -> sql.isKeyword(i, acrossGroups));
     }
 
     private boolean isGroupedBy(ParsedQuery inner, TokenRange item, String column) {
         TokenRange groups = new TokenRange(inner.tail + 2, inner.findKeyword(inner.tail, inner.end, "HAVING", "ORDER"));
         return inner.splitAtCommas(groups).stream()
-                .map(group -> sql.textOfRange(group.start(), group.end()))
+                .map(group -> sql.textOfTokenRange(group.start(), group.end()))
                 .anyMatch(group ->
                         group.equalsIgnoreCase(column) || (group.equals("1") && item.start() == inner.verb + 1));
     }

@@ -54,7 +54,7 @@ final class KeylessTableCheck {
         List<Index> indexes = Index.readAll(connection, dialect, table).stream()
                 .filter(index -> !index.paginationColumns().isEmpty())
                 .toList();
-        ChangePlan.MatchingChange matching = plan.matching();
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
         if (matching == null) {
             checkInsertSelect(indexes);
             return;
@@ -62,9 +62,9 @@ final class KeylessTableCheck {
         if (!matching.deletesRows()) {
             throw refusalException("freno could not tell which rows it has updated", ADD_KEY_ADVICE);
         }
-        if (!plan.keyListReason().isEmpty()) {
+        if (!plan.reasonToCollectKeysFirst().isEmpty()) {
             throw refusalException(
-                    "freno cannot list the rows that match, which is needed because " + plan.keyListReason(),
+                    "freno cannot list the rows that match, which is needed because " + plan.reasonToCollectKeysFirst(),
                     ADD_KEY_ADVICE);
         }
         if (matching.analysis().readsOwnTable() || matching.analysis().isNondeterministic()) {
@@ -74,7 +74,7 @@ final class KeylessTableCheck {
                     "freno cannot list the rows that match, which is needed because the condition " + cause,
                     ADD_KEY_ADVICE);
         }
-        MoveConstraints move = matching.move();
+        ArchiveMoveForeignKeys move = matching.move();
         if (move != null && !move.cascades().isEmpty()) {
             throw refusalException("freno cannot make sure that a moved row has no children", ADD_KEY_ADVICE);
         }
@@ -119,7 +119,8 @@ final class KeylessTableCheck {
         }
     }
 
-    private void checkHasUsableIndex(List<Index> indexes, ChangePlan.MatchingChange matching) throws SQLException {
+    private void checkHasUsableIndex(List<Index> indexes, ChangePlan.ChangeWithWhereClause matching)
+            throws SQLException {
         boolean isMove = matching.move() != null;
         long values =
                 indexes.stream().mapToLong(Index::estimatedDistinctValues).max().orElse(0);
@@ -129,7 +130,8 @@ final class KeylessTableCheck {
             return;
         }
         String matchingRows = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
-        if (Sql.countUpTo(connection, table, Condition.TRUE, MAX_ROWS_WITHOUT_INDEX + 1L) > MAX_ROWS_WITHOUT_INDEX
+        if (Sql.countRowsUpToLimit(connection, table, Condition.TRUE, MAX_ROWS_WITHOUT_INDEX + 1L)
+                        > MAX_ROWS_WITHOUT_INDEX
                 && (isMove || dialect.explainIndexAccess(connection, table, matching.alias(), matchingRows) == null)) {
             throw refusalException(
                     "freno must go along an index, and it has none that divides its rows into small groups",

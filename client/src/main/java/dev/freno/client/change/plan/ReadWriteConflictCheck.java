@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.SideEffects.TableChange;
+import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.ParsedQuery;
@@ -53,17 +53,17 @@ final class ReadWriteConflictCheck {
     /** Records the updates and deletes of a statement, for the comparison with the job's reads. Inserts are ignored. */
     void addWrites(SqlTemplate statement) throws SQLException {
         for (SqlTemplate.TableReference target : statement.changedTables()) {
-            TriggerEvent event = statement.isTokenAt(target.enclosingQueryStart(), "DELETE")
+            TriggerEvent event = statement.tokenEquals(target.enclosingQueryStart(), "DELETE")
                     ? TriggerEvent.DELETE
                     : TriggerEvent.UPDATE;
             // A MERGE can also insert and delete, so it can change any column.
-            Set<String> columns = statement.isTokenAt(target.enclosingQueryStart(), "UPDATE")
+            Set<String> columns = statement.tokenEquals(target.enclosingQueryStart(), "UPDATE")
                     ? ChangePlan.assignedColumns(statement)
                     : null;
             String table = target.table();
             writes.add(new Write(
                     statement, table, new TableChange(catalog.partitionRoot(table), event, columns, "the job", null)));
-            for (TableChange effect : SideEffects.of(catalog, table, event, columns)) {
+            for (TableChange effect : TriggerAndCascadeEffects.of(catalog, table, event, columns)) {
                 writes.add(new Write(statement, table, effect));
             }
         }
@@ -110,7 +110,7 @@ final class ReadWriteConflictCheck {
      * cascades. A subquery that reads only the child rows of the row being tested is safe.
      */
     void addConditionReads(SqlTemplate statement, Set<SqlTemplate.TableReference> chunkTables) throws SQLException {
-        if (statement.isTokenAt(0, "DELETE")) {
+        if (statement.tokenEquals(0, "DELETE")) {
             ParsedQuery delete = new ParsedQuery(statement, 0);
             for (ParsedQuery.FromItem target : delete.changedTables()) {
                 addSubqueries(
@@ -123,7 +123,7 @@ final class ReadWriteConflictCheck {
             }
         }
         for (SqlTemplate.TableReference use : chunkTables) {
-            if (!statement.isTokenAt(use.enclosingQueryStart(), "MERGE")) {
+            if (!statement.tokenEquals(use.enclosingQueryStart(), "MERGE")) {
                 ParsedQuery query = new ParsedQuery(statement, use.enclosingQueryStart());
                 for (ParsedQuery.FromItem source : query.sources) {
                     if (source.start() <= use.at()
@@ -148,7 +148,7 @@ final class ReadWriteConflictCheck {
             return;
         }
         List<String> qualifier = condition.of(tested.qualifier()).qualifiedNameAt(0);
-        for (String text : Conjuncts.of(condition)) {
+        for (String text : AndedConditions.of(condition)) {
             SqlTemplate conjunct = condition.of(text);
             CorrelatedSubqueries correlation = new CorrelatedSubqueries(conjunct, qualifier.get(qualifier.size() - 1));
             for (TableReads.Read read : TableReads.of(catalog, conjunct).tables()) {

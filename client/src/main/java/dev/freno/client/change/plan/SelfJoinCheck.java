@@ -58,7 +58,7 @@ final class SelfJoinCheck {
             for (FromItem source : query.sources) {
                 boolean isUpdatedTable = !source.table().isEmpty()
                         && dependencies.normalizedName(source.table()).equals(table);
-                boolean isJoinInParentheses = sql.isTokenAt(source.start(), "(")
+                boolean isJoinInParentheses = sql.tokenEquals(source.start(), "(")
                         && !sql.isKeyword(source.start() + 1, Set.of("SELECT", "VALUES", "WITH"));
                 if (isJoinInParentheses || (isUpdatedTable && !source.isBare())) {
                     return false; // This FROM item can rename columns, so the columns that it reads are unknown.
@@ -98,13 +98,13 @@ final class SelfJoinCheck {
     }
 
     private boolean mayReadChangedColumn(int token, Set<String> changed, List<FromItem> selfJoins) {
-        if (sql.isTokenAt(token, "*")) {
-            return sql.isTokenAt(token - 1, ".")
-                    || sql.isTokenAt(token - 1, ",")
-                    || sql.isTokenAt(token + 1, "FROM")
-                    || sql.isTokenAt(token + 1, ",");
+        if (sql.tokenEquals(token, "*")) {
+            return sql.tokenEquals(token - 1, ".")
+                    || sql.tokenEquals(token - 1, ",")
+                    || sql.tokenEquals(token + 1, "FROM")
+                    || sql.tokenEquals(token + 1, ",");
         }
-        List<String> name = sql.isTokenAt(token - 1, ".") || sql.isTokenAt(token - 1, "AS")
+        List<String> name = sql.tokenEquals(token - 1, ".") || sql.tokenEquals(token - 1, "AS")
                 ? List.of()
                 : sql.qualifiedNameAt(token);
         if (name.isEmpty()
@@ -114,14 +114,14 @@ final class SelfJoinCheck {
         }
         boolean isChanged = changed.contains(SqlTextSearch.normalizeName(name.get(name.size() - 1)));
         if (name.size() > 1) {
-            return isChanged && isQualifier(name.get(name.size() - 2), selfJoins);
+            return isChanged && isTableNameOrAlias(name.get(name.size() - 2), selfJoins);
         }
         boolean isOfTarget = update.sources.size() == 1 && sql.enclosingQueryStart(token) == update.verb;
         // In PostgreSQL, a bare table alias in an expression reads the whole row, including the changed columns.
-        return (isChanged && !isOfTarget) || (sql.isPostgres() && isQualifier(name.get(0), selfJoins));
+        return (isChanged && !isOfTarget) || (sql.isPostgres() && isTableNameOrAlias(name.get(0), selfJoins));
     }
 
-    private boolean isQualifier(String name, List<FromItem> sources) {
-        return sources.stream().anyMatch(source -> update.isQualifier(name, source));
+    private boolean isTableNameOrAlias(String name, List<FromItem> sources) {
+        return sources.stream().anyMatch(source -> update.isTableNameOrAlias(name, source));
     }
 }

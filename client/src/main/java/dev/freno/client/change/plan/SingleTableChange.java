@@ -35,8 +35,8 @@ public record SingleTableChange(
         int tokenCount = statement.tokens.size();
         int where = statement.findKeyword(0, "WHERE");
         int set = statement.findKeyword(0, "SET");
-        boolean isDelete = statement.isTokenAt(0, "DELETE");
-        boolean isUpdate = statement.isTokenAt(0, "UPDATE") && statement.findKeyword(set, "FROM") == tokenCount;
+        boolean isDelete = statement.tokenEquals(0, "DELETE");
+        boolean isUpdate = statement.tokenEquals(0, "UPDATE") && statement.findKeyword(set, "FROM") == tokenCount;
         int chunk = statement.chunkPlaceholderIndexes().get(0);
         if (where == tokenCount
                 || chunk < where
@@ -44,23 +44,23 @@ public record SingleTableChange(
                 || statement.findKeyword(0, UNSUPPORTED_CLAUSES) < tokenCount) {
             return null;
         }
-        String alias = statement.tokens.get(chunk).aliasPrefix();
-        String from = from(statement);
+        String alias = statement.tokens.get(chunk).tableAliasPrefix();
+        String from = buildFromClause(statement);
         String condition =
-                statement.of(statement.textOfRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
+                statement.of(statement.textOfTokenRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
         boolean isJoin = from.contains("(")
                 || statement.tableReferences().stream()
                                 .filter(use -> use.enclosingQueryStart() == 0)
                                 .count()
                         > 1;
         if (!isJoin) {
-            String values = isDelete ? null : statement.textOfRange(set + 1, where);
-            return new SingleTableChange(statement.textOfRange(0, where), from, alias, condition, values);
+            String values = isDelete ? null : statement.textOfTokenRange(set + 1, where);
+            return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition, values);
         }
         List<String> aliasedKeyColumns = key.of(alias).columnNames();
         String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
                 + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
-        String verb = statement.textOfRange(0, new ParsedQuery(statement, 0).indexAfterModifiers());
+        String verb = statement.textOfTokenRange(0, new ParsedQuery(statement, 0).tokenIndexAfterModifiers());
         return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
     }
 
@@ -68,19 +68,19 @@ public record SingleTableChange(
      * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
      * SELECT}.
      */
-    public static String from(SqlTemplate statement) {
+    public static String buildFromClause(SqlTemplate statement) {
         int first = statement.tableReferences().get(0).at();
-        int end = statement.findKeyword(first, statement.isTokenAt(0, "DELETE") ? "WHERE" : "SET");
+        int end = statement.findKeyword(first, statement.tokenEquals(0, "DELETE") ? "WHERE" : "SET");
         int using = statement.syntax.isPostgres ? statement.findKeyword(first, "USING") : end;
         return using < end
-                ? statement.textOfRange(first, using) + ", " + statement.textOfRange(using + 1, end)
-                : statement.textOfRange(first, end);
+                ? statement.textOfTokenRange(first, using) + ", " + statement.textOfTokenRange(using + 1, end)
+                : statement.textOfTokenRange(first, end);
     }
 
     /** Whether the second statement deletes the rows that the first one copies. */
-    public static boolean isMove(SqlTemplate copy, SqlTemplate delete) {
-        return (copy.isTokenAt(0, "INSERT") || copy.isTokenAt(0, "REPLACE"))
-                && delete.isTokenAt(0, "DELETE")
+    public static boolean isCopyThenDelete(SqlTemplate copy, SqlTemplate delete) {
+        return (copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE"))
+                && delete.tokenEquals(0, "DELETE")
                 && normalizedTextAfterFrom(copy).equals(normalizedTextAfterFrom(delete));
     }
 

@@ -70,7 +70,7 @@ final class SqlTextSearch {
     }
 
     /** Returns all keywords and identifiers in SQL text, in lower case and without quotes. */
-    static Set<String> findWords(String sql) {
+    static Set<String> findKeywordsAndIdentifiers(String sql) {
         return normalizeNames(
                 WORD.matcher(sql).results().map(word -> word.group()).toList());
     }
@@ -105,7 +105,8 @@ final class SqlTextSearch {
             writes.add(new Write(table, event));
             // An INSERT can update rows ON CONFLICT or ON DUPLICATE KEY.
             if (event == TriggerEvent.INSERT
-                    && (!verb.equals("INSERT") || findWords(sql).contains("update"))) {
+                    && (!verb.equals("INSERT")
+                            || findKeywordsAndIdentifiers(sql).contains("update"))) {
                 writes.add(new Write(table, TriggerEvent.UPDATE));
             }
             Matcher joined = MULTI_TABLE_WRITE.matcher(sql).region(write.start(), sql.length());
@@ -123,6 +124,6 @@ final class SqlTextSearch {
 
     static boolean isNondeterministic(String sql) {
         return !Collections.disjoint(findCalledRoutines(sql), NONDETERMINISTIC_FUNCTIONS)
-                || findWords(sql).contains("tablesample");
+                || findKeywordsAndIdentifiers(sql).contains("tablesample");
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that statements with {@code {chunk}} have the same result chunk by chunk as they would have on the whole
- * table. The statements are only explained, never executed. {@link WholeTableClauses}, {@link ChunkExplainer} and
+ * table. The statements are only explained, never executed. {@link UnchunkableClauseCheck}, {@link ChunkExplainer} and
  * {@link ReadWriteConflictCheck} do parts of this check.
  */
 final class StatementCheck {
@@ -62,8 +62,8 @@ final class StatementCheck {
                 .map(TableReference::table)
                 .collect(Collectors.toSet());
         if (changed.size() != 1) {
-            throw new IllegalArgumentException("--table is missing: which table should be split into"
-                    + " chunks? " + statement);
+            throw new IllegalArgumentException(
+                    "--table is missing: which table should be split into chunks? " + statement);
         }
         return changed.iterator().next();
     }
@@ -79,7 +79,7 @@ final class StatementCheck {
      */
     @Nullable SingleTableChange check(List<SqlTemplate> statements) throws SQLException {
         List<SqlTemplate> parts = statements.stream()
-                .filter(statement -> !statement.isTokenAt(0, "SET"))
+                .filter(statement -> !statement.tokenEquals(0, "SET"))
                 .toList();
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
@@ -87,7 +87,7 @@ final class StatementCheck {
         // A move (INSERT … SELECT and DELETE) may have a condition that reads data which the job changes. Such a job is
         // not refused here, because it collects the keys of all matching rows before the first chunk.
         boolean isMove = statements.size() == 2
-                && SingleTableChange.isMove(statements.get(0), statements.get(1))
+                && SingleTableChange.isCopyThenDelete(statements.get(0), statements.get(1))
                 && new ParsedQuery(statements.get(1), 0).sources.size() == 1
                 && !statements.get(1).chunkPlaceholderIndexes().isEmpty()
                 && SingleTableChange.of(statements.get(1), key) != null;
@@ -110,8 +110,8 @@ final class StatementCheck {
             if (rows == null) {
                 overlap.addWrites(statement);
                 int end = isMove ? statement.findKeyword(0, "WHERE") : statement.tokens.size();
-                overlap.addFunctionReads(statement.textOfRange(0, end));
-                for (TableReference use : tablesOutsideOfChunk(statement, chunkedReferences)) {
+                overlap.addFunctionReads(statement.textOfTokenRange(0, end));
+                for (TableReference use : tablesReadWithoutChunkFilter(statement, chunkedReferences)) {
                     if (use.at() < end
                             && (parts.size() > 1 || joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
                         overlap.addTableRead(use.table());
@@ -134,14 +134,15 @@ final class StatementCheck {
     /**
      * Returns the tables that a statement reads without restricting them to the current chunk, such as joined tables.
      */
-    private List<TableReference> tablesOutsideOfChunk(SqlTemplate statement, Set<TableReference> chunkedReferences) {
+    private List<TableReference> tablesReadWithoutChunkFilter(
+            SqlTemplate statement, Set<TableReference> chunkedReferences) {
         Set<TableReference> changed = statement.changedTables();
         return statement.tableReferences().stream()
                 .filter(use -> !changed.contains(use)
                         && !chunkedReferences.contains(use)
-                        && !statement.isTokenAt(use.at() - 1, "INTO"))
+                        && !statement.tokenEquals(use.at() - 1, "INTO"))
                 .filter(use -> statement.chunkPlaceholderIndexes().stream()
-                        .noneMatch(i -> selectsKeysOfChunk(statement, i)
+                        .noneMatch(i -> isSubqueryOfChunkKeys(statement, i)
                                 && statement.enclosingQueryStart(statement.enclosingQueryStart(i))
                                         == use.enclosingQueryStart()))
                 .toList();
@@ -152,7 +153,7 @@ final class StatementCheck {
         if (chunks == 0) {
             throw refusalException(statement, "without {chunk} this would change all rows at once");
         }
-        WholeTableClauses.check(statement, key);
+        UnchunkableClauseCheck.check(statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
         if (explainer.queryPlanReadsRows(statement, -1)) {
             throw refusalException(
@@ -198,7 +199,7 @@ final class StatementCheck {
                 && first > where
                 && statement.findKeyword(where, KEYWORDS_AFTER_WHERE) == statement.tokens.size()) {
             String condition = statement
-                    .of(statement.textOfRange(where + 1, statement.tokens.size()))
+                    .of(statement.textOfTokenRange(where + 1, statement.tokens.size()))
                     .replacePlaceholders(alias -> "\0")
                     .replaceAll("(?i) ?AND +\0|\0 +AND ", "")
                     .replace("\0", "TRUE");
@@ -206,7 +207,7 @@ final class StatementCheck {
                     ? statement.tokens.get(first).text()
                     : SqlTemplate.CHUNK;
             SqlTemplate other =
-                    statement.of(statement.textOfRange(0, where) + " WHERE (" + condition + ") AND " + chunk);
+                    statement.of(statement.textOfTokenRange(0, where) + " WHERE (" + condition + ") AND " + chunk);
             isCheckingRewrite = true;
             try {
                 check(List.of(other));
@@ -226,7 +227,7 @@ final class StatementCheck {
         Set<TableReference> chunkedReferences = new LinkedHashSet<>();
         for (int chunk : statement.chunkPlaceholderIndexes()) {
             List<String> alias =
-                    statement.of(statement.tokens.get(chunk).aliasPrefix()).qualifiedNameAt(0);
+                    statement.of(statement.tokens.get(chunk).tableAliasPrefix()).qualifiedNameAt(0);
             List<TableReference> named =
                     statement.resolveTableName(chunk, alias.isEmpty() ? "" : alias.get(alias.size() - 1));
             TableReference own = null;
@@ -243,12 +244,12 @@ final class StatementCheck {
             chunkedReferences.add(own);
             int place = own.at();
             if (IntStream.range(own.enclosingQueryStart(), statement.tokens.size())
-                    .filter(i -> statement.isTokenAt(i + 1, "JOIN") || statement.isTokenAt(i + 1, "OUTER"))
-                    .anyMatch(i ->
-                            statement.isTokenAt(i, "FULL") || statement.isTokenAt(i, i < place ? "LEFT" : "RIGHT"))) {
+                    .filter(i -> statement.tokenEquals(i + 1, "JOIN") || statement.tokenEquals(i + 1, "OUTER"))
+                    .anyMatch(i -> statement.tokenEquals(i, "FULL")
+                            || statement.tokenEquals(i, i < place ? "LEFT" : "RIGHT"))) {
                 throw refusalException(
-                        statement, "write an inner JOIN, since rows without a"
-                                + " match in " + table + " would be in no chunk");
+                        statement,
+                        "write an inner JOIN, since rows without a match in " + table + " would be in no chunk");
             }
         }
         return chunkedReferences;
@@ -262,18 +263,18 @@ final class StatementCheck {
     private void checkEachRowChangedOnce(SqlTemplate statement, Set<TableReference> chunkedReferences)
             throws SQLException {
         boolean selectsKeysOfChunk =
-                statement.chunkPlaceholderIndexes().stream().allMatch(chunk -> selectsKeysOfChunk(statement, chunk));
+                statement.chunkPlaceholderIndexes().stream().allMatch(chunk -> isSubqueryOfChunkKeys(statement, chunk));
         for (TableReference use : statement.changedTables()) {
             if (isChunkedTable(use) && !chunkedReferences.contains(use)) {
                 throw refusalException(
                         statement + buildRewriteAdvice(statement),
                         "the changed rows of " + table + " need their own {chunk}");
             }
-            if (isChunkedTable(use) && !statement.isTokenAt(use.enclosingQueryStart(), "DELETE")) {
+            if (isChunkedTable(use) && !statement.tokenEquals(use.enclosingQueryStart(), "DELETE")) {
                 refuseKeyUpdate(statement);
             }
             if (!isChunkedTable(use)
-                    && !statement.isTokenAt(use.enclosingQueryStart(), "DELETE")
+                    && !statement.tokenEquals(use.enclosingQueryStart(), "DELETE")
                     && !selectsKeysOfChunk) {
                 String other = use.table();
                 throw refusalException(
@@ -282,8 +283,8 @@ final class StatementCheck {
             }
         }
         for (TableReference use : statement.tableReferences()) {
-            if (statement.isTokenAt(use.at() - 1, "INTO")
-                    && !statement.isTokenAt(use.enclosingQueryStart(), "MERGE")
+            if (statement.tokenEquals(use.at() - 1, "INTO")
+                    && !statement.tokenEquals(use.enclosingQueryStart(), "MERGE")
                     && isChunkedTable(use)) {
                 throw refusalException(
                         statement, "this would copy the new rows of " + table + " again. Use another table first");
@@ -292,16 +293,17 @@ final class StatementCheck {
         if (statement.changedTables().isEmpty()
                 && !selectsKeysOfChunk
                 && statement.chunkPlaceholderIndexes().stream()
-                        .anyMatch(i -> isInFilterSubquery(
+                        .anyMatch(i -> isInsideFilteringSubquery(
                                 statement, statement.tokens.get(i).group()))) {
             throw refusalException(
-                    statement, "a row can be copied once for each chunk of " + table + ". Write a {chunk} for the"
+                    statement,
+                    "a row can be copied once for each chunk of " + table + ". Write a {chunk} for the"
                             + " table that is copied");
         }
     }
 
     private void checkMultiTableChange(SqlTemplate statement, JoinAnalysis joins) throws SQLException {
-        if (statement.isTokenAt(0, "UPDATE")) {
+        if (statement.tokenEquals(0, "UPDATE")) {
             refuseKeyUpdate(statement);
         }
         if (!joins.changesEachRowInOneChunk()) {
@@ -327,11 +329,11 @@ final class StatementCheck {
         }
     }
 
-    private static boolean isInFilterSubquery(SqlTemplate statement, int group) {
+    private static boolean isInsideFilteringSubquery(SqlTemplate statement, int group) {
         return group > 0
                 && (TOKENS_BEFORE_FILTER_SUBQUERY.contains(
                                 statement.tokens.get(group - 1).text().toUpperCase(Locale.ROOT))
-                        || isInFilterSubquery(
+                        || isInsideFilteringSubquery(
                                 statement, statement.tokens.get(group).group()));
     }
 
@@ -339,14 +341,14 @@ final class StatementCheck {
      * Whether a {@code {chunk}} is in a subquery like {@code order_id IN (SELECT id FROM orders WHERE {chunk})}, which
      * assigns each outer row to exactly one chunk.
      */
-    private boolean selectsKeysOfChunk(SqlTemplate statement, int chunk) {
+    private boolean isSubqueryOfChunkKeys(SqlTemplate statement, int chunk) {
         int query = statement.enclosingQueryStart(chunk);
         int group = statement.tokens.get(query).group();
         int column = query + 2 * statement.qualifiedNameAt(query + 1).size() - 1;
         return group > 0
-                && statement.isTokenAt(group - 1, "IN")
+                && statement.tokenEquals(group - 1, "IN")
                 && key.columnNames().size() == 1
-                && statement.isTokenAt(column + 1, "FROM")
+                && statement.tokenEquals(column + 1, "FROM")
                 && statement.tableReferences().stream()
                                 .filter(use -> use.enclosingQueryStart() == query)
                                 .count()
@@ -354,7 +356,8 @@ final class StatementCheck {
                 && statement
                         .qualifiedNameAt(column)
                         .equals(statement.of(key.columnNames().get(0)).qualifiedNameAt(0))
-                && !isInFilterSubquery(statement, statement.tokens.get(group).group());
+                && !isInsideFilteringSubquery(
+                        statement, statement.tokens.get(group).group());
     }
 
     /**
@@ -366,14 +369,14 @@ final class StatementCheck {
         int from = Math.min(statement.findKeyword(0, "WHERE"), statement.findKeyword(0, "FROM"));
         if (statement.syntax.isPostgres) {
             Stream<String> calls = IntStream.range(from, all)
-                    .filter(i -> statement.isTokenAt(i + 1, "("))
+                    .filter(i -> statement.tokenEquals(i + 1, "("))
                     .mapToObj(i -> statement.tokens.get(i).text());
             return !dependencies
                     .findStoredFunction(calls, "provolatile = 'v' OR proname = 'statement_timestamp'")
                     .isEmpty();
         }
         return IntStream.range(from, all)
-                .anyMatch(i -> statement.isKeyword(i, MYSQL_VOLATILE_FUNCTIONS) && statement.isTokenAt(i + 1, "("));
+                .anyMatch(i -> statement.isKeyword(i, MYSQL_VOLATILE_FUNCTIONS) && statement.tokenEquals(i + 1, "("));
     }
 
     static IllegalArgumentException refusalException(Object statement, String reason) {

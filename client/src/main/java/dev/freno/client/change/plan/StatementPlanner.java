@@ -33,7 +33,7 @@ final class StatementPlanner {
             throw new IllegalArgumentException("a job needs a statement");
         }
         for (SqlTemplate statement : statements) {
-            if (statement.isTokenAt(0, "SET") && !isHarmlessSetLocal(statement)) {
+            if (statement.tokenEquals(0, "SET") && !isHarmlessSetLocal(statement)) {
                 throw StatementCheck.refusalException(
                         statement, "a job cannot execute this. Write the value into the statement that uses it");
             }
@@ -44,25 +44,25 @@ final class StatementPlanner {
         SingleTableChange rows = check(connection, dialect, key, statements);
         List<String> tables = new ArrayList<>();
         for (SqlTemplate statement : statements) {
-            if (statement.isTokenAt(0, "SET")) {
+            if (statement.tokenEquals(0, "SET")) {
                 tables.add(key.table());
                 continue;
             }
             int into = statement.findKeyword(0, "INTO") + 1;
             String written = into > statement.tokens.size()
-                    ? changedOrChunkedTable(statement, key)
-                    : statement.textOfRange(
+                    ? mainTargetTable(statement, key)
+                    : statement.textOfTokenRange(
                             into, into + 2 * statement.qualifiedNameAt(into).size() - 1);
             tables.add(dialect.quotedTableName(connection, written));
         }
         boolean deletes = statements.stream().anyMatch(statement -> statement.containsKeyword(Set.of("DELETE")));
         if (deletes && !tables.get(0).equals(key.table())) {
-            ChangePlan.refuseUnsafeMove(connection, dialect, key.table());
+            ChangePlan.refuseUnsafeArchiveMove(connection, dialect, key.table());
         }
         List<String> copies = new ArrayList<>();
-        if (statements.size() == 2 && SingleTableChange.isMove(statements.get(0), last)) {
+        if (statements.size() == 2 && SingleTableChange.isCopyThenDelete(statements.get(0), last)) {
             SqlTemplate copy = statements.get(0);
-            copies.add(copy.textOfRange(0, copy.findKeyword(0, "WHERE")));
+            copies.add(copy.textOfTokenRange(0, copy.findKeyword(0, "WHERE")));
             rows = SingleTableChange.of(last, key);
         }
         if (rows != null) {
@@ -70,7 +70,7 @@ final class StatementPlanner {
         }
         List<SqlTemplate> executed = new ArrayList<>();
         for (SqlTemplate statement : statements) {
-            executed.add(withoutFullScans(connection, dialect, statement, key));
+            executed.add(rewriteToAvoidFullScans(connection, dialect, statement, key));
         }
         return new ChangePlan(key, executed, tables, null);
     }
@@ -101,7 +101,7 @@ final class StatementPlanner {
     }
 
     /** Returns the table that a statement changes, or the chunked table if the statement changes several. */
-    private static String changedOrChunkedTable(SqlTemplate statement, TableKey key) {
+    private static String mainTargetTable(SqlTemplate statement, TableKey key) {
         return statement.changedTables().size() > 1 ? key.table() : StatementCheck.changedTable(statement);
     }
 
@@ -109,13 +109,13 @@ final class StatementPlanner {
      * Rewrites a statement so that each chunk avoids a full table scan. Restricts a joined {@code GROUP BY} subquery to
      * the chunk, or converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax.
      */
-    private static SqlTemplate withoutFullScans(
+    private static SqlTemplate rewriteToAvoidFullScans(
             Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) {
         JoinAnalysis joins = JoinAnalysis.of(connection, dialect, statement, key);
         if (joins != null) {
-            return joins.restrictGroupsToChunk();
+            return joins.pushChunkFilterIntoGroupBy();
         }
-        if (statement.isPostgres() || !statement.isTokenAt(0, "DELETE") || !statement.isTokenAt(1, "FROM")) {
+        if (statement.isPostgres() || !statement.tokenEquals(0, "DELETE") || !statement.tokenEquals(1, "FROM")) {
             return statement;
         }
         // Rewrite DELETE FROM t as DELETE t FROM t. MariaDB before 11.1 optimizes IN (SELECT …) into a join only in
@@ -130,7 +130,7 @@ final class StatementPlanner {
     /** Whether a statement is a PostgreSQL {@code SET LOCAL} that changes neither the search path nor the role. */
     private static boolean isHarmlessSetLocal(SqlTemplate set) {
         return set.syntax.isPostgres
-                && set.isTokenAt(1, "LOCAL")
+                && set.tokenEquals(1, "LOCAL")
                 && !set.containsKeyword(Set.of("SEARCH_PATH", "SCHEMA", "ROLE", "AUTHORIZATION"));
     }
 }

@@ -46,7 +46,7 @@ public final class TableReads {
             }
         }
         if (expression.containsKeyword(Set.of("TABLE"))) {
-            found.addTablesNamedIn(expression.toString());
+            found.addTablesReadBySql(expression.toString());
         }
         found.addTablesOfCalledFunctions(expression.toString());
         return found;
@@ -74,15 +74,15 @@ public final class TableReads {
             if (definition == null) {
                 hiddenViews.add(table);
             } else {
-                addTablesNamedIn(definition);
+                addTablesReadBySql(definition);
                 addTablesOfCalledFunctions(definition);
             }
         }
     }
 
-    private void addTablesNamedIn(String sql) throws SQLException {
+    private void addTablesReadBySql(String sql) throws SQLException {
         for (String name : SqlTextSearch.findReadTables(sql)) {
-            for (String table : catalog.tablesNamed(name)) {
+            for (String table : catalog.findTablesByName(name)) {
                 addTableOrView(table, null);
             }
         }
@@ -100,8 +100,8 @@ public final class TableReads {
             if (source == null || SqlTextSearch.usesDynamicSql(source)) {
                 hiddenFunction = function.name();
             } else if (visited.add(source)) {
-                wordsOfFunctions.addAll(SqlTextSearch.findWords(source));
-                addTablesNamedIn(source);
+                wordsOfFunctions.addAll(SqlTextSearch.findKeywordsAndIdentifiers(source));
+                addTablesReadBySql(source);
                 addTablesOfCalledFunctions(source);
             }
         }
@@ -119,7 +119,7 @@ public final class TableReads {
     }
 
     /** Returns the name of a called function whose body is hidden or uses dynamic SQL; empty if there is none. */
-    String hiddenFunction() {
+    String unanalyzableFunctionName() {
         return hiddenFunction;
     }
 

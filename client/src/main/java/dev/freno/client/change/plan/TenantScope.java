@@ -31,12 +31,12 @@ public final class TenantScope {
      * Returns the role and the values of the settings on which the job's rows depend; empty if they depend on neither.
      */
     public static String of(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
-        ChangePlan.MatchingChange matching = plan.matching();
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
         String condition = matching == null ? plan.statements().toString() : matching.where();
         if (!(dialect instanceof PostgreSqlDialect)) {
             return CURRENT_ROLE_PATTERN.matcher(condition).find() ? dialect.currentAccount(connection) : "";
         }
-        String words = String.join(",", SqlTextSearch.findWords(condition));
+        String words = String.join(",", SqlTextSearch.findKeywordsAndIdentifiers(condition));
         String policies = String.join(
                 "\n", Sql.queryColumn(connection, POLICIES_QUERY, plan.key().table(), words));
         StringBuilder text = new StringBuilder(condition + "\n" + policies);

@@ -21,17 +21,17 @@ final class AntiJoins {
      */
     static @Nullable SqlTemplate rewriteLeftJoin(ParsedQuery query, FromItem source, List<String> key) {
         SqlTemplate sql = query.sql;
-        if (!sql.isTokenAt(source.end(), "ON")
+        if (!sql.tokenEquals(source.end(), "ON")
                 || query.sources.stream()
                         .anyMatch(other ->
-                                other.join() == ParsedQuery.JoinType.OTHER || sql.isTokenAt(other.end(), "USING"))) {
+                                other.join() == ParsedQuery.JoinType.OTHER || sql.tokenEquals(other.end(), "USING"))) {
             return null;
         }
         List<String> neverNull =
                 new ArrayList<>(key.stream().map(sql::unquoteIdentifier).toList());
         query.columnEqualities(source).stream()
                 .map(ParsedQuery.ColumnEquality::left)
-                .filter(name -> name.size() == 2 && query.isQualifier(name.get(0), source))
+                .filter(name -> name.size() == 2 && query.isTableNameOrAlias(name.get(0), source))
                 .forEach(name -> neverNull.add(name.get(1)));
         for (TokenRange part : query.conjuncts(query.where + 1, query.tail)) {
             List<String> name = sql.qualifiedNameAt(part.start());
@@ -40,12 +40,12 @@ final class AntiJoins {
                     && neverNull.stream().anyMatch(column -> query.refersToColumn(name, source, column));
             boolean isUsedElsewhere = IntStream.range(0, sql.tokens.size())
                     .filter(i -> i != part.start() && (i < source.start() || i >= source.conditionEnd()))
-                    .anyMatch(i -> sql.isTokenAt(i + 1, ".")
+                    .anyMatch(i -> sql.tokenEquals(i + 1, ".")
                             && !sql.qualifiedNameAt(i).isEmpty()
-                            && query.isQualifier(sql.qualifiedNameAt(i).get(0), source));
+                            && query.isTableNameOrAlias(sql.qualifiedNameAt(i).get(0), source));
             if (demandsNoRow && !isUsedElsewhere) {
-                String absence = "NOT EXISTS (SELECT 1 FROM " + sql.textOfRange(source.start(), source.end())
-                        + " WHERE " + sql.textOfRange(source.end() + 1, source.conditionEnd()) + ")";
+                String absence = "NOT EXISTS (SELECT 1 FROM " + sql.textOfTokenRange(source.start(), source.end())
+                        + " WHERE " + sql.textOfTokenRange(source.end() + 1, source.conditionEnd()) + ")";
                 SqlTemplate withAbsence = sql.of(sql.replaceTokens(part.start(), part.end(), absence));
                 return sql.of(withAbsence.replaceTokens(source.joinStart(), source.conditionEnd(), ""));
             }
@@ -67,15 +67,15 @@ final class AntiJoins {
             TokenRange part = parts.get(i);
             int not = part.start() + 2 * sql.qualifiedNameAt(part.start()).size() - 1;
             if (not <= part.start()
-                    || !sql.isTokenAt(not, "NOT")
-                    || !sql.isTokenAt(not + 1, "IN")
-                    || !sql.isTokenAt(not + 3, "SELECT")) {
+                    || !sql.tokenEquals(not, "NOT")
+                    || !sql.tokenEquals(not + 1, "IN")
+                    || !sql.tokenEquals(not + 3, "SELECT")) {
                 continue;
             }
             ParsedQuery inner = new ParsedQuery(sql, not + 3);
             if (inner.end == part.end() - 1 && inner.tail == inner.end) {
-                String column = sql.textOfRange(part.start(), not);
-                String none = "NOT EXISTS (SELECT 1 FROM " + sql.textOfRange(not + 2, part.end())
+                String column = sql.textOfTokenRange(part.start(), not);
+                String none = "NOT EXISTS (SELECT 1 FROM " + sql.textOfTokenRange(not + 2, part.end())
                         + " AS freno_in (freno_value)";
                 rewritten = sql.of(rewritten.replaceTokens(
                         part.start(),

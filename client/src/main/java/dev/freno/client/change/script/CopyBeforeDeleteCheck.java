@@ -33,7 +33,7 @@ final class CopyBeforeDeleteCheck {
      */
     @Nullable UnsafeDelete checkStatement(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        ParsedQuery query = StatementSplitter.findMainQuery(statement);
+        ParsedQuery query = ChunkedStatementRewriter.findMainQuery(statement);
         if (query == null || query.startsWithKeyword("UPDATE")) {
             return null;
         }
@@ -42,7 +42,7 @@ final class CopyBeforeDeleteCheck {
             // An INSERT … SELECT of a single column only collects keys for later statements, so it does not count as a
             // copy.
             boolean isCopy = !source.isEmpty()
-                    && !statement.isTokenAt(
+                    && !statement.tokenEquals(
                             query.verb
                                     + 2
                                             * statement

@@ -39,16 +39,16 @@ final class CteInliner {
             }
             int main = definitions.get(definitions.size() - 1).end();
             if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
-                return definitions.size() == 1 ? withoutCountWrapper(sql, definitions.get(0)) : sql;
+                return definitions.size() == 1 ? removeOuterSelectCount(sql, definitions.get(0)) : sql;
             }
-            if (sql.isTokenAt(with + 1, "RECURSIVE")
+            if (sql.tokenEquals(with + 1, "RECURSIVE")
                     || hasColumnList(sql, definitions)
-                    || readsTableThatIsRedefined(sql, definitions)) {
+                    || readsTableShadowedByLaterCte(sql, definitions)) {
                 return inlineWholeWithClause(sql, with, definitions);
             }
             CteDefinition first = definitions.get(0);
             SqlTemplate replaced = replaceCteReferences(
-                    sql, first.end(), name(sql, first), sql.textOfRange(first.open(), first.end()));
+                    sql, first.end(), name(sql, first), sql.textOfTokenRange(first.open(), first.end()));
             sql = sql.of(
                     definitions.size() == 1
                             ? replaced.replaceTokens(with, main, "")
@@ -58,18 +58,18 @@ final class CteInliner {
 
     private static List<CteDefinition> parseDefinitions(SqlTemplate sql, int with) {
         List<CteDefinition> definitions = new ArrayList<>();
-        int name = sql.isTokenAt(with + 1, "RECURSIVE") ? with + 2 : with + 1;
+        int name = sql.tokenEquals(with + 1, "RECURSIVE") ? with + 2 : with + 1;
         while (true) {
             int open = sql.findKeyword(name, "AS") + 1;
             while (sql.isKeyword(open, Set.of("NOT", "MATERIALIZED"))) {
                 open++;
             }
-            if (sql.qualifiedNameAt(name).isEmpty() || !sql.isTokenAt(open, "(")) {
+            if (sql.qualifiedNameAt(name).isEmpty() || !sql.tokenEquals(open, "(")) {
                 return List.of();
             }
             int end = sql.findClosingParenthesis(open) + 1;
             definitions.add(new CteDefinition(name, open, end));
-            if (!sql.isTokenAt(end, ",")) {
+            if (!sql.tokenEquals(end, ",")) {
                 return definitions;
             }
             name = end + 1;
@@ -77,18 +77,18 @@ final class CteInliner {
     }
 
     private static String name(SqlTemplate sql, CteDefinition definition) {
-        return sql.textOfRange(definition.name(), definition.name() + 1);
+        return sql.textOfTokenRange(definition.name(), definition.name() + 1);
     }
 
     private static boolean hasColumnList(SqlTemplate sql, List<CteDefinition> definitions) {
-        return definitions.stream().anyMatch(definition -> sql.isTokenAt(definition.name() + 1, "("));
+        return definitions.stream().anyMatch(definition -> sql.tokenEquals(definition.name() + 1, "("));
     }
 
     /**
      * Returns whether a common table expression reads a real table that has the name of a later expression. After
      * inlining, that name would wrongly refer to the later expression.
      */
-    private static boolean readsTableThatIsRedefined(SqlTemplate sql, List<CteDefinition> definitions) {
+    private static boolean readsTableShadowedByLaterCte(SqlTemplate sql, List<CteDefinition> definitions) {
         return definitions.stream()
                 .anyMatch(later -> sql.tableReferences().stream()
                         .anyMatch(use -> use.at() > definitions.get(0).open()
@@ -111,7 +111,7 @@ final class CteInliner {
             SqlTemplate.TableReference use = uses.get(i);
             if (use.at() >= main && names.stream().anyMatch(name -> refersToCte(sql, use, name))) {
                 replaced = replaceCteReference(
-                        replaced, use, "(" + sql.textOfRange(with, main) + " SELECT * FROM " + use.table() + ")");
+                        replaced, use, "(" + sql.textOfTokenRange(with, main) + " SELECT * FROM " + use.table() + ")");
             }
         }
         return sql.of(replaced.replaceTokens(with, main, ""));
@@ -134,9 +134,9 @@ final class CteInliner {
      * on PostgreSQL of an {@code UPDATE} or {@code DELETE}, is always a real table.
      */
     private static boolean refersToCte(SqlTemplate sql, SqlTemplate.TableReference use, String name) {
-        boolean isTarget = sql.isTokenAt(use.at() - 1, "INTO")
+        boolean isTarget = sql.tokenEquals(use.at() - 1, "INTO")
                 || (sql.isPostgres()
-                        && (sql.isTokenAt(use.at() - 1, "UPDATE") || sql.isTokenAt(use.at() - 2, "DELETE")));
+                        && (sql.tokenEquals(use.at() - 1, "UPDATE") || sql.tokenEquals(use.at() - 2, "DELETE")));
         return !isTarget
                 && sql.qualifiedNameAt(use.at()).size() == 1
                 && use.name().equalsIgnoreCase(name);
@@ -154,14 +154,14 @@ final class CteInliner {
      * Reduces {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} to the plain {@code DELETE} (or
      * {@code UPDATE}), because freno prints the row count anyway.
      */
-    private static SqlTemplate withoutCountWrapper(SqlTemplate sql, CteDefinition change) {
-        String main = sql.textOfRange(change.end(), sql.tokens.size());
+    private static SqlTemplate removeOuterSelectCount(SqlTemplate sql, CteDefinition change) {
+        String main = sql.textOfTokenRange(change.end(), sql.tokens.size());
         boolean onlyCounts = main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+");
-        if (!onlyCounts || sql.isTokenAt(change.open() + 1, "INSERT")) {
+        if (!onlyCounts || sql.tokenEquals(change.open() + 1, "INSERT")) {
             return sql;
         }
         ParsedQuery query = new ParsedQuery(sql, change.open() + 1);
-        return sql.of(sql.textOfRange(query.verb, query.findKeyword(query.tail, query.end, "RETURNING")));
+        return sql.of(sql.textOfTokenRange(query.verb, query.findKeyword(query.tail, query.end, "RETURNING")));
     }
 
     /**
@@ -169,17 +169,17 @@ final class CteInliner {
      * and a {@code DELETE}. In that form, the condition may read other rows of the table. Returns an empty list for
      * other statements.
      */
-    static List<String> asCopyAndDelete(SqlTemplate sql) {
-        List<CteDefinition> definitions = sql.isTokenAt(0, "WITH") ? parseDefinitions(sql, 0) : List.of();
+    static List<String> rewriteAsInsertAndDelete(SqlTemplate sql) {
+        List<CteDefinition> definitions = sql.tokenEquals(0, "WITH") ? parseDefinitions(sql, 0) : List.of();
         if (definitions.size() != 1
                 || hasColumnList(sql, definitions)
-                || !sql.isTokenAt(definitions.get(0).open() + 1, "DELETE")) {
+                || !sql.tokenEquals(definitions.get(0).open() + 1, "DELETE")) {
             return List.of();
         }
         CteDefinition gone = definitions.get(0);
         ParsedQuery delete = new ParsedQuery(sql, gone.open() + 1);
-        SqlTemplate insert = sql.of(sql.textOfRange(gone.end(), sql.tokens.size()));
-        ParsedQuery select = insert.isTokenAt(0, "INSERT") ? StatementSplitter.findMainQuery(insert) : null;
+        SqlTemplate insert = sql.of(sql.textOfTokenRange(gone.end(), sql.tokens.size()));
+        ParsedQuery select = insert.tokenEquals(0, "INSERT") ? ChunkedStatementRewriter.findMainQuery(insert) : null;
         if (select == null
                 || select.hasWhere()
                 || !select.fromClause().equals(name(sql, gone))
@@ -188,8 +188,8 @@ final class CteInliner {
         }
         ParsedQuery.TokenRange list = new ParsedQuery.TokenRange(
                 select.verb + 1, select.sources.get(0).start() - 1);
-        String returned = sql.textOfRange(delete.tail + 1, delete.end);
-        String selected = insert.textOfRange(list.start(), list.end());
+        String returned = sql.textOfTokenRange(delete.tail + 1, delete.end);
+        String selected = insert.textOfTokenRange(list.start(), list.end());
         if (!returned.equals("*") && !selected.equals("*")) {
             return List.of();
         }

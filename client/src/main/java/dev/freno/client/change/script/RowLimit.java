@@ -2,9 +2,9 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.ParsedQuery.FromItem;
-import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.UniqueKeyFinder;
@@ -18,10 +18,10 @@ final class RowLimit {
     private RowLimit() {}
 
     /** Returns whether any statement of a task matches more rows than the limit, summed over its target tables. */
-    static boolean isExceeded(ChangeTask task, SessionSource sessions, long limit) throws SQLException {
+    static boolean isExceeded(ChangeTask task, JobConnectionFactory sessions, long limit) throws SQLException {
         try (Connection connection = sessions.open()) {
             connection.setAutoCommit(false);
-            sessions.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
+            sessions.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
             boolean isExceeded = false;
             for (List<String> selects : buildMatchingRowQueries(connection, task)) {
                 long rows = 0;
@@ -63,9 +63,9 @@ final class RowLimit {
 
     private static List<String> buildMatchingRowQueries(Connection connection, Dialect dialect, SqlTemplate statement)
             throws SQLException {
-        ParsedQuery query = StatementSplitter.findMainQuery(CteInliner.inline(statement));
+        ParsedQuery query = ChunkedStatementRewriter.findMainQuery(CteInliner.inline(statement));
         if (query == null
-                || query.sql.isTokenAt(query.tail, "UNION")
+                || query.sql.tokenEquals(query.tail, "UNION")
                 || (!query.startsWithKeyword("SELECT") && query.changedTables().isEmpty())) {
             throw new SqlRefusedException(
                     ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement), List.of());

@@ -1,7 +1,7 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -46,21 +46,22 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * @throws SqlRefusedException if the input cannot run in chunks
      * @throws SQLException if the database rejects a statement as written
      */
-    public static Script validate(ChangeTask input, SessionSource sessions) throws SQLException {
+    public static Script validate(ChangeTask input, JobConnectionFactory sessions) throws SQLException {
         return validate(input, false, sessions);
     }
 
     /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
-    public static Script validate(ChangeTask input, boolean childrenFirst, SessionSource sessions) throws SQLException {
+    public static Script validate(ChangeTask input, boolean childrenFirst, JobConnectionFactory sessions)
+            throws SQLException {
         try {
             return new ScriptPlanner(sessions, childrenFirst, false).plan(input);
         } catch (SqlRefusedException refusal) {
-            throw withValidatedAdvice(refusal, childrenFirst, sessions);
+            throw validateSuggestedRewrite(refusal, childrenFirst, sessions);
         }
     }
 
-    private static SqlRefusedException withValidatedAdvice(
-            SqlRefusedException refusal, boolean childrenFirst, SessionSource sessions) throws SQLException {
+    private static SqlRefusedException validateSuggestedRewrite(
+            SqlRefusedException refusal, boolean childrenFirst, JobConnectionFactory sessions) throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
         for (int round = 0; round < MAX_ADVICE_ROUNDS && !advice.isEmpty(); round++) {
@@ -71,7 +72,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
                 causes.add(String.valueOf(next.getMessage()));
                 advice = next.advice().equals(advice) ? List.of() : next.advice();
             } catch (SQLException refused) {
-                StatementSplitter.rethrowIfRetryable(refused);
+                ChunkedStatementRewriter.rethrowIfRetryable(refused);
                 causes.add(String.valueOf(refused.getMessage()));
                 break;
             }

@@ -3,12 +3,12 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.plan.ChildrenWithoutCopy;
-import dev.freno.client.change.plan.DoneMarkerFinder;
+import dev.freno.client.change.plan.IdempotencyGuardFinder;
+import dev.freno.client.change.plan.UncopiedChildRowsException;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
@@ -33,7 +33,7 @@ final class ScriptPlanner {
     private static final Pattern CLOCK =
             Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
 
-    private final SessionSource sessions;
+    private final JobConnectionFactory sessions;
     private final boolean childrenFirst;
     private final boolean isAdvice;
     private final List<Job> jobs = new ArrayList<>();
@@ -56,7 +56,7 @@ final class ScriptPlanner {
      *
      * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
      */
-    ScriptPlanner(SessionSource sessions, boolean childrenFirst, boolean isAdvice) {
+    ScriptPlanner(JobConnectionFactory sessions, boolean childrenFirst, boolean isAdvice) {
         this.isAdvice = isAdvice;
         this.childrenFirst = childrenFirst;
         this.sessions = sessions;
@@ -67,7 +67,7 @@ final class ScriptPlanner {
             if (input instanceof ChangeTask.Statements given) {
                 planStatements(given);
             } else {
-                planOptions(input);
+                planJobFromCliOptions(input);
             }
         } catch (SqlRefusedException refusal) {
             throw refusal;
@@ -76,10 +76,10 @@ final class ScriptPlanner {
         } finally {
             disconnect();
         }
-        return new Script(List.copyOf(jobs), notices(), firstValues);
+        return new Script(List.copyOf(jobs), noticesForUser(), firstValues);
     }
 
-    private List<String> notices() {
+    private List<String> noticesForUser() {
         List<String> notices = new ArrayList<>();
         if (statements.stream().anyMatch(ScriptStatements::isBegin)) {
             notices.add("The script has a transaction, but each chunk is committed by itself.");
@@ -97,10 +97,10 @@ final class ScriptPlanner {
 
     private Connection connection() throws SQLException {
         if (connection == null) {
-            SessionSource withSettings = settings.applyTo(sessions);
+            JobConnectionFactory withSettings = settings.applyTo(sessions);
             connection = withSettings.open();
             connection.setAutoCommit(true);
-            withSettings.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
+            withSettings.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
         }
         return Objects.requireNonNull(connection);
     }
@@ -112,12 +112,12 @@ final class ScriptPlanner {
         }
     }
 
-    private void planOptions(ChangeTask input) throws SQLException {
-        OptionsToSql form = new OptionsToSql(connection(), input);
+    private void planJobFromCliOptions(ChangeTask input) throws SQLException {
+        CliOptionsToSql form = new CliOptionsToSql(connection(), input);
         List<SqlTemplate> plain = form.asStatements();
         statements = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
-        if (form.hasClausesAfterCondition()) {
+        if (form.whereHasTrailingClauses()) {
             throw new SqlRefusedException(
                     "--where takes only a condition, without ORDER BY, LIMIT or a semicolon", toSqlStrings(plain));
         }
@@ -125,7 +125,7 @@ final class ScriptPlanner {
             planJob(0, plain.size(), List.of());
             return;
         }
-        ChangePlan plan = new StatementSplitter(connection(), childrenFirst).planTask(input);
+        ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(input);
         jobs.add(new Job(input, List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
     }
 
@@ -148,7 +148,7 @@ final class ScriptPlanner {
         int next = 0;
         while (next < statements.size()) {
             SqlTemplate statement = statements.get(next);
-            int end = next + (startsCopyAndDelete(next) ? 2 : 1);
+            int end = next + (isStartOfInsertDeletePair(next) ? 2 : 1);
             if (StatementSafetyChecks.changesRows(statement)) {
                 planJob(next, end, List.copyOf(pending));
                 pending.clear();
@@ -159,9 +159,9 @@ final class ScriptPlanner {
         }
     }
 
-    private boolean startsCopyAndDelete(int first) {
+    private boolean isStartOfInsertDeletePair(int first) {
         return first + 1 < statements.size()
-                && StatementSplitter.isCopyAndDelete(
+                && ChunkedStatementRewriter.isCopyAndDelete(
                         CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
     }
 
@@ -170,19 +170,20 @@ final class ScriptPlanner {
         applySettings(newSettings);
         SqlTemplate first = CteInliner.inline(statements.get(start));
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
-        StatementSplitter splitter = new StatementSplitter(connection(), childrenFirst);
+        ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
         ChangeTask task = null;
         List<String> warnings = List.of();
         try {
             requireVariablesAreSet(start, end);
-            List<ChangeTask> splits =
-                    end - start == 2 ? List.of(splitter.createMoveTask(first, last)) : splitter.candidateTasks(last);
+            List<ChangeTask> splits = end - start == 2
+                    ? List.of(splitter.createArchiveMoveTask(first, last))
+                    : splitter.findChunkingCandidates(last);
             task = splits.get(0);
-            StatementSplitter.PlannedTask split = splitter.planFirstAcceptedTask(splits);
+            ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(splits);
             task = split.task();
             requireCheckpoint(split.plan());
             warnings = new TableScanCheck(connection()).warnings(split.plan(), null);
-        } catch (ChildrenWithoutCopy children) {
+        } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
             if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
@@ -193,10 +194,10 @@ final class ScriptPlanner {
         } catch (IllegalArgumentException refused) {
             List<String> alternative = splitter.suggestAlternative(last);
             throw new SqlRefusedException(
-                    ScriptStatements.formatRefusal(messageWithoutStatement(refused), statements.get(start)),
+                    ScriptStatements.formatRefusal(stripSqlFromErrorMessage(refused), statements.get(start)),
                     alternative.isEmpty() ? List.of() : replaceStatements(start, end, alternative));
         } catch (SQLException refused) {
-            throw statements.size() == 1 ? refused : withStatementInMessage(refused, statements.get(start));
+            throw statements.size() == 1 ? refused : addSqlToErrorMessage(refused, statements.get(start));
         }
         if (end - start == 1) {
             CopyBeforeDeleteCheck.UnsafeDelete remedy = copies.checkStatement(connection(), last);
@@ -206,7 +207,7 @@ final class ScriptPlanner {
                         remedy.delete() == null ? List.of() : replaceStatements(start, end, List.of(remedy.delete())));
             }
         }
-        if (last.isTokenAt(0, "DELETE")) {
+        if (last.tokenEquals(0, "DELETE")) {
             new ParsedQuery(last, 0)
                     .changedTables()
                     .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
@@ -233,8 +234,8 @@ final class ScriptPlanner {
         boolean isAsGiven = statements.stream()
                 .allMatch(statement -> StatementSafetyChecks.changesRows(statement)
                         || (statement.isPostgres()
-                                && statement.isTokenAt(0, "SET")
-                                && statement.isTokenAt(1, "LOCAL")));
+                                && statement.tokenEquals(0, "SET")
+                                && statement.tokenEquals(1, "LOCAL")));
         int first = statements.indexOf(changes.get(0));
         int end = statements.indexOf(changes.get(changes.size() - 1)) + 1;
         if (!isAsGiven && end - first > changes.size()) {
@@ -253,12 +254,12 @@ final class ScriptPlanner {
                 : new ChangeTask.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
         requireVariablesAreSet(first, end);
         try {
-            ChangePlan plan = new StatementSplitter(connection(), childrenFirst).planTask(task);
+            ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(task);
             SqlTemplate last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
             jobs.add(new Job(task, newSettings, identity, abbreviateStatements(changes), warnings(plan, last)));
         } catch (IllegalArgumentException refused) {
-            throw new SqlRefusedException(messageWithoutStatement(refused), plain);
+            throw new SqlRefusedException(stripSqlFromErrorMessage(refused), plain);
         } catch (SQLException refused) {
             // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
             if (!"42702".equals(refused.getSQLState())) {
@@ -275,7 +276,7 @@ final class ScriptPlanner {
         for (int i = chunks.size() - 1; i >= 0; i--) {
             int at = chunks.get(i);
             sql = sql.of(
-                    sql.isTokenAt(at - 1, "AND")
+                    sql.tokenEquals(at - 1, "AND")
                             ? sql.replaceTokens(at - 1, at + 1, "")
                             : sql.replaceTokens(at, at + 1, "true"));
         }
@@ -300,7 +301,7 @@ final class ScriptPlanner {
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
         // An UPDATE such as SET state = 'new' WHERE state = 'old' can run without a checkpoint, because the updated
         // rows no longer match its condition.
-        boolean mayBeAccepted = !DoneMarkerFinder.doneMarkerCondition(plan).isEmpty();
+        boolean mayBeAccepted = !IdempotencyGuardFinder.findGuardCondition(plan).isEmpty();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
         }
@@ -326,7 +327,7 @@ final class ScriptPlanner {
 
     private void applySettings(List<SqlTemplate> newSettings) throws SQLException {
         if (!newSettings.isEmpty()) {
-            SessionSettings.EvaluationResult evaluated = settings.evaluate(sessions, newSettings, null);
+            SessionSettings.EvaluationResult evaluated = settings.evaluateSetStatements(sessions, newSettings, null);
             settings = evaluated.settings();
             firstValues = jobs.isEmpty() ? evaluated.values() : firstValues;
             disconnect();
@@ -348,12 +349,12 @@ final class ScriptPlanner {
     }
 
     /** Removes the rewritten statement, and any unvalidated advice after it, from the end of an error message. */
-    private static String messageWithoutStatement(IllegalArgumentException refused) {
+    private static String stripSqlFromErrorMessage(IllegalArgumentException refused) {
         return String.valueOf(refused.getMessage())
                 .replaceFirst("(?s): (?i:DELETE|UPDATE|INSERT|REPLACE|WITH|MERGE) .*\\{chunk}.*", "");
     }
 
-    private static SQLException withStatementInMessage(SQLException refused, SqlTemplate statement) {
+    private static SQLException addSqlToErrorMessage(SQLException refused, SqlTemplate statement) {
         return new SQLException(
                 ScriptStatements.formatRefusal(
                         SqlFailure.of(refused).message().strip() + "\nin this statement", statement),

@@ -1,8 +1,8 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.checkpoint.SavedVariables;
+import dev.freno.client.change.checkpoint.UserVariableStore;
 import dev.freno.client.change.script.Script.Job;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class ScriptRun {
     private int startedJobs;
 
     /** Identifies the row of {@code freno_jobs} that holds the saved user variables of one job. */
-    private record SavedVariablesRow(SessionSource sessions, String job) {}
+    private record SavedVariablesRow(JobConnectionFactory sessions, String job) {}
 
     /**
      * Creates a run of a script, without accessing the database.
@@ -48,23 +48,24 @@ public final class ScriptRun {
      * @throws IllegalArgumentException if more rows match than {@code --at-most} allows. Before the first job, the rows
      *     of all jobs are counted
      */
-    public SessionSource beginNextJob(@Nullable String name, SessionSource sessions) throws SQLException {
+    public JobConnectionFactory beginNextJob(@Nullable String name, JobConnectionFactory sessions) throws SQLException {
         Job job = script.jobs().get(startedJobs);
         boolean savesValues = name != null && SessionSettings.assignsVariables(job.settings());
         List<String> earlier = null;
         if (name != null && savesValues) {
             try (Connection connection = settings.connectToSelectedDatabase(job.settings(), sessions)) {
-                earlier = SavedVariables.read(connection, name);
+                earlier = UserVariableStore.read(connection, name);
             }
         }
         SessionSettings before = settings;
-        SessionSettings.EvaluationResult evaluated = before.evaluate(
+        SessionSettings.EvaluationResult evaluated = before.evaluateSetStatements(
                 sessions, job.settings(), earlier == null && startedJobs == 0 ? script.firstValues() : earlier);
         settings = evaluated.settings();
         checkRowLimit(sessions);
         if (name != null && savesValues) {
             List<String> values = earlier == null ? saveVariables(name, evaluated.values(), sessions) : earlier;
-            settings = before.evaluate(sessions, job.settings(), values).settings();
+            settings = before.evaluateSetStatements(sessions, job.settings(), values)
+                    .settings();
             saved.add(new SavedVariablesRow(settings.applyTo(sessions), name));
             if (earlier != null) {
                 notices.accept("The variables keep the values that they had when the script was first started.");
@@ -75,13 +76,14 @@ public final class ScriptRun {
     }
 
     /** Saves the values of a job's variables, and returns the stored values, which may be from a concurrent run. */
-    private List<String> saveVariables(String name, List<String> values, SessionSource sessions) throws SQLException {
+    private List<String> saveVariables(String name, List<String> values, JobConnectionFactory sessions)
+            throws SQLException {
         try (Connection connection = settings.applyTo(sessions).open()) {
-            return SavedVariables.writeIfAbsent(connection, name, values, notices);
+            return UserVariableStore.writeIfAbsent(connection, name, values, notices);
         }
     }
 
-    private void checkRowLimit(SessionSource sessions) throws SQLException {
+    private void checkRowLimit(JobConnectionFactory sessions) throws SQLException {
         Long limit = maxRows;
         if (limit == null) {
             return;
@@ -91,7 +93,8 @@ public final class ScriptRun {
             Job job = script.jobs().get(i);
             later = i == startedJobs
                     ? later
-                    : later.evaluate(sessions, job.settings(), null).settings();
+                    : later.evaluateSetStatements(sessions, job.settings(), null)
+                            .settings();
             if (RowLimit.isExceeded(job.task(), later.applyTo(sessions), limit)) {
                 throw new IllegalArgumentException(String.format(
                         Locale.ROOT,
@@ -112,7 +115,7 @@ public final class ScriptRun {
     public void finishScript() throws SQLException {
         for (SavedVariablesRow values : saved) {
             try (Connection connection = values.sessions().open()) {
-                SavedVariables.remove(connection, values.job());
+                UserVariableStore.remove(connection, values.job());
             }
         }
     }

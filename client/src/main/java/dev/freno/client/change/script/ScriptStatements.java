@@ -1,6 +1,6 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.script.StatementSafetyChecks.Objection;
+import dev.freno.client.change.script.StatementSafetyChecks.RefusalReason;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class ScriptStatements {
         SqlTemplate open = null;
         for (SqlTemplate statement : statements) {
             open = isBegin(statement) ? statement : isCommit(statement) ? null : open;
-            Objection objection = checkStatement(statement);
+            RefusalReason objection = checkStatement(statement);
             String replacement = objection == null ? statement.toString() : objection.replacement();
             if (objection != null) {
                 causes.add(formatRefusal(objection.cause(), statement));
@@ -66,18 +66,18 @@ final class ScriptStatements {
         }
     }
 
-    private static @Nullable Objection checkStatement(SqlTemplate statement) {
+    private static @Nullable RefusalReason checkStatement(SqlTemplate statement) {
         if (isBegin(statement) || isCommit(statement)) {
             return null;
         }
         if (statement.isKeyword(0, Set.of("ROLLBACK", "ABORT"))) {
-            return new Objection("freno commits each chunk, so it cannot roll a script back. Use --dry-run", null);
+            return new RefusalReason("freno commits each chunk, so it cannot roll a script back. Use --dry-run", null);
         }
-        if (SessionSettings.isSetting(statement)) {
+        if (SessionSettings.isSessionSettingStatement(statement)) {
             return SessionSettings.checkSetting(statement);
         }
         if (!StatementSafetyChecks.changesRows(statement)) {
-            return StatementSafetyChecks.checkOtherStatement(statement);
+            return StatementSafetyChecks.refuseUnsupportedStatement(statement);
         }
         return statement.chunkPlaceholderIndexes().isEmpty()
                 ? StatementSafetyChecks.checkDataChange(CteInliner.inline(statement))

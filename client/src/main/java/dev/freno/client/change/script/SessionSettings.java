@@ -1,8 +1,8 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.script.StatementSafetyChecks.Objection;
+import dev.freno.client.change.script.StatementSafetyChecks.RefusalReason;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery.TokenRange;
-import dev.freno.client.change.sql.SessionSource;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -100,45 +100,45 @@ final class SessionSettings {
         this.isPostgres = isPostgres;
     }
 
-    static boolean isSetting(SqlTemplate statement) {
-        return statement.isTokenAt(0, "SET")
-                || statement.isTokenAt(0, statement.isPostgres() ? "RESET" : "USE")
+    static boolean isSessionSettingStatement(SqlTemplate statement) {
+        return statement.tokenEquals(0, "SET")
+                || statement.tokenEquals(0, statement.isPostgres() ? "RESET" : "USE")
                 || (!statement.isPostgres()
-                        && statement.isTokenAt(0, "SELECT")
+                        && statement.tokenEquals(0, "SELECT")
                         && !assignedUserVariables(statement).isEmpty());
     }
 
     /**
      * Returns the reason why freno cannot apply a {@code SET} statement to a job; null if the statement is supported.
      */
-    static @Nullable Objection checkSetting(SqlTemplate setting) {
-        for (TokenRange item : setting.isTokenAt(0, "SET") || setting.isTokenAt(0, "RESET")
+    static @Nullable RefusalReason checkSetting(SqlTemplate setting) {
+        for (TokenRange item : setting.tokenEquals(0, "SET") || setting.tokenEquals(0, "RESET")
                 ? splitAssignments(setting)
                 : List.<TokenRange>of()) {
             String name = systemVariableName(setting, item);
             if (SET_BY_FRENO.contains(name)
                     || (setting.containsKeyword(Set.of("ISOLATION")) && !setting.containsKeyword(Set.of("ONLY")))) {
-                return new Objection(
+                return new RefusalReason(
                         "freno sets the timeouts and the isolation level of each chunk itself: see --lock-timeout and"
                                 + " --chunk-time",
-                        withoutAssignment(setting, item));
+                        removeAssignmentFromSet(setting, item));
             }
             if (STOP_REPLICATION.contains(name)) {
-                return new Objection(
+                return new RefusalReason(
                         "this setting would also keep the job's checkpoint from the replicas, which would stop when"
                                 + " a later job changes it",
                         null);
             }
             boolean isOtherEncoding = name.equals("names")
-                    && !setting.textOfRange(item.start() + 1, item.end()).matches("(?i)'?utf-?8.*");
+                    && !setting.textOfTokenRange(item.start() + 1, item.end()).matches("(?i)'?utf-?8.*");
             if (UNSUPPORTED.contains(name) || isOtherEncoding) {
-                return new Objection("freno cannot apply this setting to each chunk of a job", null);
+                return new RefusalReason("freno cannot apply this setting to each chunk of a job", null);
             }
         }
         return StatementSafetyChecks.checkSessionState(setting);
     }
 
-    private static String withoutAssignment(SqlTemplate setting, TokenRange item) {
+    private static String removeAssignmentFromSet(SqlTemplate setting, TokenRange item) {
         List<TokenRange> items = splitAssignments(setting);
         return items.size() == 1 || setting.containsKeyword(Set.of("ISOLATION"))
                 ? ""
@@ -154,10 +154,10 @@ final class SessionSettings {
     private static List<TokenRange> splitAssignments(SqlTemplate set) {
         List<TokenRange> items = new ArrayList<>();
         int start = 1;
-        boolean hasList = !set.isPostgres() && !set.isTokenAt(1, "ROLE");
+        boolean hasList = !set.isPostgres() && !set.tokenEquals(1, "ROLE");
         for (int i = 1; i <= set.tokens.size(); i++) {
             if (i == set.tokens.size()
-                    || (hasList && set.isTokenAt(i, ",") && set.tokens.get(i).group() < 0)) {
+                    || (hasList && set.tokenEquals(i, ",") && set.tokens.get(i).group() < 0)) {
                 items.add(new TokenRange(start, i));
                 start = i + 1;
             }
@@ -170,13 +170,13 @@ final class SessionSettings {
      * stands in its place; empty for a user variable.
      */
     private static String systemVariableName(SqlTemplate set, TokenRange item) {
-        int at = set.isTokenAt(item.start(), "@") && set.isTokenAt(item.start() + 1, "@")
+        int at = set.tokenEquals(item.start(), "@") && set.tokenEquals(item.start() + 1, "@")
                 ? item.start() + 2
                 : item.start();
         if (set.isKeyword(at, Set.of("SESSION", "LOCAL"))
-                || (set.isTokenAt(at - 1, "@") && set.isTokenAt(at + 1, "."))) {
-            boolean isOfSession = set.isTokenAt(at, "SESSION") || set.isTokenAt(at, "LOCAL");
-            at += !isOfSession ? 0 : set.isTokenAt(at + 1, ".") ? 2 : 1;
+                || (set.tokenEquals(at - 1, "@") && set.tokenEquals(at + 1, "."))) {
+            boolean isOfSession = set.tokenEquals(at, "SESSION") || set.tokenEquals(at, "LOCAL");
+            at += !isOfSession ? 0 : set.tokenEquals(at + 1, ".") ? 2 : 1;
         }
         List<String> name = set.qualifiedNameAt(at);
         return name.isEmpty() ? "" : (set.isPostgres() ? String.join(".", name) : name.get(0)).toLowerCase(Locale.ROOT);
@@ -184,19 +184,19 @@ final class SessionSettings {
 
     /** Returns the names of the user variables that a statement assigns, including the leading {@code @}. */
     static List<String> assignedUserVariables(SqlTemplate statement) {
-        List<Integer> starts = statement.isTokenAt(0, "SET")
+        List<Integer> starts = statement.tokenEquals(0, "SET")
                 ? splitAssignments(statement).stream().map(TokenRange::start).toList()
                 : List.of();
         int into = statement.findKeyword(0, "INTO");
         List<String> variables = new ArrayList<>();
         for (int i = 1; i < statement.tokens.size(); i++) {
             String variable = UserVariables.variableAtToken(statement, i);
-            boolean isSelected = statement.isTokenAt(0, "SELECT")
+            boolean isSelected = statement.tokenEquals(0, "SELECT")
                     && (i == into + 1
                             || (i > into
                                     && i < statement.findKeyword(into, "FROM")
-                                    && statement.isTokenAt(i - 1, ",")));
-            boolean isAssigned = statement.isTokenAt(i + 2, ":") && statement.isTokenAt(i + 3, "=");
+                                    && statement.tokenEquals(i - 1, ",")));
+            boolean isAssigned = statement.tokenEquals(i + 2, ":") && statement.tokenEquals(i + 3, "=");
             if (!variable.isEmpty() && (starts.contains(i) || isSelected || isAssigned)) {
                 variables.add(variable);
             }
@@ -217,7 +217,8 @@ final class SessionSettings {
      * @param statements the {@code SET} statements, and any {@code COMMIT} between them
      * @param saved the values that an earlier evaluation of the same statements returned; null to compute the values
      */
-    EvaluationResult evaluate(SessionSource sessions, List<SqlTemplate> statements, @Nullable List<String> saved)
+    EvaluationResult evaluateSetStatements(
+            JobConnectionFactory sessions, List<SqlTemplate> statements, @Nullable List<String> saved)
             throws SQLException {
         if (statements.isEmpty()) {
             return new EvaluationResult(this, List.of());
@@ -230,9 +231,9 @@ final class SessionSettings {
         }
         Iterator<String> savedValues = saved == null ? null : saved.iterator();
         try (Connection connection = applyTo(sessions).open()) {
-            sessions.prepareTransaction(connection, SessionSource.TransactionPurpose.SEARCH);
+            sessions.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
             for (SqlTemplate statement : statements) {
-                if (!isSetting(statement)) {
+                if (!isSessionSettingStatement(statement)) {
                     continue;
                 }
                 if (savedValues == null) {
@@ -252,26 +253,26 @@ final class SessionSettings {
     }
 
     private static List<String> systemVariableStatements(SqlTemplate statement) {
-        if (!statement.isTokenAt(0, "SET")) {
-            return statement.isTokenAt(0, "USE") ? List.of(statement.toString()) : List.of();
+        if (!statement.tokenEquals(0, "SET")) {
+            return statement.tokenEquals(0, "USE") ? List.of(statement.toString()) : List.of();
         }
         return splitAssignments(statement).stream()
                 .filter(item ->
                         UserVariables.variableAtToken(statement, item.start()).isEmpty())
-                .map(item -> "SET " + statement.textOfRange(item.start(), item.end()))
+                .map(item -> "SET " + statement.textOfTokenRange(item.start(), item.end()))
                 .toList();
     }
 
     private static void addPostgresSetting(SqlTemplate statement, List<Setting> all) {
         int end = statement.tokens.size();
-        if (statement.isTokenAt(0, "RESET")) {
-            String name = statement.textOfRange(1, end).replaceFirst("(?i)^TIME ZONE$", "timezone");
+        if (statement.tokenEquals(0, "RESET")) {
+            String name = statement.textOfTokenRange(1, end).replaceFirst("(?i)^TIME ZONE$", "timezone");
             all.add(new Setting("SET LOCAL " + name + " TO DEFAULT", false));
-        } else if (statement.isTokenAt(1, "CONSTRAINTS") || statement.isTokenAt(1, "LOCAL")) {
+        } else if (statement.tokenEquals(1, "CONSTRAINTS") || statement.tokenEquals(1, "LOCAL")) {
             all.add(new Setting(statement.toString(), true));
-        } else if (statement.isTokenAt(0, "SET")) {
-            boolean hasScope = statement.isTokenAt(1, "SESSION") && !statement.isTokenAt(2, "AUTHORIZATION");
-            all.add(new Setting("SET LOCAL " + statement.textOfRange(hasScope ? 2 : 1, end), false));
+        } else if (statement.tokenEquals(0, "SET")) {
+            boolean hasScope = statement.tokenEquals(1, "SESSION") && !statement.tokenEquals(2, "AUTHORIZATION");
+            all.add(new Setting("SET LOCAL " + statement.textOfTokenRange(hasScope ? 2 : 1, end), false));
         } else {
             all.removeIf(Setting::endsAtCommit);
         }
@@ -281,10 +282,11 @@ final class SessionSettings {
      * Opens a MySQL connection with any further {@code USE} statements applied, which select the database that holds
      * the job's checkpoint.
      */
-    Connection connectToSelectedDatabase(List<SqlTemplate> statements, SessionSource sessions) throws SQLException {
+    Connection connectToSelectedDatabase(List<SqlTemplate> statements, JobConnectionFactory sessions)
+            throws SQLException {
         List<Setting> all = new ArrayList<>(settings);
         statements.stream()
-                .filter(statement -> statement.isTokenAt(0, "USE"))
+                .filter(statement -> statement.tokenEquals(0, "USE"))
                 .forEach(use -> all.add(new Setting(use.toString(), false)));
         return new SessionSettings(all, isPostgres).applyTo(sessions).open();
     }
@@ -294,17 +296,17 @@ final class SessionSettings {
     }
 
     /** Wraps a source of connections so that these settings are in effect for every statement. */
-    SessionSource applyTo(SessionSource sessions) {
+    JobConnectionFactory applyTo(JobConnectionFactory sessions) {
         List<String> statements = settings.stream().map(Setting::sql).toList();
         if (statements.isEmpty()) {
             return sessions;
         }
-        return new SessionSource() {
+        return new JobConnectionFactory() {
             @Override
             public Connection open() throws SQLException {
                 Connection connection = sessions.open();
                 if (isPostgres) {
-                    return SetLocalConnection.wrap(connection, statements);
+                    return SetLocalConnectionProxy.wrap(connection, statements);
                 }
                 try {
                     for (String statement : statements) {
@@ -319,7 +321,7 @@ final class SessionSettings {
 
             @Override
             public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
-                sessions.prepareTransaction(SetLocalConnection.unwrapConnection(connection), purpose);
+                sessions.prepareTransaction(SetLocalConnectionProxy.unwrapConnection(connection), purpose);
             }
         };
     }

@@ -40,17 +40,18 @@ final class SingleTableRewriter {
      * impossible.
      */
     static @Nullable ParsedQuery withoutJoin(ParsedQuery query, FromItem target) {
-        String condition = query.sources.size() == 1 ? query.whereCondition() : joinAsCondition(query, target);
+        String condition =
+                query.sources.size() == 1 ? query.whereCondition() : rewriteJoinAsWhereCondition(query, target);
         if (condition == null) {
             return null;
         }
         SqlTemplate sql = query.sql;
-        String verb = sql.textOfRange(query.verb, query.indexAfterModifiers());
-        String table = sql.textOfRange(target.start(), target.end());
+        String verb = sql.textOfTokenRange(query.verb, query.tokenIndexAfterModifiers());
+        String table = sql.textOfTokenRange(target.start(), target.end());
         String change;
         if (query.startsWithKeyword("UPDATE")) {
             TokenRange set = query.assignments();
-            change = verb + " " + table + " SET " + sql.textOfRange(set.start(), set.end());
+            change = verb + " " + table + " SET " + sql.textOfTokenRange(set.start(), set.end());
         } else {
             // MariaDB before 11.6 accepts an alias or an index hint only in the multi-table DELETE syntax.
             boolean isShort =
@@ -61,9 +62,9 @@ final class SingleTableRewriter {
     }
 
     /** Converts a single-table {@code DELETE} or {@code UPDATE} into a task for a job. */
-    static ChangeTask toTask(ParsedQuery query) {
+    static ChangeTask toChangeTask(ParsedQuery query) {
         FromItem target = query.sources.get(0);
-        if (!target.isBare() || !target.alias().isEmpty() || query.indexAfterModifiers() > query.verb + 1) {
+        if (!target.isBare() || !target.alias().isEmpty() || query.tokenIndexAfterModifiers() > query.verb + 1) {
             return new ChangeTask.Statements(null, List.of(query.withChunkPlaceholder(target)));
         }
         if (query.startsWithKeyword("DELETE")) {
@@ -71,14 +72,14 @@ final class SingleTableRewriter {
         }
         TokenRange set = query.assignments();
         return new ChangeTask.Update(
-                target.table(), query.sql.textOfRange(set.start(), set.end()), query.whereCondition());
+                target.table(), query.sql.textOfTokenRange(set.start(), set.end()), query.whereCondition());
     }
 
-    private static @Nullable String joinAsCondition(ParsedQuery query, FromItem target) {
+    private static @Nullable String rewriteJoinAsWhereCondition(ParsedQuery query, FromItem target) {
         SqlTemplate sql = query.sql;
         boolean isUnsupported = query.sources.stream()
                 .anyMatch(source -> source.join() == JoinType.OTHER
-                        || (source.end() < source.conditionEnd() && sql.isTokenAt(source.end(), "USING")));
+                        || (source.end() < source.conditionEnd() && sql.tokenEquals(source.end(), "USING")));
         if (isUnsupported && !sql.isPostgres()) {
             return null;
         }
@@ -87,7 +88,7 @@ final class SingleTableRewriter {
         String from = joinedTablesClause(query, target, inner);
         for (TokenRange part : query.conjuncts(query.where + 1, query.tail)) {
             (readsOnlyTargetTable(query, part, target) ? outer : inner)
-                    .add("(" + sql.textOfRange(part.start(), part.end()) + ")");
+                    .add("(" + sql.textOfTokenRange(part.start(), part.end()) + ")");
         }
         outer.add("EXISTS (SELECT 1 FROM " + from + (inner.isEmpty() ? "" : " WHERE " + String.join(" AND ", inner))
                 + ")");
@@ -103,24 +104,24 @@ final class SingleTableRewriter {
         SqlTemplate sql = query.sql;
         int end = query.sources.get(query.sources.size() - 1).conditionEnd();
         if (sql.isPostgres()) {
-            return sql.textOfRange(query.sources.get(1).start(), end);
+            return sql.textOfTokenRange(query.sources.get(1).start(), end);
         }
         if (query.sources.stream().anyMatch(source -> source.join() == JoinType.LEFT)) {
             // Replace the target table by a one-row derived table, because a LEFT JOIN needs a left side. If the target
             // itself is left-joined, use an inner join, since a missing target row cannot be changed anyway.
             boolean isOuter = target.join() == JoinType.LEFT;
-            return (sql.textOfRange(query.sources.get(0).start(), isOuter ? target.joinStart() : target.start())
+            return (sql.textOfTokenRange(query.sources.get(0).start(), isOuter ? target.joinStart() : target.start())
                             + (isOuter ? " JOIN" : "") + " (SELECT 1 AS freno_row) AS freno_row "
-                            + sql.textOfRange(target.end(), end))
+                            + sql.textOfTokenRange(target.end(), end))
                     .strip();
         }
         List<String> others = new ArrayList<>();
         for (FromItem source : query.sources) {
             if (!source.equals(target)) {
-                others.add(sql.textOfRange(source.start(), source.end()));
+                others.add(sql.textOfTokenRange(source.start(), source.end()));
             }
             if (source.end() < source.conditionEnd()) {
-                conditions.add("(" + sql.textOfRange(source.end() + 1, source.conditionEnd()) + ")");
+                conditions.add("(" + sql.textOfTokenRange(source.end() + 1, source.conditionEnd()) + ")");
             }
         }
         return String.join(", ", others);
@@ -134,16 +135,16 @@ final class SingleTableRewriter {
         SqlTemplate sql = query.sql;
         return IntStream.range(condition.start(), condition.end()).allMatch(i -> {
             List<String> name = sql.qualifiedNameAt(i);
-            if (name.size() > 1 && !sql.isTokenAt(i - 1, ".")) {
-                return query.isQualifier(name.get(name.size() - 2), target);
+            if (name.size() > 1 && !sql.tokenEquals(i - 1, ".")) {
+                return query.isTableNameOrAlias(name.get(name.size() - 2), target);
             }
             return name.isEmpty()
-                    || sql.isTokenAt(i - 1, ".")
-                    || sql.isTokenAt(i - 1, "@")
+                    || sql.tokenEquals(i - 1, ".")
+                    || sql.tokenEquals(i - 1, "@")
                     || sql.tokens.get(i).isLiteral()
                     || sql.isKeyword(i, OPERATORS)
-                    || (sql.isTokenAt(i - 2, "INTERVAL") && !sql.isPostgres())
-                    || (sql.isTokenAt(i + 1, "(") && !sql.isTokenAt(i, "SELECT"));
+                    || (sql.tokenEquals(i - 2, "INTERVAL") && !sql.isPostgres())
+                    || (sql.tokenEquals(i + 1, "(") && !sql.tokenEquals(i, "SELECT"));
         });
     }
 
@@ -158,22 +159,24 @@ final class SingleTableRewriter {
             return query;
         }
         int nameEnd = source.start() + 2 * sql.qualifiedNameAt(source.start()).size() - 1;
-        String table = sql.textOfRange(nameEnd - 1, nameEnd);
-        int deletedAlias = query.startsWithKeyword("DELETE") && !sql.isTokenAt(query.indexAfterModifiers(), "FROM")
-                ? query.indexAfterModifiers()
-                : -1;
+        String table = sql.textOfTokenRange(nameEnd - 1, nameEnd);
+        int deletedAlias =
+                query.startsWithKeyword("DELETE") && !sql.tokenEquals(query.tokenIndexAfterModifiers(), "FROM")
+                        ? query.tokenIndexAfterModifiers()
+                        : -1;
         SqlTemplate renamed = sql;
         for (int i = sql.tokens.size() - 1; i > query.verb; i--) {
-            List<String> name = sql.isTokenAt(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
-            boolean isAlias = !name.isEmpty() && query.isQualifier(name.get(0), source);
-            if (sql.isTokenAt(i, "SELECT") && hasQualifier(new ParsedQuery(sql, i), sql.unquoteIdentifier(table))) {
+            List<String> name = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
+            boolean isAlias = !name.isEmpty() && query.isTableNameOrAlias(name.get(0), source);
+            if (sql.tokenEquals(i, "SELECT")
+                    && usesTableNameOrAlias(new ParsedQuery(sql, i), sql.unquoteIdentifier(table))) {
                 return query;
             } else if (i == source.end() - 1) {
                 renamed = sql.of(renamed.replaceTokens(nameEnd, source.end(), ""));
             } else if (i == deletedAlias) {
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, ""));
             } else if (isAlias && (i < source.start() || i >= source.end())) {
-                if (!sql.isTokenAt(i + 1, ".")) {
+                if (!sql.tokenEquals(i + 1, ".")) {
                     return query;
                 }
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, table));
@@ -183,10 +186,10 @@ final class SingleTableRewriter {
     }
 
     /** Returns whether a query may use this table name or alias. A parenthesised join is assumed to use any name. */
-    private static boolean hasQualifier(ParsedQuery query, String name) {
+    private static boolean usesTableNameOrAlias(ParsedQuery query, String name) {
         return query.sources.stream()
-                .anyMatch(source -> query.isQualifier(name, source)
-                        || (source.qualifier().isEmpty() && query.sql.isTokenAt(source.start(), "(")));
+                .anyMatch(source -> query.isTableNameOrAlias(name, source)
+                        || (source.qualifier().isEmpty() && query.sql.tokenEquals(source.start(), "(")));
     }
 
     /**
@@ -195,14 +198,14 @@ final class SingleTableRewriter {
      *
      * @param identifiers the unquoted, lower-case names of the columns that each identify a row of the table
      */
-    static ParsedQuery withoutSelfKeySubquery(ParsedQuery query, Set<String> identifiers) {
+    static ParsedQuery flattenSameTableInSubquery(ParsedQuery query, Set<String> identifiers) {
         SqlTemplate sql = query.sql;
         FromItem target = query.sources.get(0);
         List<String> column = sql.qualifiedNameAt(query.where + 1);
         int open = query.where + 2 * column.size() + 1;
-        if (!sql.isTokenAt(open - 1, "IN")
-                || !sql.isTokenAt(open, "(")
-                || !sql.isTokenAt(open + 1, "SELECT")
+        if (!sql.tokenEquals(open - 1, "IN")
+                || !sql.tokenEquals(open, "(")
+                || !sql.tokenEquals(open + 1, "SELECT")
                 || !target.isBare()) {
             return query;
         }
@@ -215,14 +218,14 @@ final class SingleTableRewriter {
                 && target.alias().isEmpty()
                 && inner.sources.get(0).isBare()
                 && inner.sources.get(0).table().equals(target.table())
-                && sql.isTokenAt(inner.verb + 2 * selected.size(), "FROM")
+                && sql.tokenEquals(inner.verb + 2 * selected.size(), "FROM")
                 && identifiers.stream()
                         .anyMatch(identifier -> query.refersToColumn(column, target, identifier)
                                 && inner.refersToColumn(selected, inner.sources.get(0), identifier));
         if (!isOfOwnKeys) {
             return query;
         }
-        ParsedQuery plain = withoutAlias(new ParsedQuery(sql.of(sql.textOfRange(inner.verb, inner.end)), 0));
+        ParsedQuery plain = withoutAlias(new ParsedQuery(sql.of(sql.textOfTokenRange(inner.verb, inner.end)), 0));
         return plain.sources.get(0).alias().isEmpty()
                 ? new ParsedQuery(sql.of(sql.replaceTokens(query.where + 1, query.tail, plain.whereCondition())), 0)
                 : query;

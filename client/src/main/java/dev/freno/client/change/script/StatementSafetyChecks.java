@@ -37,7 +37,7 @@ final class StatementSafetyChecks {
      *
      * @param replacement the statement to use instead; empty to omit the statement; null if there is no suggestion
      */
-    record Objection(String cause, @Nullable String replacement) {}
+    record RefusalReason(String cause, @Nullable String replacement) {}
 
     private StatementSafetyChecks() {}
 
@@ -48,35 +48,37 @@ final class StatementSafetyChecks {
     /**
      * Returns the reason for refusing a statement other than a data change, a setting, {@code BEGIN} or {@code COMMIT}.
      */
-    static Objection checkOtherStatement(SqlTemplate statement) {
-        if (statement.isTokenAt(0, "\\") || statement.isTokenAt(0, "DELIMITER") || statement.isTokenAt(0, "SOURCE")) {
-            return new Objection("this is a command of psql or mysql, and freno executes only SQL", null);
+    static RefusalReason refuseUnsupportedStatement(SqlTemplate statement) {
+        if (statement.tokenEquals(0, "\\")
+                || statement.tokenEquals(0, "DELIMITER")
+                || statement.tokenEquals(0, "SOURCE")) {
+            return new RefusalReason("this is a command of psql or mysql, and freno executes only SQL", null);
         }
-        boolean onlyReports = statement.isTokenAt(0, "SELECT")
+        boolean onlyReports = statement.tokenEquals(0, "SELECT")
                 && IntStream.range(1, statement.tokens.size())
-                        .noneMatch(i -> statement.isTokenAt(i, "INTO")
+                        .noneMatch(i -> statement.tokenEquals(i, "INTO")
                                 || isAssignment(statement, i)
-                                || (statement.isTokenAt(i + 1, "(")
+                                || (statement.tokenEquals(i + 1, "(")
                                         && !statement.qualifiedNameAt(i).isEmpty()
                                         && !statement.isKeyword(i, REPORTING)));
-        return new Objection(
+        return new RefusalReason(
                 "freno executes only DELETE, UPDATE, INSERT … SELECT and SET. Run this statement with psql or mysql",
                 onlyReports || statement.isKeyword(0, MAINTENANCE) ? "" : null);
     }
 
     /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
-    static @Nullable Objection checkDataChange(SqlTemplate statement) {
+    static @Nullable RefusalReason checkDataChange(SqlTemplate statement) {
         List<ParsedQuery> queries = ParsedQuery.findAllQueries(statement);
         for (ParsedQuery query : queries) {
             if (hasBatchLimit(query)) {
-                return new Objection(
+                return new RefusalReason(
                         "a statement with LIMIT is usually the body of a loop. freno is that loop: it changes all rows"
                                 + " that match, and chooses the size of the chunks",
                         withoutLimit(query));
             }
         }
         for (ParsedQuery query : queries) {
-            Objection objection = query.startsWithKeyword("SELECT") ? null : checkDeleteOrUpdate(query);
+            RefusalReason objection = query.startsWithKeyword("SELECT") ? null : checkDeleteOrUpdate(query);
             if (objection != null) {
                 return objection;
             }
@@ -88,21 +90,22 @@ final class StatementSafetyChecks {
         return ParsedQuery.findAllQueries(statement).stream().anyMatch(StatementSafetyChecks::hasBatchLimit);
     }
 
-    private static @Nullable Objection checkDeleteOrUpdate(ParsedQuery query) {
+    private static @Nullable RefusalReason checkDeleteOrUpdate(ParsedQuery query) {
         SqlTemplate sql = query.sql;
         if (!query.hasWhere()) {
-            return new Objection(
+            return new RefusalReason(
                     "this statement has no WHERE. If it is meant for all rows, write WHERE true",
                     query.withCondition("true"));
         }
-        if (sql.isTokenAt(query.tail, "ORDER")) {
+        if (sql.tokenEquals(query.tail, "ORDER")) {
             int end = query.findKeyword(query.tail, query.end, "RETURNING");
-            return new Objection(
+            return new RefusalReason(
                     "freno chooses the order of the chunks, so it cannot honour ORDER BY",
                     sql.replaceTokens(query.tail, end, ""));
         }
-        if (sql.isTokenAt(query.tail, "RETURNING") && sql.tokens.get(query.verb).group() < 0) {
-            return new Objection(
+        if (sql.tokenEquals(query.tail, "RETURNING")
+                && sql.tokens.get(query.verb).group() < 0) {
+            return new RefusalReason(
                     "freno does not print the rows of RETURNING. If you need them, copy them to a table first",
                     sql.replaceTokens(query.tail, query.end, ""));
         }
@@ -113,15 +116,16 @@ final class StatementSafetyChecks {
      * Refuses MySQL statements that depend on session state, such as {@code @n := @n + 1} or {@code ROW_COUNT()},
      * because that state would differ when the statement runs in chunks. Returns null for other statements.
      */
-    static @Nullable Objection checkSessionState(SqlTemplate statement) {
+    static @Nullable RefusalReason checkSessionState(SqlTemplate statement) {
         for (int i = 0; i < statement.tokens.size() && !statement.isPostgres(); i++) {
             if (isAssignment(statement, i) && changesRows(statement)) {
-                return new Objection("a variable that := changes would have another value in each chunk", null);
+                return new RefusalReason("a variable that := changes would have another value in each chunk", null);
             }
             if (statement.isKeyword(i, Set.of("ROW_COUNT", "FOUND_ROWS", "LAST_INSERT_ID"))
-                    && statement.isTokenAt(i + 1, "(")) {
-                return new Objection(
-                        statement.textOfRange(i, i + 1) + "() would not refer to the previous statement of the script",
+                    && statement.tokenEquals(i + 1, "(")) {
+                return new RefusalReason(
+                        statement.textOfTokenRange(i, i + 1)
+                                + "() would not refer to the previous statement of the script",
                         null);
             }
         }
@@ -129,7 +133,7 @@ final class StatementSafetyChecks {
     }
 
     private static boolean isAssignment(SqlTemplate statement, int i) {
-        return statement.isTokenAt(i, ":") && statement.isTokenAt(i + 1, "=");
+        return statement.tokenEquals(i, ":") && statement.tokenEquals(i + 1, "=");
     }
 
     /**
@@ -142,14 +146,14 @@ final class StatementSafetyChecks {
         int limit = query.findKeyword(query.tail, query.end, "LIMIT", "FETCH");
         boolean hasOffset = query.findKeyword(query.tail, query.end, "OFFSET") < query.end
                 || (limit + 1 < query.end
-                        && sql.textOfRange(limit + 1, limit + 2).contains(","));
-        return limit < query.end && !hasOffset && selectsChangedRows(sql, query.verb);
+                        && sql.textOfTokenRange(limit + 1, limit + 2).contains(","));
+        return limit < query.end && !hasOffset && selectsRowsToChange(sql, query.verb);
     }
 
-    private static boolean selectsChangedRows(SqlTemplate sql, int verb) {
+    private static boolean selectsRowsToChange(SqlTemplate sql, int verb) {
         int open = sql.tokens.get(verb).group();
         int outerVerb = open < 0 ? -1 : sql.enclosingQueryStart(open);
-        if (!sql.isTokenAt(verb, "SELECT") || open < 0 || sql.isKeyword(outerVerb, Set.of("INSERT", "REPLACE"))) {
+        if (!sql.tokenEquals(verb, "SELECT") || open < 0 || sql.isKeyword(outerVerb, Set.of("INSERT", "REPLACE"))) {
             return true;
         }
         if (outerVerb < 0) {
@@ -157,26 +161,26 @@ final class StatementSafetyChecks {
         }
         ParsedQuery outer = new ParsedQuery(sql, outerVerb);
         int before = open - 1;
-        while (sql.isTokenAt(before, "(") || sql.isTokenAt(before, "ARRAY")) {
+        while (sql.tokenEquals(before, "(") || sql.tokenEquals(before, "ARRAY")) {
             before--;
         }
-        boolean isMembership = (sql.isTokenAt(before, "IN") && !sql.isTokenAt(before - 1, "NOT"))
-                || (sql.isTokenAt(before, "ANY") && sql.isTokenAt(before - 1, "="));
+        boolean isMembership = (sql.tokenEquals(before, "IN") && !sql.tokenEquals(before - 1, "NOT"))
+                || (sql.tokenEquals(before, "ANY") && sql.tokenEquals(before - 1, "="));
         boolean isRequired = outer.conjuncts(outer.where + 1, outer.tail).stream()
-                .anyMatch(part -> part.start() < open && open < part.end() && !sql.isTokenAt(part.start(), "NOT"));
+                .anyMatch(part -> part.start() < open && open < part.end() && !sql.tokenEquals(part.start(), "NOT"));
         boolean isJoined = outer.sources.stream()
                 .anyMatch(source -> source.start() == open
                         && source.join() == ParsedQuery.JoinType.INNER
                         && (outer.sources.size() == 1
-                                || sql.isTokenAt(source.end(), "USING")
+                                || sql.tokenEquals(source.end(), "USING")
                                 || isJoinedByEquality(outer, source)));
-        return ((isMembership && isRequired) || isJoined) && selectsChangedRows(sql, outerVerb);
+        return ((isMembership && isRequired) || isJoined) && selectsRowsToChange(sql, outerVerb);
     }
 
     private static boolean isJoinedByEquality(ParsedQuery outer, ParsedQuery.FromItem source) {
         return outer.columnEqualities(source).stream()
                 .map(ParsedQuery.ColumnEquality::left)
-                .anyMatch(name -> name.size() == 1 || outer.isQualifier(name.get(name.size() - 2), source));
+                .anyMatch(name -> name.size() == 1 || outer.isTableNameOrAlias(name.get(name.size() - 2), source));
     }
 
     /**
@@ -185,7 +189,7 @@ final class StatementSafetyChecks {
      */
     private static String withoutLimit(ParsedQuery query) {
         int start = query.findKeyword(query.tail, query.end, "ORDER", "LIMIT", "FETCH", "FOR");
-        if (query.sql.isTokenAt(query.verb + 1, "DISTINCT") && query.sql.isTokenAt(query.verb + 2, "ON")) {
+        if (query.sql.tokenEquals(query.verb + 1, "DISTINCT") && query.sql.tokenEquals(query.verb + 2, "ON")) {
             // Keep the ORDER BY, which determines the row that DISTINCT ON returns.
             start = query.findKeyword(query.tail, query.end, "LIMIT", "FETCH");
         }

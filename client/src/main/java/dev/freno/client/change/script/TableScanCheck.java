@@ -55,7 +55,7 @@ final class TableScanCheck {
     List<String> warnings(ChangePlan plan, @Nullable SqlTemplate plain) throws SQLException {
         TableKey key = plan.key();
         List<SqlTemplate> joins = plan.statements().stream()
-                .filter(statement -> statement.tableReferences().size() > (statement.isTokenAt(0, "INSERT") ? 2 : 1))
+                .filter(statement -> statement.tableReferences().size() > (statement.tokenEquals(0, "INSERT") ? 2 : 1))
                 .toList();
         if (joins.isEmpty() || !key.supportsKeysetPagination()) {
             return List.of();
@@ -78,9 +78,9 @@ final class TableScanCheck {
                 }
             }
         } catch (SQLException noPlan) {
-            if (noPlan.getErrorCode() != StatementSplitter.HIDDEN_VIEW_IN_MYSQL) {
+            if (noPlan.getErrorCode() != ChunkedStatementRewriter.HIDDEN_VIEW_IN_MYSQL) {
                 // Ignore a permanent error here, because the job itself will report what is wrong with the statement.
-                StatementSplitter.rethrowIfRetryable(noPlan);
+                ChunkedStatementRewriter.rethrowIfRetryable(noPlan);
             }
         }
         return List.copyOf(warnings);
@@ -91,12 +91,12 @@ final class TableScanCheck {
      * cannot explain the original statement, and the job also selects the rows first.
      */
     private static SqlTemplate rewriteAsSelect(SqlTemplate statement) {
-        if (statement.isPostgres() || !(statement.isTokenAt(0, "DELETE") || statement.isTokenAt(0, "UPDATE"))) {
+        if (statement.isPostgres() || !(statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE"))) {
             return statement;
         }
         ParsedQuery query = new ParsedQuery(statement, 0);
         boolean readsOwnTable = statement.tableReferences().stream()
-                .anyMatch(use -> use.at() > query.where && query.isQualifier(use.name(), query.sources.get(0)));
+                .anyMatch(use -> use.at() > query.where && query.isTableNameOrAlias(use.name(), query.sources.get(0)));
         return readsOwnTable
                 ? statement.of("SELECT 1 FROM " + query.fromClause() + " WHERE " + query.whereCondition())
                 : statement;
@@ -136,7 +136,7 @@ final class TableScanCheck {
             ParsedQuery query = queries.get(i);
             for (FromItem source : query.sources) {
                 boolean isScanned = !source.table().isEmpty()
-                        && (query.isQualifier(name, source) || query.isQualifier(unnumbered, source));
+                        && (query.isTableNameOrAlias(name, source) || query.isTableNameOrAlias(unnumbered, source));
                 long rows = isScanned ? dialect.estimatedRows(connection, source.table()) : 0;
                 if (rows > LARGE_TABLE) {
                     warnings.add(String.format(
@@ -160,7 +160,7 @@ final class TableScanCheck {
                             ? "CREATE INDEX CONCURRENTLY ON " + source.table() + " (" + column + ")"
                             : "ALTER TABLE " + table + " ADD INDEX (" + column + ")");
         }
-        if (plain != null && (plain.isTokenAt(0, "DELETE") || plain.isTokenAt(0, "UPDATE"))) {
+        if (plain != null && (plain.tokenEquals(0, "DELETE") || plain.tokenEquals(0, "UPDATE"))) {
             ParsedQuery whole = new ParsedQuery(plain, 0);
             if (!AntiJoins.rewriteNotIn(whole).equals(whole)) {
                 return "freno avoids that if the job is given as a plain statement: " + plain;
@@ -176,32 +176,34 @@ final class TableScanCheck {
         SqlTemplate sql = query.sql;
         for (ParsedQuery.ColumnEquality equality : query.columnEqualities(source)) {
             List<String> left = equality.left();
-            boolean isOwn =
-                    left.size() > 1 ? query.isQualifier(left.get(left.size() - 2), source) : query.sources.size() == 1;
+            boolean isOwn = left.size() > 1
+                    ? query.isTableNameOrAlias(left.get(left.size() - 2), source)
+                    : query.sources.size() == 1;
             if (isOwn
                     && !left.get(left.size() - 1).matches("(?i)\\d.*|true|false|null")
                     && !equality.right().get(0).matches("(?i)\\d.*|true|false|null")) {
-                return originalSpelling(sql, left.get(left.size() - 1));
+                return columnNameAsWritten(sql, left.get(left.size() - 1));
             }
         }
-        int first = sql.isTokenAt(query.verb + 1, "DISTINCT") ? query.verb + 2 : query.verb + 1;
+        int first = sql.tokenEquals(query.verb + 1, "DISTINCT") ? query.verb + 2 : query.verb + 1;
         List<String> selected = sql.qualifiedNameAt(first);
         int after = first + 2 * selected.size() - 1;
         boolean isLookedUp = query.startsWithKeyword("SELECT")
                 && query.sources.size() == 1
                 && !selected.isEmpty()
                 && !sql.tokens.get(first).isLiteral()
-                && (sql.isTokenAt(after, "FROM") || (sql.isTokenAt(after, ",") && sql.isTokenAt(query.tail, "GROUP")));
-        return isLookedUp && sql.findKeyword(0, "LIMIT") == sql.tokens.size() && !sql.isTokenAt(query.tail, "ORDER")
-                ? sql.textOfRange(after - 1, after)
+                && (sql.tokenEquals(after, "FROM")
+                        || (sql.tokenEquals(after, ",") && sql.tokenEquals(query.tail, "GROUP")));
+        return isLookedUp && sql.findKeyword(0, "LIMIT") == sql.tokens.size() && !sql.tokenEquals(query.tail, "ORDER")
+                ? sql.textOfTokenRange(after - 1, after)
                 : "";
     }
 
-    private static String originalSpelling(SqlTemplate sql, String column) {
+    private static String columnNameAsWritten(SqlTemplate sql, String column) {
         return IntStream.range(0, sql.tokens.size())
                 .filter(i ->
-                        !sql.isTokenAt(i + 1, ".") && sql.qualifiedNameAt(i).equals(List.of(column)))
-                .mapToObj(i -> sql.textOfRange(i, i + 1))
+                        !sql.tokenEquals(i + 1, ".") && sql.qualifiedNameAt(i).equals(List.of(column)))
+                .mapToObj(i -> sql.textOfTokenRange(i, i + 1))
                 .findFirst()
                 .orElse(column);
     }

@@ -22,14 +22,14 @@ final class UserVariables {
      */
     static String variableAtToken(SqlTemplate statement, int token) {
         if (statement.isPostgres()
-                || !statement.isTokenAt(token, "@")
-                || statement.isTokenAt(token - 1, "@")
-                || statement.isTokenAt(token + 1, "@")
+                || !statement.tokenEquals(token, "@")
+                || statement.tokenEquals(token - 1, "@")
+                || statement.tokenEquals(token + 1, "@")
                 || token + 1 == statement.tokens.size()) {
             return "";
         }
         int nameTokens = Math.max(1, 2 * statement.qualifiedNameAt(token + 1).size() - 1);
-        return statement.textOfRange(token, token + 1 + nameTokens);
+        return statement.textOfTokenRange(token, token + 1 + nameTokens);
     }
 
     /** Reads a user variable, and returns an SQL literal with the same value, type and collation. */

@@ -39,7 +39,7 @@ public interface Catalog {
      * Returns a catalog that also finds foreign keys from other databases on a MariaDB server. That search opens every
      * table on the server, so it is used only for jobs that could otherwise lose rows.
      */
-    default Catalog inAllDatabases() {
+    default Catalog withCrossDatabaseForeignKeys() {
         return this;
     }
 
@@ -50,7 +50,7 @@ public interface Catalog {
     String partitionRoot(String table) throws SQLException;
 
     /** Returns the tables that a table name in a stored routine could refer to, under any {@code search_path}. */
-    List<String> tablesNamed(String name) throws SQLException;
+    List<String> findTablesByName(String name) throws SQLException;
 
     /** Returns the canonical names of all tables in the same schema as the given table. */
     List<String> tablesInSameSchema(String table) throws SQLException;

@@ -32,7 +32,7 @@ public interface Dialect {
     }
 
     /** Returns a hint on quoting for the error that a table does not exist; empty if quoting would not help. */
-    default String quotingAdvice(String name) {
+    default String identifierQuotingHint(String name) {
         return "";
     }
 
@@ -75,7 +75,7 @@ public interface Dialect {
      * @param alias the table's alias prefix in the query, such as {@code o.}; can be empty
      * @return null if the query would scan the whole table
      */
-    @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
+    @Nullable IndexAccessPlan explainIndexAccess(Connection connection, String table, String alias, String select)
             throws SQLException;
 
     /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
@@ -168,7 +168,7 @@ public interface Dialect {
      * Extends an {@code UPDATE} of one row so that it finds the row by its {@code ctid} and returns the new
      * {@code ctid}. On MySQL, returns the statement unchanged.
      */
-    default String withCtidLookup(String update, @Nullable String address) {
+    default String addCtidLookupToUpdate(String update, @Nullable String address) {
         return update;
     }
 

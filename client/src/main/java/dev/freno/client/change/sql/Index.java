@@ -45,7 +45,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
      *
      * @throws IllegalArgumentException if rows cannot be looked up reliably by one of the columns
      */
-    public static List<Column> findColumns(List<Index> indexes, List<String> names) {
+    public static List<Column> findIndexedColumns(List<Index> indexes, List<String> names) {
         List<Column> columns = new ArrayList<>();
         for (String name : names) {
             IndexedColumn part = indexes.stream()
@@ -87,18 +87,18 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
     }
 
     /** Returns the index's leading columns that support keyset pagination. */
-    List<IndexedColumn> paginationParts() {
+    List<IndexedColumn> leadingRangeScanColumns() {
         return parts.stream().takeWhile(IndexedColumn::supportsRangeScans).toList();
     }
 
     /** Returns the names and types of the index's leading columns that support keyset pagination. */
     public List<Column> paginationColumns() {
-        return paginationParts().stream().map(IndexedColumn::column).toList();
+        return leadingRangeScanColumns().stream().map(IndexedColumn::column).toList();
     }
 
     /** Returns the estimated number of distinct values in the columns used for keyset pagination; 0 if unknown. */
     public long estimatedDistinctValues() {
-        return paginationParts().stream()
+        return leadingRangeScanColumns().stream()
                 .mapToLong(IndexedColumn::distinctValues)
                 .max()
                 .orElse(0);

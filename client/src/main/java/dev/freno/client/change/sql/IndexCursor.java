@@ -77,7 +77,7 @@ public final class IndexCursor {
             readPage(connection, condition, 0, size, keys, last);
         }
         for (int column = after.size() - 1; column >= 0; column--) {
-            for (Condition range : rangesAfterRow(after, column)) {
+            for (Condition range : conditionsForRowsAfter(after, column)) {
                 if (keys.size() < size) {
                     readPage(connection, condition.and(range), column, size - keys.size(), keys, last);
                 }
@@ -90,7 +90,7 @@ public final class IndexCursor {
      * Builds the conditions for the rows that sort after a given row because of one sort column. For the column
      * {@code b} of {@code (a, b)}, such a condition is {@code a = ? AND b > ?}.
      */
-    private List<Condition> rangesAfterRow(List<@Nullable String> row, int column) {
+    private List<Condition> conditionsForRowsAfter(List<@Nullable String> row, int column) {
         Condition same = Condition.TRUE;
         for (int i = 0; i < column; i++) {
             String value = row.get(i);
@@ -132,7 +132,7 @@ public final class IndexCursor {
         String results = IntStream.range(0, selected.size())
                 .mapToObj(i -> selected.get(i).selectExpression() + " AS freno_" + i)
                 .collect(Collectors.joining(", "));
-        String sorted = TableKey.joinColumns(
+        String sorted = TableKey.commaSeparatedColumns(
                 order.subList(firstSorted, order.size()), column -> column.name() + (isDescending ? " DESC" : ""));
         String select = "SELECT " + results + " FROM " + from + " WHERE " + condition.sql() + " ORDER BY " + sorted
                 + " LIMIT " + limit;

@@ -40,7 +40,7 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
-    public Catalog inAllDatabases() {
+    public Catalog withCrossDatabaseForeignKeys() {
         return new MySqlCatalog(connection, true);
     }
 
@@ -49,7 +49,7 @@ final class MySqlCatalog implements Catalog {
     }
 
     private static String fullName(String schema, String table) {
-        return MySqlDialect.quoted(schema) + "." + MySqlDialect.quoted(table);
+        return MySqlDialect.quoteIdentifier(schema) + "." + MySqlDialect.quoteIdentifier(table);
     }
 
     @Override
@@ -71,7 +71,7 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
-    public List<String> tablesNamed(String name) throws SQLException {
+    public List<String> findTablesByName(String name) throws SQLException {
         String table = canonicalName(name);
         return table.isEmpty() ? List.of() : List.of(table);
     }
@@ -131,7 +131,7 @@ final class MySqlCatalog implements Catalog {
 
     private static List<String> quotedColumnNames(List<Map<String, String>> rows, String column) {
         return rows.stream()
-                .map(row -> MySqlDialect.quoted(row.getOrDefault(column, "")))
+                .map(row -> MySqlDialect.quoteIdentifier(row.getOrDefault(column, "")))
                 .toList();
     }
 
@@ -231,7 +231,7 @@ final class MySqlCatalog implements Catalog {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
                 throw refused;
             }
-            return "GRANT SELECT ON " + MySqlDialect.quoted(schemaOf(table)) + ".* TO "
+            return "GRANT SELECT ON " + MySqlDialect.quoteIdentifier(schemaOf(table)) + ".* TO "
                     + new MySqlDialect().currentAccount(connection);
         }
     }

@@ -45,13 +45,15 @@ final class MySqlDialect implements Dialect {
                 .toList();
     }
 
-    static String quoted(String name) {
+    static String quoteIdentifier(String name) {
         return "`" + name.replace("`", "``") + "`";
     }
 
     @Override
     public String quotedTableName(Connection connection, String table) {
-        return splitQualifiedName(table).stream().map(MySqlDialect::quoted).collect(Collectors.joining("."));
+        return splitQualifiedName(table).stream()
+                .map(MySqlDialect::quoteIdentifier)
+                .collect(Collectors.joining("."));
     }
 
     static String schemaOf(Connection connection, String table) throws SQLException {
@@ -66,18 +68,19 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public List<String> writableColumns(Connection connection, String table) throws SQLException {
-        return queryForTable(
+        return queryTableMetadata(
                         connection,
                         "SELECT column_name FROM information_schema.columns WHERE table_schema = ? AND table_name = ?"
                                 + " AND COALESCE(generation_expression, '') = '' ORDER BY ordinal_position",
                         table)
                 .stream()
-                .map(MySqlDialect::quoted)
+                .map(MySqlDialect::quoteIdentifier)
                 .toList();
     }
 
     /** Runs a catalog query whose parameters are a table's schema and name, and returns the result's first column. */
-    private static List<String> queryForTable(Connection connection, String sql, String table) throws SQLException {
+    private static List<String> queryTableMetadata(Connection connection, String sql, String table)
+            throws SQLException {
         return Sql.queryColumn(connection, sql, schemaOf(connection, table), unqualifiedName(table));
     }
 
@@ -123,8 +126,8 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
-            throws SQLException {
+    public @Nullable IndexAccessPlan explainIndexAccess(
+            Connection connection, String table, String alias, String select) throws SQLException {
         String shownName = unqualifiedName(alias.isEmpty() ? table : alias.substring(0, alias.length() - 1));
         double rows = 1;
         boolean isFirst = true;
@@ -140,7 +143,7 @@ final class MySqlDialect implements Dialect {
                 String index = step.getOrDefault("key", "");
                 return index.isEmpty() || READS_ALL.contains(step.getOrDefault("type", ""))
                         ? null
-                        : new IndexAccess((long) rows, table, isFirst ? index.replaceFirst("\\|.*", "") : "");
+                        : new IndexAccessPlan((long) rows, table, isFirst ? index.replaceFirst("\\|.*", "") : "");
             }
             isFirst = false;
         }
@@ -167,7 +170,7 @@ final class MySqlDialect implements Dialect {
     public int handlerDeletesPerRow(Connection connection, String table) throws SQLException {
         String options =
                 "SELECT create_options FROM information_schema.tables WHERE table_schema = ? AND table_name = ?";
-        return String.join("", queryForTable(connection, options, table)).contains("partitioned") ? 2 : 1;
+        return String.join("", queryTableMetadata(connection, options, table)).contains("partitioned") ? 2 : 1;
     }
 
     @Override
@@ -216,7 +219,7 @@ final class MySqlDialect implements Dialect {
     public long estimatedRows(Connection connection, String table) throws SQLException {
         String rows = String.join(
                 "",
-                queryForTable(
+                queryTableMetadata(
                         connection,
                         "SELECT COALESCE(MAX(cardinality), 0) FROM information_schema.statistics"
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
@@ -225,7 +228,7 @@ final class MySqlDialect implements Dialect {
             // The table has no unique index with statistics, so use the estimate in information_schema.tables.
             rows = String.join(
                     "",
-                    queryForTable(
+                    queryTableMetadata(
                             connection,
                             "SELECT COALESCE(MAX(table_rows), 0) FROM information_schema.tables"
                                     + " WHERE table_schema = ? AND table_name = ?",
@@ -236,12 +239,12 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
-        Stream<String> own = queryForTable(
+        Stream<String> own = queryTableMetadata(
                 connection,
                 "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
                 table)
                 .stream();
-        Stream<String> ofTriggers = queryForTable(
+        Stream<String> ofTriggers = queryTableMetadata(
                 connection,
                 "SELECT t.engine FROM information_schema.triggers JOIN information_schema.tables t"
                         + " ON t.table_schema = event_object_schema AND action_statement LIKE CONCAT('%', t.table_name, '%')"

@@ -87,7 +87,7 @@ public final class ParsedQuery {
         this.group = sql.tokens.get(verb).group();
         this.end = group < 0 ? sql.tokens.size() : sql.findClosingParenthesis(group);
         this.tail = IntStream.range(verb + 1, end)
-                .filter(i -> isAtTopLevel(i) && beginsTrailingClause(i))
+                .filter(i -> isAtTopLevel(i) && startsClauseAfterWhere(i))
                 .findFirst()
                 .orElse(end);
         this.where = findKeyword(verb, tail, "WHERE");
@@ -106,16 +106,16 @@ public final class ParsedQuery {
         return sql.tokens.get(token).group() == group;
     }
 
-    private boolean beginsTrailingClause(int i) {
+    private boolean startsClauseAfterWhere(int i) {
         return sql.isKeyword(i, LAST_CLAUSES)
-                || (sql.isKeyword(i, Set.of("GROUP", "ORDER")) && sql.isTokenAt(i + 1, "BY"))
+                || (sql.isKeyword(i, Set.of("GROUP", "ORDER")) && sql.tokenEquals(i + 1, "BY"))
                 || (sql.isKeyword(i, Set.of("OFFSET")) && sql.isPostgres())
-                || (sql.isTokenAt(i, "WINDOW") && sql.isTokenAt(i + 2, "AS"))
-                || (sql.isTokenAt(i, "FOR") && sql.isKeyword(i + 1, Set.of("UPDATE", "SHARE", "NO", "KEY")))
-                || (sql.isTokenAt(i, "LOCK") && sql.isTokenAt(i + 1, "IN"))
-                || (sql.isTokenAt(i, "ON")
+                || (sql.tokenEquals(i, "WINDOW") && sql.tokenEquals(i + 2, "AS"))
+                || (sql.tokenEquals(i, "FOR") && sql.isKeyword(i + 1, Set.of("UPDATE", "SHARE", "NO", "KEY")))
+                || (sql.tokenEquals(i, "LOCK") && sql.tokenEquals(i + 1, "IN"))
+                || (sql.tokenEquals(i, "ON")
                         && sql.isKeyword(i + 1, Set.of("CONFLICT", "DUPLICATE"))
-                        && !sql.isTokenAt(i + 2, "."));
+                        && !sql.tokenEquals(i + 2, "."));
     }
 
     /**
@@ -127,7 +127,7 @@ public final class ParsedQuery {
     }
 
     public boolean startsWithKeyword(String verbName) {
-        return sql.isTokenAt(verb, verbName);
+        return sql.tokenEquals(verb, verbName);
     }
 
     public boolean hasWhere() {
@@ -136,11 +136,11 @@ public final class ParsedQuery {
 
     /** Returns the text of the query's {@code WHERE} condition; empty if there is none. */
     public String whereCondition() {
-        return sql.textOfRange(where + 1, tail);
+        return sql.textOfTokenRange(where + 1, tail);
     }
 
     /** Returns the token index after the query's first keyword and MySQL's modifiers, such as {@code DELETE IGNORE}. */
-    public int indexAfterModifiers() {
+    public int tokenIndexAfterModifiers() {
         int position = verb + 1;
         while (!sql.isPostgres() && sql.isKeyword(position, MYSQL_MODIFIERS)) {
             position++;
@@ -158,7 +158,7 @@ public final class ParsedQuery {
      * Returns the token index of the {@code USING} in {@code DELETE … USING} (not of a join), or else the index of
      * {@code WHERE}.
      */
-    private int indexOfDeleteUsing() {
+    private int findUsingKeywordOfDelete() {
         int using = findKeyword(verb, where, "USING");
         return using < findKeyword(verb, where, "JOIN") ? using : where;
     }
@@ -167,13 +167,13 @@ public final class ParsedQuery {
         List<FromItem> found = new ArrayList<>();
         int from = findKeyword(verb, where, "FROM");
         if (startsWithKeyword("UPDATE")) {
-            parseFromItems(indexAfterModifiers(), findKeyword(verb, where, "SET"), found);
+            parseFromItems(tokenIndexAfterModifiers(), findKeyword(verb, where, "SET"), found);
             parseFromItems(from + 1, where, found);
-        } else if (startsWithKeyword("DELETE") && indexOfDeleteUsing() < where) {
+        } else if (startsWithKeyword("DELETE") && findUsingKeywordOfDelete() < where) {
             if (sql.isPostgres()) {
-                parseFromItems(from + 1, indexOfDeleteUsing(), found);
+                parseFromItems(from + 1, findUsingKeywordOfDelete(), found);
             }
-            parseFromItems(indexOfDeleteUsing() + 1, where, found);
+            parseFromItems(findUsingKeywordOfDelete() + 1, where, found);
         } else {
             parseFromItems(from + 1, where, found);
         }
@@ -185,7 +185,7 @@ public final class ParsedQuery {
         int start = from;
         for (int i = from; i <= to && start < to; i++) {
             boolean isJoin = i < to && isAtTopLevel(i) && sql.isKeyword(i, Set.of("JOIN", "STRAIGHT_JOIN"));
-            if (i == to || isJoin || (isAtTopLevel(i) && sql.isTokenAt(i, ","))) {
+            if (i == to || isJoin || (isAtTopLevel(i) && sql.tokenEquals(i, ","))) {
                 int next = i;
                 while (isJoin && sql.isKeyword(next - 1, JOIN_WORDS)) {
                     next--;
@@ -201,13 +201,13 @@ public final class ParsedQuery {
         int sourceEnd = findKeyword(start, conditionEnd, "ON", "USING");
         int nameStart = sql.isKeyword(start, Set.of("ONLY", "LATERAL")) ? start + 1 : start;
         int nameEnd = nameStart + Math.max(0, 2 * sql.qualifiedNameAt(nameStart).size() - 1);
-        boolean isTable = nameEnd > nameStart && !sql.isTokenAt(nameEnd, "(");
-        int afterName = sql.isTokenAt(nameEnd, "PARTITION") ? nameEnd + 1 : nameEnd;
-        afterName = sql.isTokenAt(afterName, "(") ? sql.findClosingParenthesis(afterName) + 1 : afterName;
-        int aliasAt = sql.isTokenAt(afterName, "AS") ? afterName + 1 : afterName;
+        boolean isTable = nameEnd > nameStart && !sql.tokenEquals(nameEnd, "(");
+        int afterName = sql.tokenEquals(nameEnd, "PARTITION") ? nameEnd + 1 : nameEnd;
+        afterName = sql.tokenEquals(afterName, "(") ? sql.findClosingParenthesis(afterName) + 1 : afterName;
+        int aliasAt = sql.tokenEquals(afterName, "AS") ? afterName + 1 : afterName;
         boolean hasAlias =
                 aliasAt < sourceEnd && !sql.qualifiedNameAt(aliasAt).isEmpty() && !sql.isKeyword(aliasAt, NOT_ALIASES);
-        String alias = hasAlias ? sql.textOfRange(aliasAt, aliasAt + 1) : "";
+        String alias = hasAlias ? sql.textOfTokenRange(aliasAt, aliasAt + 1) : "";
         JoinType join = findKeyword(joinStart, start, "RIGHT", "FULL", "NATURAL") < start
                 ? JoinType.OTHER
                 : findKeyword(joinStart, start, "LEFT") < start ? JoinType.LEFT : JoinType.INNER;
@@ -217,9 +217,9 @@ public final class ParsedQuery {
                 start,
                 sourceEnd,
                 conditionEnd,
-                isTable ? sql.textOfRange(nameStart, nameEnd) : "",
+                isTable ? sql.textOfTokenRange(nameStart, nameEnd) : "",
                 alias,
-                hasAlias || !isTable ? alias : sql.textOfRange(nameEnd - 1, nameEnd),
+                hasAlias || !isTable ? alias : sql.textOfTokenRange(nameEnd - 1, nameEnd),
                 isTable
                         && nameStart == start
                         && afterName == nameEnd
@@ -231,14 +231,14 @@ public final class ParsedQuery {
         FromItem first = sources.get(0);
         int last = sources.get(sources.size() - 1).conditionEnd();
         return sql.isPostgres() && !startsWithKeyword("SELECT") && sources.size() > 1
-                ? sql.textOfRange(first.start(), first.end()) + ", "
-                        + sql.textOfRange(sources.get(1).start(), last)
-                : sql.textOfRange(first.start(), last);
+                ? sql.textOfTokenRange(first.start(), first.end()) + ", "
+                        + sql.textOfTokenRange(sources.get(1).start(), last)
+                : sql.textOfTokenRange(first.start(), last);
     }
 
     /** Returns the subquery of a derived table in the {@code FROM} clause; null for a plain table or a function. */
     public @Nullable ParsedQuery subquery(FromItem source) {
-        return sql.isTokenAt(source.start(), "(") && sql.isTokenAt(source.start() + 1, "SELECT")
+        return sql.tokenEquals(source.start(), "(") && sql.tokenEquals(source.start() + 1, "SELECT")
                 ? new ParsedQuery(sql, source.start() + 1)
                 : null;
     }
@@ -246,7 +246,7 @@ public final class ParsedQuery {
     /**
      * Returns whether an unquoted name is the alias or table name that qualifies the columns of a {@code FROM} item.
      */
-    public boolean isQualifier(String name, FromItem source) {
+    public boolean isTableNameOrAlias(String name, FromItem source) {
         return !source.qualifier().isEmpty()
                 && sql.unquoteIdentifier(source.qualifier()).equalsIgnoreCase(name);
     }
@@ -255,7 +255,7 @@ public final class ParsedQuery {
     public boolean refersToColumn(List<String> name, FromItem source, String column) {
         return !name.isEmpty()
                 && name.get(name.size() - 1).equalsIgnoreCase(column)
-                && (name.size() == 1 || isQualifier(name.get(name.size() - 2), source));
+                && (name.size() == 1 || isTableNameOrAlias(name.get(name.size() - 2), source));
     }
 
     /**
@@ -268,15 +268,15 @@ public final class ParsedQuery {
         int from = findKeyword(verb, where, "FROM");
         TokenRange list = startsWithKeyword("UPDATE")
                 ? assignments()
-                : indexOfDeleteUsing() < where
-                        ? new TokenRange(from + 1, indexOfDeleteUsing())
-                        : new TokenRange(indexAfterModifiers(), from);
+                : findUsingKeywordOfDelete() < where
+                        ? new TokenRange(from + 1, findUsingKeywordOfDelete())
+                        : new TokenRange(tokenIndexAfterModifiers(), from);
         List<FromItem> targets = new ArrayList<>();
         for (TokenRange item : splitAtCommas(list)) {
             List<String> name = sql.qualifiedNameAt(item.start());
             int qualifier = name.size() - (startsWithKeyword("UPDATE") ? 2 : 1);
             List<FromItem> named = sources.stream()
-                    .filter(source -> qualifier >= 0 && isQualifier(name.get(qualifier), source))
+                    .filter(source -> qualifier >= 0 && isTableNameOrAlias(name.get(qualifier), source))
                     .toList();
             if (named.size() != 1) {
                 return List.of();
@@ -291,7 +291,7 @@ public final class ParsedQuery {
         List<TokenRange> items = new ArrayList<>();
         int start = list.start();
         for (int i = start; i <= list.end(); i++) {
-            if (i == list.end() || (isAtTopLevel(i) && sql.isTokenAt(i, ","))) {
+            if (i == list.end() || (isAtTopLevel(i) && sql.tokenEquals(i, ","))) {
                 items.add(new TokenRange(start, i));
                 start = i + 1;
             }
@@ -304,7 +304,7 @@ public final class ParsedQuery {
         if (from >= to) {
             return List.of();
         }
-        if (sql.isTokenAt(from, "(")
+        if (sql.tokenEquals(from, "(")
                 && sql.findClosingParenthesis(from) == to - 1
                 && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH"))) {
             return conjuncts(from + 1, to - 1);
@@ -316,13 +316,13 @@ public final class ParsedQuery {
             if (sql.tokens.get(i).group() != level) {
                 continue;
             }
-            if (sql.isKeyword(i, Set.of("OR", "XOR", "CASE")) || (sql.isTokenAt(i, "|") && !sql.isPostgres())) {
+            if (sql.isKeyword(i, Set.of("OR", "XOR", "CASE")) || (sql.tokenEquals(i, "|") && !sql.isPostgres())) {
                 return List.of(new TokenRange(from, to));
             }
-            if (sql.isTokenAt(i, "AND") && !isInBetween) {
+            if (sql.tokenEquals(i, "AND") && !isInBetween) {
                 separators.add(i);
             }
-            isInBetween = sql.isTokenAt(i, "BETWEEN") || (isInBetween && !sql.isTokenAt(i, "AND"));
+            isInBetween = sql.tokenEquals(i, "BETWEEN") || (isInBetween && !sql.tokenEquals(i, "AND"));
         }
         if (separators.isEmpty()) {
             return List.of(new TokenRange(from, to));
@@ -347,7 +347,7 @@ public final class ParsedQuery {
         for (FromItem joined : sources) {
             boolean holds =
                     joined.join() == JoinType.INNER || (joined.join() == JoinType.LEFT && joined.equals(source));
-            if (holds && sql.isTokenAt(joined.end(), "ON")) {
+            if (holds && sql.tokenEquals(joined.end(), "ON")) {
                 conditions.addAll(conjuncts(joined.end() + 1, joined.conditionEnd()));
             } else if (holds
                     && joined.end() < joined.conditionEnd()
@@ -355,7 +355,7 @@ public final class ParsedQuery {
                 // JOIN … USING (a, b) implies one equality for each listed column.
                 for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) {
                     List<String> column = sql.qualifiedNameAt(i);
-                    addInBothDirections(
+                    addSymmetricEquality(
                             equalities, List.of(sql.unquoteIdentifier(joined.qualifier()), column.get(0)), column);
                 }
             }
@@ -365,16 +365,16 @@ public final class ParsedQuery {
             int sign = condition.start() + 2 * left.size() - 1;
             List<String> right = sql.qualifiedNameAt(sign + 1);
             if (!left.isEmpty()
-                    && sql.isTokenAt(sign, "=")
+                    && sql.tokenEquals(sign, "=")
                     && !right.isEmpty()
                     && sign + 2 * right.size() == condition.end()) {
-                addInBothDirections(equalities, left, right);
+                addSymmetricEquality(equalities, left, right);
             }
         }
         return equalities;
     }
 
-    private static void addInBothDirections(List<ColumnEquality> equalities, List<String> left, List<String> right) {
+    private static void addSymmetricEquality(List<ColumnEquality> equalities, List<String> left, List<String> right) {
         equalities.add(new ColumnEquality(left, right));
         equalities.add(new ColumnEquality(right, left));
     }

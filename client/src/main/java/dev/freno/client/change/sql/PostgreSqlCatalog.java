@@ -81,7 +81,7 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
-    public List<String> tablesNamed(String name) throws SQLException {
+    public List<String> findTablesByName(String name) throws SQLException {
         String[] parts = name.replace("\"", "").toLowerCase(Locale.ROOT).split("\\.", -1);
         String schema = parts.length > 1 ? parts[parts.length - 2] : "";
         // Search pg_class directly, because to_regclass fails for a schema on which the role lacks USAGE.

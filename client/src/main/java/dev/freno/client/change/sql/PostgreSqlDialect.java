@@ -113,8 +113,8 @@ public final class PostgreSqlDialect implements Dialect {
                                                 .replace("\"", "\\\"") + "\"")
                                 .collect(Collectors.joining(",", "{", "}"))))
                 .toList();
-        String names = TableKey.joinColumns(columns, Column::name);
-        String places = TableKey.joinColumns(columns, column -> "CAST(? AS " + column.castType() + "[])");
+        String names = TableKey.commaSeparatedColumns(columns, Column::name);
+        String places = TableKey.commaSeparatedColumns(columns, column -> "CAST(? AS " + column.castType() + "[])");
         String equal = columns.get(0).customOperators().getOrDefault("=", "=");
         return new Condition(
                 columns.size() == 1
@@ -134,8 +134,8 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public @Nullable IndexAccess explainIndexAccess(Connection connection, String table, String alias, String select)
-            throws SQLException {
+    public @Nullable IndexAccessPlan explainIndexAccess(
+            Connection connection, String table, String alias, String select) throws SQLException {
         Map<String, String> parts = new HashMap<>();
         for (Map<String, String> part : Sql.queryRows(connection, PARTS, regclassName(table))) {
             parts.put(part.getOrDefault("relname", ""), part.getOrDefault("full_name", ""));
@@ -168,7 +168,7 @@ public final class PostgreSqlDialect implements Dialect {
             return null;
         }
         String index = isOuter && firstIndex != null ? firstIndex.replace("\"", "") : "";
-        return new IndexAccess(Long.parseLong(rows.group(1)), firstPart, index);
+        return new IndexAccessPlan(Long.parseLong(rows.group(1)), firstPart, index);
     }
 
     @Override
@@ -230,12 +230,12 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String withCtidLookup(String update, @Nullable String address) {
+    public String addCtidLookupToUpdate(String update, @Nullable String address) {
         return update + (address == null ? "" : " AND ctid = '" + address + "'") + " RETURNING ctid";
     }
 
     @Override
-    public String quotingAdvice(String name) {
+    public String identifierQuotingHint(String name) {
         return name.equals(name.toLowerCase(Locale.ROOT)) || name.contains("\"")
                 ? ""
                 : ". If its name has capital letters, write \"" + name.replace(".", "\".\"") + "\"";

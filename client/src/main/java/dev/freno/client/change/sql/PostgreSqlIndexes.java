@@ -72,25 +72,29 @@ final class PostgreSqlIndexes {
 
     private static Index toIndex(
             String table, String name, List<Map<String, String>> rows, boolean hasOldDefaultCollation) {
-        boolean isPrimary = isTrue(rows.get(0), "indisprimary");
+        boolean isPrimary = readBooleanColumn(rows.get(0), "indisprimary");
         List<Index.IndexedColumn> parts = new ArrayList<>();
         for (Map<String, String> row : rows) {
-            if (!isPrimary && !isTrue(row, "has_default_order")) {
+            if (!isPrimary && !readBooleanColumn(row, "has_default_order")) {
                 break; // The index part is an expression, or has a non-default sort order such as text_pattern_ops.
             }
             // After an upgrade of the operating system, a changed collation can sort strings differently than the index
             // does.
             boolean isOutdated =
-                    isTrue(row, "has_old_collation") || (hasOldDefaultCollation && hasDefaultCollation(row));
+                    readBooleanColumn(row, "has_old_collation") || (hasOldDefaultCollation && hasDefaultCollation(row));
             String obstacle = isOutdated
                     ? (isPrimary ? "the primary key" : "the index " + name) + " of " + table
                             + " is in the order of an older version of the collation " + row.get("collname")
                             + ", so the database may not find all rows by it. Run first: REINDEX TABLE " + table
                     : "";
             parts.add(new Index.IndexedColumn(
-                    toColumn(row), !isTrue(row, "attnotnull"), isTrue(row, "has_same_direction"), 0, obstacle));
+                    toColumn(row),
+                    !readBooleanColumn(row, "attnotnull"),
+                    readBooleanColumn(row, "has_same_direction"),
+                    0,
+                    obstacle));
         }
-        boolean isUnique = isTrue(rows.get(0), "indisunique") && parts.size() == rows.size();
+        boolean isUnique = readBooleanColumn(rows.get(0), "indisunique") && parts.size() == rows.size();
         return new Index(name, isPrimary, isUnique, List.copyOf(parts));
     }
 
@@ -117,7 +121,7 @@ final class PostgreSqlIndexes {
         return "d".equals(row.get("collprovider"));
     }
 
-    private static boolean isTrue(Map<String, String> row, String column) {
+    private static boolean readBooleanColumn(Map<String, String> row, String column) {
         return "t".equals(row.get(column));
     }
 }

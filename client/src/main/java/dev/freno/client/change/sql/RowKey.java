@@ -28,11 +28,11 @@ public record RowKey(List<String> parts) {
     }
 
     /** Encodes keys in the format of a saved key list: one encoded key per line. */
-    public static String encodeLines(List<RowKey> keys) {
+    public static String encodeOneKeyPerLine(List<RowKey> keys) {
         return keys.stream().map(key -> key.encode() + "\n").collect(Collectors.joining());
     }
 
-    public static List<RowKey> decodeLines(String text) {
+    public static List<RowKey> decodeOneKeyPerLine(String text) {
         return text.lines().map(RowKey::decode).toList();
     }
 

@@ -30,7 +30,7 @@ public final class Sql {
         public static final Condition TRUE = new Condition("TRUE", List.of());
 
         /** Returns the condition with its placeholders replaced by literals, for SQL that the user runs by hand. */
-        public String withLiterals(Connection connection) throws SQLException {
+        public String inlineParametersAsLiterals(Connection connection) throws SQLException {
             SqlTokenizer tokenizer = SqlTokenizer.of(connection);
             boolean hasEscapes = tokenizer.tokenize("'\\' -- '").get(0).text().length() > "'\\'".length();
             StringBuilder text = new StringBuilder();
@@ -142,7 +142,8 @@ public final class Sql {
     }
 
     /** Counts the rows that match a condition, but stops reading when the count reaches a limit. */
-    public static long countUpTo(Connection connection, String table, Condition rows, long limit) throws SQLException {
+    public static long countRowsUpToLimit(Connection connection, String table, Condition rows, long limit)
+            throws SQLException {
         return Long.parseLong(queryString(
                 connection,
                 "SELECT COUNT(*) FROM (SELECT 1 FROM " + table + " WHERE " + rows.sql() + " LIMIT " + limit

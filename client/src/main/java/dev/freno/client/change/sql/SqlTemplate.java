@@ -103,7 +103,8 @@ public final class SqlTemplate {
             // Escape PostgreSQL's ? operator as ??, so that the JDBC driver does not treat the operator as a parameter.
             boolean isOperator = syntax.isPostgres && token.matches("?");
             if (token.kind() == Token.Kind.CHUNK || isOperator) {
-                result.append(sql, at, token.start()).append(isOperator ? "??" : condition.apply(token.aliasPrefix()));
+                result.append(sql, at, token.start())
+                        .append(isOperator ? "??" : condition.apply(token.tableAliasPrefix()));
                 at = token.end();
             }
         }
@@ -146,10 +147,10 @@ public final class SqlTemplate {
                 && i < tokens.size()
                 && tokens.get(i).kind() == Token.Kind.WORD
                 && words.contains(tokens.get(i).text().toUpperCase(Locale.ROOT))
-                && !isTokenAt(i - 1, ".")
-                && !isTokenAt(i - 1, "@")
-                && !(isTokenAt(i, "FROM") && isTokenAt(i - 1, "DISTINCT"))
-                && !(isTokenAt(i, "DISTINCT") && isTokenAt(i + 1, "FROM"));
+                && !tokenEquals(i - 1, ".")
+                && !tokenEquals(i - 1, "@")
+                && !(tokenEquals(i, "FROM") && tokenEquals(i - 1, "DISTINCT"))
+                && !(tokenEquals(i, "DISTINCT") && tokenEquals(i + 1, "FROM"));
     }
 
     /** Returns whether the statement contains one of these keywords anywhere, including in subqueries. */
@@ -157,14 +158,14 @@ public final class SqlTemplate {
         return IntStream.range(0, tokens.size()).anyMatch(i -> isKeyword(i, words));
     }
 
-    public boolean isTokenAt(int i, String word) {
+    public boolean tokenEquals(int i, String word) {
         return i >= 0 && i < tokens.size() && tokens.get(i).matches(word);
     }
 
     /** Returns the unquoted parts of the qualified name that begins at a token; empty if no name begins there. */
     public List<String> qualifiedNameAt(int from) {
         List<String> name = new ArrayList<>();
-        for (int i = from; i >= 0 && i < tokens.size() && (i == from || isTokenAt(i - 1, ".")); i += 2) {
+        for (int i = from; i >= 0 && i < tokens.size() && (i == from || tokenEquals(i - 1, ".")); i += 2) {
             String part = tokens.get(i).text();
             if (tokens.get(i).kind() == Token.Kind.NAME) {
                 String quote = part.substring(0, 1);
@@ -177,7 +178,7 @@ public final class SqlTemplate {
     }
 
     /** Returns the original SQL text of a range of tokens. The end of the range is exclusive. */
-    public String textOfRange(int from, int to) {
+    public String textOfTokenRange(int from, int to) {
         return from >= to
                 ? ""
                 : sql.substring(tokens.get(from).start(), tokens.get(to - 1).end());
@@ -231,8 +232,8 @@ public final class SqlTemplate {
         return IntStream.range(from, to)
                 .mapToObj(i -> tokens.get(i).kind() == Token.Kind.WORD
                                 && !tokens.get(i).isLiteral()
-                        ? textOfRange(i, i + 1).toUpperCase(Locale.ROOT)
-                        : textOfRange(i, i + 1))
+                        ? textOfTokenRange(i, i + 1).toUpperCase(Locale.ROOT)
+                        : textOfTokenRange(i, i + 1))
                 .toList();
     }
 
@@ -258,46 +259,50 @@ public final class SqlTemplate {
         for (int i = 1; i < tokens.size(); i++) {
             List<String> name = qualifiedNameAt(i);
             int next = i + 2 * name.size() - 1;
-            boolean isFunction = isTokenAt(next, "(") && !isTokenAt(i - 1, "INTO");
-            boolean isAlias = isTokenAt(next, "USING") && !isTokenAt(next + 1, "(") && !syntax.isPostgres;
+            boolean isFunction = tokenEquals(next, "(") && !tokenEquals(i - 1, "INTO");
+            boolean isAlias = tokenEquals(next, "USING") && !tokenEquals(next + 1, "(") && !syntax.isPostgres;
             if (!name.isEmpty()
                     && !isFunction
                     && !isAlias
                     && !isKeyword(i, Set.of("SELECT", "WITH"))
-                    && !isModifier(i)
-                    && isTablePosition(i)) {
-                List<String> alias = qualifiedNameAt(isTokenAt(next, "AS") ? next + 1 : next);
+                    && !isModifierKeyword(i)
+                    && isTableNameExpectedAt(i)) {
+                List<String> alias = qualifiedNameAt(tokenEquals(next, "AS") ? next + 1 : next);
                 String last = name.get(name.size() - 1);
                 tables.add(new TableReference(
-                        textOfRange(i, next), i, enclosingQueryStart(i), last, alias.isEmpty() ? "" : alias.get(0)));
+                        textOfTokenRange(i, next),
+                        i,
+                        enclosingQueryStart(i),
+                        last,
+                        alias.isEmpty() ? "" : alias.get(0)));
             }
         }
         return tables;
     }
 
-    private boolean isTablePosition(int i) {
-        if (i < 1 || isTokenAt(i - 1, "(") || isModifier(i - 1)) {
-            return i > 0 && !isTokenAt(i - 2, "USING") && isTablePosition(i - 1);
+    private boolean isTableNameExpectedAt(int i) {
+        if (i < 1 || tokenEquals(i - 1, "(") || isModifierKeyword(i - 1)) {
+            return i > 0 && !tokenEquals(i - 2, "USING") && isTableNameExpectedAt(i - 1);
         }
         int group = tokens.get(i).group();
         int before = i - 1;
-        while (isTokenAt(i - 1, ",")
+        while (tokenEquals(i - 1, ",")
                 && before > group
-                && !(isInParenthesisGroup(before, group) && isKeyword(before, CLAUSES))) {
+                && !(isDirectlyInsideParentheses(before, group) && isKeyword(before, CLAUSES))) {
             before--;
         }
         int query = enclosingQueryStart(i);
         return isKeyword(before, BEFORE_TABLES)
-                && !(isTokenAt(before, "UPDATE") && isKeyword(before - 1, BEFORE_CHANGE))
-                && (query < 0 || isInParenthesisGroup(query, group) || isTablePosition(group));
+                && !(tokenEquals(before, "UPDATE") && isKeyword(before - 1, BEFORE_CHANGE))
+                && (query < 0 || isDirectlyInsideParentheses(query, group) || isTableNameExpectedAt(group));
     }
 
-    private boolean isModifier(int i) {
+    private boolean isModifierKeyword(int i) {
         return isKeyword(
                 i, syntax.isPostgres ? Set.of("ONLY", "LATERAL") : Set.of("LOW_PRIORITY", "IGNORE", "LATERAL"));
     }
 
-    private boolean isInParenthesisGroup(int i, int group) {
+    private boolean isDirectlyInsideParentheses(int i, int group) {
         return tokens.get(i).group() == group;
     }
 
@@ -306,7 +311,7 @@ public final class SqlTemplate {
      * {@code UPDATE} in {@code FOR UPDATE} and the function {@code REPLACE()} do not count.
      */
     public boolean beginsQuery(int i) {
-        boolean isFunction = isTokenAt(i + 1, "(") && !isTokenAt(i, "SELECT");
+        boolean isFunction = tokenEquals(i + 1, "(") && !tokenEquals(i, "SELECT");
         return isKeyword(i, VERBS) && !isFunction && !isKeyword(i - 1, BEFORE_CHANGE);
     }
 
@@ -316,7 +321,7 @@ public final class SqlTemplate {
         for (int i = word - 1; i >= 0; i--) {
             if (i == group) {
                 group = tokens.get(i).group();
-            } else if (isInParenthesisGroup(i, group) && beginsQuery(i)) {
+            } else if (isDirectlyInsideParentheses(i, group) && beginsQuery(i)) {
                 return i;
             }
         }
@@ -362,9 +367,9 @@ public final class SqlTemplate {
             }
             if (syntax.isPostgres || all.size() == 1) {
                 changed.add(first);
-            } else if (isTokenAt(verb, "UPDATE")) {
+            } else if (tokenEquals(verb, "UPDATE")) {
                 assignedColumnIndexes().stream()
-                        .filter(column -> isTokenAt(column + 1, "."))
+                        .filter(column -> tokenEquals(column + 1, "."))
                         .forEach(column -> changed.addAll(resolveTableName(
                                 first.at(),
                                 qualifiedNameAt(column)
@@ -372,7 +377,7 @@ public final class SqlTemplate {
             } else {
                 IntStream.range(verb + 1, first.at())
                         .filter(i ->
-                                !isTokenAt(i - 1, ".") && !qualifiedNameAt(i).isEmpty())
+                                !tokenEquals(i - 1, ".") && !qualifiedNameAt(i).isEmpty())
                         .forEach(i -> changed.addAll(resolveTableName(
                                 first.at(),
                                 qualifiedNameAt(i).get(qualifiedNameAt(i).size() - 1))));
@@ -387,13 +392,13 @@ public final class SqlTemplate {
         for (int set = 1; set < tokens.size(); set++) {
             int group = tokens.get(set).group();
             boolean isName =
-                    isKeyword(set, Set.of("SET")) && !isTokenAt(set - 1, "CHARACTER") && !isTokenAt(set - 2, "DO");
+                    isKeyword(set, Set.of("SET")) && !tokenEquals(set - 1, "CHARACTER") && !tokenEquals(set - 2, "DO");
             int end = isName ? findKeyword(set, group, AFTER_SET) : set;
             for (int i = set + 1; i < end && tokens.get(i).group() >= group; i++) {
-                if (isInParenthesisGroup(i, group) && (isTokenAt(i, "=") || isTokenAt(i, ","))) {
-                    isName = isTokenAt(i, ",");
+                if (isDirectlyInsideParentheses(i, group) && (tokenEquals(i, "=") || tokenEquals(i, ","))) {
+                    isName = tokenEquals(i, ",");
                 } else if (isName
-                        && !isTokenAt(i - 1, ".")
+                        && !tokenEquals(i - 1, ".")
                         && !qualifiedNameAt(i).isEmpty()) {
                     assigned.add(i);
                 }

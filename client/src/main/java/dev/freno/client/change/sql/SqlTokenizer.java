@@ -60,7 +60,7 @@ public final class SqlTokenizer {
          * Returns the alias prefix of a {@code {chunk}} placeholder, such as {@code o.} in {@code o.{chunk}}; can be
          * empty.
          */
-        public String aliasPrefix() {
+        public String tableAliasPrefix() {
             return text.substring(0, text.length() - SqlTemplate.CHUNK.length());
         }
 

@@ -72,13 +72,13 @@ public final class TableKey {
         }
 
         /** Returns the {@code ?} placeholder for a value of this column, with a {@code CAST} if the type needs one. */
-        String placeholder() {
+        String bindPlaceholder() {
             return castType.isEmpty() ? "?" : "CAST(? AS " + castType + ")";
         }
 
         /** Builds a comparison of this column with a parameter, such as {@code id > ?}. */
         String comparisonSql(String sign) {
-            return name + " " + customOperators.getOrDefault(sign, sign) + " " + placeholder();
+            return name + " " + customOperators.getOrDefault(sign, sign) + " " + bindPlaceholder();
         }
     }
 
@@ -87,8 +87,8 @@ public final class TableKey {
      * keys with fewer columns. Table statistics do not affect the choice.
      */
     private static final Comparator<Index> PREFERRED = Comparator.comparing((Index index) -> !index.isPrimary())
-            .thenComparing(
-                    index -> index.paginationParts().size() < index.parts().size())
+            .thenComparing(index ->
+                    index.leadingRangeScanColumns().size() < index.parts().size())
             .thenComparingInt(index -> index.parts().size());
 
     private static final String NO_KEY = "(no unique key)";
@@ -128,7 +128,7 @@ public final class TableKey {
         }
         List<String> names = dialect.writableColumns(connection, table);
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("there is no table " + table + dialect.quotingAdvice(table));
+            throw new IllegalArgumentException("there is no table " + table + dialect.identifierQuotingHint(table));
         }
         // The table has no usable key. Use its first column as a stand-in, so that statements with a {chunk}
         // placeholder can still be validated.
@@ -171,13 +171,13 @@ public final class TableKey {
     }
 
     /** Returns the key's column names in the form that a checkpoint stores, such as {@code tenant, id}. */
-    public String columnListText() {
+    public String columnNamesForCheckpoint() {
         return isUnique ? String.join(", ", columnNames()) : NO_KEY;
     }
 
     /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */
-    public TableKey findByColumnList(Connection connection, String description) throws SQLException {
-        if (description.equals(columnListText())) {
+    public TableKey findKeyWithColumns(Connection connection, String description) throws SQLException {
+        if (description.equals(columnNamesForCheckpoint())) {
             return this;
         }
         if (description.equals(NO_KEY)) {
@@ -187,7 +187,7 @@ public final class TableKey {
                 .filter(index ->
                         index.isUniqueAndNotNull() && index.unusableReason().isEmpty())
                 .map(index -> ofUniqueIndex(dialect, table, index))
-                .filter(key -> key.columnListText().equals(description))
+                .filter(key -> key.columnNamesForCheckpoint().equals(description))
                 .findFirst()
                 .orElse(this);
     }
@@ -264,11 +264,11 @@ public final class TableKey {
     }
 
     private String comparisonSql(int column, String sign, RowKey key, List<Parameter> values) {
-        values.add(parameterFor(column, key));
+        values.add(bindParameterForColumn(column, key));
         return columns.get(column).comparisonSql(sign);
     }
 
-    private Parameter parameterFor(int column, RowKey key) {
+    private Parameter bindParameterForColumn(int column, RowKey key) {
         return new Parameter(columns.get(column).sqlType(), key.parts().get(column));
     }
 
@@ -291,10 +291,10 @@ public final class TableKey {
         if (usesRowComparison()) {
             List<Column> compared = columns.subList(from, columns.size());
             for (int i = from; i < columns.size(); i++) {
-                values.add(parameterFor(i, key));
+                values.add(bindParameterForColumn(i, key));
             }
-            return "(" + joinColumns(compared, Column::name) + ") " + last + " ("
-                    + joinColumns(compared, Column::placeholder) + ")";
+            return "(" + commaSeparatedColumns(compared, Column::name) + ") " + last + " ("
+                    + commaSeparatedColumns(compared, Column::bindPlaceholder) + ")";
         }
         return "(" + comparisonSql(from, before, key, values) + " OR (" + comparisonSql(from, "=", key, values)
                 + " AND " + comparisonSql(from + 1, before, last, key, values) + "))";
@@ -344,7 +344,7 @@ public final class TableKey {
 
     /** Returns the {@code SELECT} list that reads the key columns, in the form that {@link #readKey} parses. */
     public String selectList() {
-        return joinColumns(columns, Column::selectExpression);
+        return commaSeparatedColumns(columns, Column::selectExpression);
     }
 
     /** Reads a row's key from a result set whose {@code SELECT} list begins with the key columns from {@link #selectList}. */
@@ -372,7 +372,7 @@ public final class TableKey {
         return queryFirstKey(
                 connection,
                 (isUnique ? "" : "WHERE " + notNullCondition() + " ") + "ORDER BY "
-                        + joinColumns(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
+                        + commaSeparatedColumns(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
                 List.of());
     }
 
@@ -389,7 +389,7 @@ public final class TableKey {
         return queryFirstKey(
                 connection,
                 "WHERE " + rangeCondition(after, end, values) + " ORDER BY "
-                        + joinColumns(of("k.").columns, Column::name) + " LIMIT 1 OFFSET " + (rows - 1),
+                        + commaSeparatedColumns(of("k.").columns, Column::name) + " LIMIT 1 OFFSET " + (rows - 1),
                 values);
     }
 
@@ -418,7 +418,7 @@ public final class TableKey {
         return dialect.estimatedRows(connection, table);
     }
 
-    public static String joinColumns(List<Column> columns, Function<Column, String> part) {
+    public static String commaSeparatedColumns(List<Column> columns, Function<Column, String> part) {
         return columns.stream().map(part).collect(Collectors.joining(", "));
     }
 }

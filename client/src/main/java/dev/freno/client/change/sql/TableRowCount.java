@@ -29,13 +29,13 @@ public record TableRowCount(String table, Action action, long rows) {
             if (i == sums.size()) {
                 sums.add(count);
             } else {
-                sums.set(i, count.withRows(sums.get(i).rows + count.rows));
+                sums.set(i, count.withRowCount(sums.get(i).rows + count.rows));
             }
         }
         return List.copyOf(sums);
     }
 
-    public TableRowCount withRows(long other) {
+    public TableRowCount withRowCount(long other) {
         return new TableRowCount(table, action, other);
     }
 }

@@ -15,7 +15,7 @@ public final class TransactionRunner {
     /** The SQLSTATE class with which a server reports that it has rolled back the transaction. */
     private static final String ROLLED_BACK = "40";
 
-    private final SessionSource sessions;
+    private final JobConnectionFactory sessions;
     private @Nullable Connection connection;
     private @Nullable Dialect dialect;
     private boolean isClockStopped;
@@ -27,7 +27,7 @@ public final class TransactionRunner {
         T run(Connection connection) throws SQLException;
     }
 
-    public TransactionRunner(SessionSource sessions) {
+    public TransactionRunner(JobConnectionFactory sessions) {
         this.sessions = sessions;
     }
 
@@ -53,8 +53,8 @@ public final class TransactionRunner {
     }
 
     /** Runs read-only statements in a transaction, and rolls back, so that MySQL does not keep the old snapshot. */
-    public <T extends @Nullable Object> T runReadOnly(SessionSource.TransactionPurpose purpose, TransactionBody<T> work)
-            throws SQLException {
+    public <T extends @Nullable Object> T runReadOnly(
+            JobConnectionFactory.TransactionPurpose purpose, TransactionBody<T> work) throws SQLException {
         begin(purpose, false);
         T result = work.run(connection());
         rollback();
@@ -69,7 +69,7 @@ public final class TransactionRunner {
      */
     public <T extends @Nullable Object> T runAndCommit(boolean needsOneSnapshot, TransactionBody<T> work)
             throws SQLException {
-        begin(SessionSource.TransactionPurpose.CHANGE, needsOneSnapshot);
+        begin(JobConnectionFactory.TransactionPurpose.CHANGE, needsOneSnapshot);
         T result = work.run(connection());
         try {
             connection().commit();
@@ -82,7 +82,7 @@ public final class TransactionRunner {
     }
 
     /** Begins a transaction, which the caller must end with {@link #rollback}. */
-    public void begin(SessionSource.TransactionPurpose purpose, boolean needsOneSnapshot) throws SQLException {
+    public void begin(JobConnectionFactory.TransactionPurpose purpose, boolean needsOneSnapshot) throws SQLException {
         connection().setAutoCommit(false);
         if (needsOneSnapshot) {
             Sql.execute(connection(), "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
@@ -95,7 +95,7 @@ public final class TransactionRunner {
     }
 
     /** Applies the timeouts for the given purpose to the remaining statements of the open transaction. */
-    public void applyTimeouts(SessionSource.TransactionPurpose purpose) throws SQLException {
+    public void applyTimeouts(JobConnectionFactory.TransactionPurpose purpose) throws SQLException {
         sessions.prepareTransaction(connection(), purpose);
     }
 

@@ -339,7 +339,7 @@ abstract class StatementsContract {
 
     /** Returns why a delete with this condition must collect the matching keys first; empty if it need not. */
     String keyListReason(String table, String condition) throws SQLException {
-        return planOf(new ChangeTask.Delete(table, condition, null)).keyListReason();
+        return planOf(new ChangeTask.Delete(table, condition, null)).reasonToCollectKeysFirst();
     }
 
     @ParameterizedTest
@@ -393,18 +393,18 @@ abstract class StatementsContract {
     @Test
     void reason_ofAStatementWithAnAlias_isThatOfItsCondition() throws SQLException {
         assertThat(planOf(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .contains("reads other rows");
         assertThat(planOf(null, "UPDATE orders o SET state = 'x' WHERE o.paid AND o.{chunk}")
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .isEmpty();
     }
 
     /** Regression: a DELETE with a self-join evaluated its condition on the rows that earlier chunks had left. */
-    void assertDeletesWhatAJoinFinds(String keepNewest) throws SQLException {
+    void assertSelfJoinDeleteUsesKeyList(String keepNewest) throws SQLException {
         execute("INSERT INTO logged VALUES (1, 7), (2, 7), (3, 8), (4, 7)");
         ChangePlan work = planOf(null, keepNewest);
-        assertThat(work.keyListReason()).contains("reads other rows");
+        assertThat(work.reasonToCollectKeysFirst()).contains("reads other rows");
         List<String> keys = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(
@@ -431,14 +431,14 @@ abstract class StatementsContract {
         }
         assertThat(planOf(new ChangeTask.Update(
                                 "orders", "total = (SELECT points FROM users u WHERE u.id = customer)", "paid"))
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .isEmpty();
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> planOf(new ChangeTask.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
                 .withMessageContaining("the trigger");
         assertThat(planOf(new ChangeTask.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .isEmpty();
     }
 

@@ -152,7 +152,7 @@ class StatementsIT extends StatementsContract {
 
     @Test
     void work_ofAJoin_isThatOfTheKeysThatItFinds() throws SQLException {
-        assertDeletesWhatAJoinFinds(
+        assertSelfJoinDeleteUsesKeyList(
                 "DELETE a FROM logged a JOIN logged b ON b.n = a.n AND b.id > a.id WHERE a.{chunk}");
         assertRefused(
                 "depend on the order of the rows",

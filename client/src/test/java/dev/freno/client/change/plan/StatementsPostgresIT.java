@@ -171,7 +171,7 @@ class StatementsPostgresIT extends StatementsContract {
 
     @Test
     void work_ofAJoin_isThatOfTheKeysThatItFinds() throws SQLException {
-        assertDeletesWhatAJoinFinds(
+        assertSelfJoinDeleteUsesKeyList(
                 "DELETE FROM logged a USING logged b WHERE b.n = a.n AND b.id > a.id AND a.{chunk}");
         assertRefused(
                 "depend on the order of the rows",
@@ -190,14 +190,14 @@ class StatementsPostgresIT extends StatementsContract {
         assertThat(keyListReason("logged", "is_rare(n)")).contains("reads other rows of logged");
         assertThat(keyListReason("orders", "is_rare(total)")).isEmpty();
         assertThat(planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .isEmpty();
         execute(
                 "CREATE FUNCTION spread() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE totals SET total = 2; RETURN NULL; END'");
         execute(
                 "CREATE TRIGGER spread AFTER UPDATE ON totals FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION spread()");
         assertThat(planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
-                        .keyListReason())
+                        .reasonToCollectKeysFirst())
                 .contains("the trigger spread");
         execute("DROP TRIGGER spread ON totals");
     }

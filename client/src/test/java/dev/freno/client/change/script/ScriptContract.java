@@ -81,7 +81,7 @@ abstract class ScriptContract {
         return Long.parseLong(Sql.queryString(connection, "SELECT COUNT(*) FROM " + rows));
     }
 
-    private String contents() throws SQLException {
+    private String readAllTables() throws SQLException {
         StringBuilder contents = new StringBuilder();
         for (String table : TABLES) {
             contents.append(Sql.queryRows(connection, "SELECT * FROM " + table + " ORDER BY id"));
@@ -90,11 +90,11 @@ abstract class ScriptContract {
     }
 
     /** Returns the contents of all tables after executing the statements directly, and then rolls back. */
-    private String contentsAfter(String... statements) throws SQLException {
-        String before = contents();
+    private String tablesAfterPlainSql(String... statements) throws SQLException {
+        String before = readAllTables();
         connection.setAutoCommit(false);
         executeSql(statements);
-        String after = contents();
+        String after = readAllTables();
         connection.rollback();
         connection.setAutoCommit(true);
         assertThat(after).as("the plain statements change rows").isNotEqualTo(before);
@@ -105,7 +105,7 @@ abstract class ScriptContract {
         return new ChangeTask.Statements(null, List.of(texts));
     }
 
-    Script check(ChangeTask input) throws SQLException {
+    Script validateScript(ChangeTask input) throws SQLException {
         return Script.validate(input, this::connect);
     }
 
@@ -120,7 +120,7 @@ abstract class ScriptContract {
      */
     boolean run(ChangeTask input, @Nullable Long mostRows, int stopInJob) throws SQLException {
         long typedNanos = System.nanoTime();
-        Script script = check(input);
+        Script script = validateScript(input);
         ScriptRun run = new ScriptRun(script, mostRows, notice -> {});
         List<ChangeJob> finished = new ArrayList<>();
         for (Script.Job next : script.jobs()) {
@@ -128,7 +128,7 @@ abstract class ScriptContract {
             ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
             try (ChangeJob job =
                     new ChangeJob(next.task(), options, run.beginNextJob(name, this::connect), notice -> {})) {
-                if (!finish(job, finished.size() == stopInJob)) {
+                if (!runJobSteps(job, finished.size() == stopInJob)) {
                     return false;
                 }
                 finished.add(job);
@@ -136,18 +136,18 @@ abstract class ScriptContract {
         }
         run.finishScript();
         for (ChangeJob job : finished) {
-            job.markResultReported();
+            job.markResultShownToUser();
         }
         return true;
     }
 
-    private static boolean finish(ChangeJob job, boolean stops) throws SQLException {
+    private static boolean runJobSteps(ChangeJob job, boolean stops) throws SQLException {
         while (true) {
             StepResult step = job.runNextStep();
             if (step instanceof StepResult.Failed failed) {
                 throw failed.failure().cause();
             }
-            if ((step instanceof StepResult.Ready ready && ready.isDone())
+            if ((step instanceof StepResult.JobReady ready && ready.isDone())
                     || (step instanceof StepResult.ChunkDone last && last.isLast())) {
                 return true;
             }
@@ -158,9 +158,9 @@ abstract class ScriptContract {
     }
 
     void assertSameAsPlain(ChangeTask input, String... plain) throws SQLException {
-        String expected = contentsAfter(plain);
+        String expected = tablesAfterPlainSql(plain);
         run(input);
-        assertThat(contents()).isEqualTo(expected);
+        assertThat(readAllTables()).isEqualTo(expected);
     }
 
     void assertSameAsPlain(String script) throws SQLException {
@@ -168,7 +168,7 @@ abstract class ScriptContract {
     }
 
     SqlRefusedException refusalOf(ChangeTask input) {
-        SqlRefusedException refusal = catchThrowableOfType(SqlRefusedException.class, () -> check(input));
+        SqlRefusedException refusal = catchThrowableOfType(SqlRefusedException.class, () -> validateScript(input));
         assertThat(refusal).as("the refusal of " + input).isNotNull();
         return refusal;
     }
@@ -244,7 +244,7 @@ abstract class ScriptContract {
                 scriptTask(
                         "UPDATE orders  SET total = 1 WHERE {chunk};",
                         "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
-            assertThat(check(input).jobs()).singleElement().satisfies(job -> {
+            assertThat(validateScript(input).jobs()).singleElement().satisfies(job -> {
                 assertThat(job.task()).isEqualTo(input);
                 assertThat(job.identity()).isEmpty();
             });
@@ -310,11 +310,11 @@ abstract class ScriptContract {
         String script = "UPDATE items SET price = price + 1 WHERE true;"
                 + "DELETE FROM orders WHERE total < (SELECT mean FROM (SELECT AVG(total) AS mean FROM orders) m);"
                 + "UPDATE orders SET total = total * 2 WHERE true";
-        String expected = contentsAfter(script.split(";", -1));
+        String expected = tablesAfterPlainSql(script.split(";", -1));
         assertThat(run(scriptTask(script), null, 2)).isFalse();
-        assertThat(contents()).isNotEqualTo(expected);
+        assertThat(readAllTables()).isNotEqualTo(expected);
         run(scriptTask(script));
-        assertThat(contents()).isEqualTo(expected);
+        assertThat(readAllTables()).isEqualTo(expected);
         assertSameAsPlain(script); // After the script has finished, running it again starts a new job.
     }
 
@@ -369,6 +369,6 @@ abstract class ScriptContract {
     }
 
     List<String> warnings(ChangeTask input) throws SQLException {
-        return check(input).jobs().get(0).warnings();
+        return validateScript(input).jobs().get(0).warnings();
     }
 }

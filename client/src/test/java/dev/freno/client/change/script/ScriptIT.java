@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
@@ -134,7 +134,7 @@ class ScriptIT extends ScriptContract {
         DatabaseAccount user = new DatabaseAccount("pasted_job", "secret");
         server.execute(
                 "CREATE USER pasted_job IDENTIFIED BY 'secret'", "GRANT SELECT, UPDATE ON pasted.orders TO pasted_job");
-        SessionSource sessions = () -> {
+        JobConnectionFactory sessions = () -> {
             Connection connection = server.connect(user, "&allowPublicKeyRetrieval=true");
             connection.setCatalog("pasted");
             return connection;

@@ -3,7 +3,7 @@ package dev.freno.client.change.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SessionSource;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -120,9 +120,9 @@ class ScriptPostgresIT extends ScriptContract {
     /** Behind PgBouncer, other clients get the session between two transactions. */
     @Test
     void settings_outliveNoTransaction() throws SQLException {
-        Script script = check(scriptTask("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
+        Script script = validateScript(scriptTask("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
         try (Connection session = connect()) {
-            SessionSource sessions = new ScriptRun(script, null, notice -> {}).beginNextJob(null, () -> session);
+            JobConnectionFactory sessions = new ScriptRun(script, null, notice -> {}).beginNextJob(null, () -> session);
             Connection job = sessions.open();
             for (boolean autoCommit : new boolean[] {true, false, false}) {
                 job.setAutoCommit(autoCommit);

@@ -71,10 +71,11 @@ public final class AlertRoutes {
         }
         // Validate the URL's parameters first, using a dummy notification, so that an error in the URL is reported
         // before an error in the request body.
-        buildRuleCommand(copyNotificationIntoQuery(call, new AlertmanagerNotification(new Alert("0", 0), false, "")));
+        buildRuleCommand(
+                addAlertFieldsAsQueryParameters(call, new AlertmanagerNotification(new Alert("0", 0), false, "")));
         RequestBody.requireJsonContentType(call.context().request());
         AlertmanagerNotification message = parseNotification(call.body());
-        RouteRequest completeCall = copyNotificationIntoQuery(call, message);
+        RouteRequest completeCall = addAlertFieldsAsQueryParameters(call, message);
         return commands.execute(completeCall, buildRuleCommand(completeCall));
     }
 
@@ -103,7 +104,7 @@ public final class AlertRoutes {
         }
     }
 
-    private static RouteRequest copyNotificationIntoQuery(RouteRequest call, AlertmanagerNotification message) {
+    private static RouteRequest addAlertFieldsAsQueryParameters(RouteRequest call, AlertmanagerNotification message) {
         String target = call.target();
         String query = ALERT
                 + '='
@@ -129,10 +130,10 @@ public final class AlertRoutes {
                     + " is no alert: Alertmanager sends them in the body");
         }
         if ("true".equals(call.queryParameter(OVER))) {
-            return new RuleCommand.UnthrottleApp(app, store, alert, commands.ruleOrigin(call));
+            return new RuleCommand.UnthrottleApp(app, store, alert, commands.readAuthorAndReason(call));
         }
         Expiry expiry = new Expiry(node.moments().now().epochMillis() + duration.toMillis());
-        return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.ruleOrigin(call));
+        return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.readAuthorAndReason(call));
     }
 
     /**

@@ -63,8 +63,8 @@ record DistributedHistoryQuery(
     }
 
     /** Creates an empty accumulator that sums up how long apps were throttled within the query's time range. */
-    ThrottledTimeTally newThrottledTimeTally(@Nullable ThresholdSimulation simulation) {
-        return new ThrottledTimeTally(fromMillis, toMillis, simulation);
+    ThrottledTimeAccumulator newThrottledTimeAccumulator(@Nullable ThresholdSimulation simulation) {
+        return new ThrottledTimeAccumulator(fromMillis, toMillis, simulation);
     }
 
     /**
@@ -91,7 +91,7 @@ record DistributedHistoryQuery(
                 + (store == null ? "" : "&store=" + URLEncoder.encode(store, StandardCharsets.UTF_8));
         List<PeerQueryClient.PeerReply> answers =
                 routes.queryOtherNodes(call, url, member -> !unreachableNodes.containsKey(member.name()));
-        return routes.runOnHistoryThread(() -> handler.handleMergedHistory(
+        return routes.runOnHistoryQueryThread(() -> handler.handleMergedHistory(
                 mergeNodeHistories(history.readHistory(batchQuery), answers, Math.min(endMillis, toMillis))));
     }
 
@@ -106,7 +106,7 @@ record DistributedHistoryQuery(
                 case PeerQueryClient.PeerReply.Answered body -> {
                     try {
                         segments.add(new HistoryMerger.NodeHistory(
-                                name, HistorySegment.deserialize(body.body().getBytes(), local.timeSteps())));
+                                name, HistorySegment.deserialize(body.body().getBytes(), local.timeAxis())));
                     } catch (IOException e) {
                         unreachableNodes.put(name, "answers in a way that this node does not understand");
                     }

@@ -93,15 +93,15 @@ final class HistoryBlockStore {
      * Adds a sample to the current history block, and starts a new block if the sample extends past the block's end.
      */
     synchronized void addSample(HistorySegment sample) {
-        long from = sample.timeSteps().fromMillis();
-        while (from < sample.timeSteps().endMillis()) {
+        long from = sample.timeAxis().fromMillis();
+        while (from < sample.timeAxis().endMillis()) {
             HistorySegment block =
                     blocksInMemory.isEmpty() ? null : blocksInMemory.lastEntry().getValue();
-            if (block == null || !block.timeSteps().contains(from)) {
+            if (block == null || !block.timeAxis().contains(from)) {
                 block = startNewBlock(from);
             }
-            block.mergeRange(sample, from, block.timeSteps().endMillis());
-            from = block.timeSteps().endMillis();
+            block.mergeTimeRangeFrom(sample, from, block.timeAxis().endMillis());
+            from = block.timeAxis().endMillis();
         }
     }
 
@@ -168,7 +168,7 @@ final class HistoryBlockStore {
         synchronized (this) {
             blocksInMemory
                     .values()
-                    .forEach(block -> result.mergeRange(block.filterByQuery(query), fromMillis, toMillis));
+                    .forEach(block -> result.mergeTimeRangeFrom(block.filterByQuery(query), fromMillis, toMillis));
             inFiles = storedBlockIds().stream()
                     .filter(id -> !blocksInMemory.containsKey(id))
                     .toList();
@@ -191,8 +191,8 @@ final class HistoryBlockStore {
         // Read the history file's size before opening it, because an expired file may be deleted at any moment.
         long size = files.fileSize(file);
         try (InputStream in = files.openFile(file)) {
-            HistorySegment block = HistoryFileFormat.read(in, size, query, HistoryRecorder.seriesLimitForFile());
-            result.mergeRange(block.filterByQuery(query), fromMillis, toMillis);
+            HistorySegment block = HistoryFileFormat.read(in, size, query, HistoryRecorder.maxTimeSeriesPerFile());
+            result.mergeTimeRangeFrom(block.filterByQuery(query), fromMillis, toMillis);
         } catch (NoSuchFileException e) {
             // The history file has expired, and was deleted after the directory was listed.
         } catch (HistoryFileFormat.NewerVersionException e) {

@@ -58,7 +58,7 @@ final class HistoryFileFormat {
         ByteArrayOutputStream bodies = new ByteArrayOutputStream();
         ByteArrayOutputStream headBytes = new ByteArrayOutputStream();
         DictionaryOutputStream head = new DictionaryOutputStream(headBytes);
-        TimeAxis steps = block.timeSteps();
+        TimeAxis steps = block.timeAxis();
         head.writeLong(steps.fromMillis());
         head.writeInt(Math.toIntExact(steps.stepMillis()));
         head.writeInt(steps.count());

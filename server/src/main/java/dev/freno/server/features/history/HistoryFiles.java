@@ -82,7 +82,7 @@ final class HistoryFiles implements AutoCloseable {
         }
     }
 
-    boolean areInMemory() {
+    boolean isInMemoryOnly() {
         return path == null;
     }
 

@@ -52,15 +52,15 @@ public final class HistoryMerger {
      */
     public static MergedHistory merge(
             List<NodeHistory> responses, Map<String, String> unreachableNodes, long toMillis) {
-        TimeAxis steps = responses.getFirst().segment().timeSteps();
+        TimeAxis steps = responses.getFirst().segment().timeAxis();
         TimeRanges runningRanges = TimeRanges.NONE;
         TimeRanges leaderRanges = TimeRanges.NONE;
         for (NodeHistory node : responses) {
-            runningRanges = runningRanges.plus(node.segment().uptimeRanges());
-            leaderRanges = leaderRanges.plus(node.segment().leadershipRanges());
+            runningRanges = runningRanges.unionWith(node.segment().uptimeRanges());
+            leaderRanges = leaderRanges.unionWith(node.segment().leadershipRanges());
         }
         HistorySegment segment =
-                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.seriesLimitForQueryResult(steps));
+                new HistorySegment(steps, runningRanges, leaderRanges, HistorySegment.maxTimeSeriesPerQuery(steps));
         for (NodeHistory node : responses) {
             node.segment().seriesByStore().forEach((name, series) -> {
                 StoreTimeSeries target = segment.seriesOfStore(name);

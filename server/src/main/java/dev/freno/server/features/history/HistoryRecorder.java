@@ -4,7 +4,7 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
+import dev.freno.server.counters.CheckCounters.CheckCountCallback;
 import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.OutageTracker;
@@ -105,7 +105,7 @@ public final class HistoryRecorder implements AutoCloseable {
      */
     public record HistoryDataSources(
             Supplier<Map<StoreKey, StoreTimeSeries>> stores,
-            Consumer<CheckCountConsumer> checks,
+            Consumer<CheckCountCallback> checks,
             BooleanSupplier isLeader) {}
 
     /**
@@ -143,22 +143,22 @@ public final class HistoryRecorder implements AutoCloseable {
                 "seconds",
                 SECOND,
                 60,
-                HistoryRecorder::seriesLimitForFile,
-                files.areInMemory() ? MAX_FINE_MEMORY_BYTES : MAX_FINE_DISK_BYTES,
+                HistoryRecorder::maxTimeSeriesPerFile,
+                files.isInMemoryOnly() ? MAX_FINE_MEMORY_BYTES : MAX_FINE_DISK_BYTES,
                 files);
         this.coarseTier = new HistoryBlockStore(
                 "tens",
                 TEN_SECONDS,
                 120,
                 () -> new TimeSeriesLimit(MAX_METRICS, 0, MAX_COUNTS),
-                files.areInMemory() ? MAX_COARSE_MEMORY_BYTES : MAX_COARSE_DISK_BYTES,
+                files.isInMemoryOnly() ? MAX_COARSE_MEMORY_BYTES : MAX_COARSE_DISK_BYTES,
                 files);
         Moment now = moments.now();
         this.retentionClockMillis = fineTier.newestBlockStart(now.epochMillis());
         this.retentionClockNanos = now.nanos();
     }
 
-    static TimeSeriesLimit seriesLimitForFile() {
+    static TimeSeriesLimit maxTimeSeriesPerFile() {
         return new TimeSeriesLimit(MAX_METRICS, MAX_HOSTS, MAX_COUNTS);
     }
 

@@ -14,9 +14,9 @@ import dev.freno.server.http.wire.RequestParameters;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.AppThrottledTime;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingTimeRange;
-import dev.freno.server.responses.WaitingTime;
 import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
@@ -86,7 +86,7 @@ public final class HistoryRoutes {
         ZoneId zone = RequestParameters.parseTimeZone(call.queryParameter("zone"));
         boolean asCsv = isCsvRequested(call);
         return answerHistoryQuery(call, requestPath(call), name, null, STORE_POINTS, groupQuery -> {
-            ThrottledTimeTally tally = groupQuery.newThrottledTimeTally(null);
+            ThrottledTimeAccumulator tally = groupQuery.newThrottledTimeAccumulator(null);
             if (!asCsv) {
                 sumThrottledTimeOfStore(groupQuery, name, live, List.of(tally));
             }
@@ -98,7 +98,7 @@ public final class HistoryRoutes {
                 }
                 HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
                 StoreTimeSeries series = merged.segment().seriesOfStore(name);
-                series.setWatchOnlyMetrics(watchOnlyMetrics(live));
+                series.setNonThrottlingMetrics(nonThrottlingMetricNames(live));
                 List<MetricSpec> metrics =
                         live == null ? List.of() : live.state().spec().metrics();
                 return asCsv
@@ -113,7 +113,7 @@ public final class HistoryRoutes {
         boolean asCsv = isCsvRequested(call);
         return answerHistoryQuery(
                 call, requestPath(call), call.queryParameterOfAnyLength("store"), app, APP_POINTS, groupQuery -> {
-                    Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
+                    Map<String, ThrottledTimeAccumulator> tallies = new TreeMap<>();
                     if (!asCsv) {
                         sumThrottledTimeOfAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
                     }
@@ -125,10 +125,10 @@ public final class HistoryRoutes {
     }
 
     /** Returns how long an app was throttled and which hosts caused it, or a time of zero if {@code app} is null. */
-    static WaitingTime toWaitingTime(@Nullable AppThrottlingStats app) {
+    static AppThrottledTime toAppThrottledTime(@Nullable AppThrottlingStats app) {
         return app == null
-                ? new WaitingTime(0, 0, List.of(), "")
-                : new WaitingTime(
+                ? new AppThrottledTime(0, 0, List.of(), "")
+                : new AppThrottledTime(
                         app.millis(),
                         app.longestMillis(),
                         app.hosts().stream().map(InstanceKey::toString).toList(),
@@ -155,7 +155,7 @@ public final class HistoryRoutes {
                         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
     }
 
-    private static Set<String> watchOnlyMetrics(@Nullable LiveStore store) {
+    private static Set<String> nonThrottlingMetricNames(@Nullable LiveStore store) {
         return store == null
                 ? Set.of()
                 : store.state().spec().metrics().stream()
@@ -204,7 +204,7 @@ public final class HistoryRoutes {
         HistoryRecorder.HistoryQuery query = new HistoryRecorder.HistoryQuery(
                 store, app, TimeAxis.coveringRange(from, to, points), !"false".equals(call.queryParameter("hosts")));
         if (isForNode) {
-            return routes.runOnHistoryThread(() -> new HttpAnswer(
+            return routes.runOnHistoryQueryThread(() -> new HttpAnswer(
                     HttpResponseStatus.OK.code(),
                     BYTES,
                     Buffer.buffer(localHistory.readHistory(query).serialize())));
@@ -232,13 +232,16 @@ public final class HistoryRoutes {
      * data is missing.
      */
     static List<HistoryMerger.HistoryGap> sumThrottledTimeOfStore(
-            DistributedHistoryQuery groupQuery, String name, @Nullable LiveStore live, List<ThrottledTimeTally> tallies)
+            DistributedHistoryQuery groupQuery,
+            String name,
+            @Nullable LiveStore live,
+            List<ThrottledTimeAccumulator> tallies)
             throws RequestRejectedException {
-        Set<String> watchOnly = watchOnlyMetrics(live);
+        Set<String> watchOnly = nonThrottlingMetricNames(live);
         return groupQuery.scanInBatches(DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, segment -> {
             StoreTimeSeries series = segment.seriesOfStore(name);
-            series.setWatchOnlyMetrics(watchOnly);
-            tallies.forEach(tally -> tally.addHistory(segment.timeSteps(), series));
+            series.setNonThrottlingMetrics(watchOnly);
+            tallies.forEach(tally -> tally.addHistory(segment.timeAxis(), series));
         });
     }
 
@@ -247,20 +250,23 @@ public final class HistoryRoutes {
      * Returns the time ranges for which data is missing.
      */
     List<HistoryMerger.HistoryGap> sumThrottledTimeOfAllStores(
-            DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeTally> tallies)
+            DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeAccumulator> tallies)
             throws RequestRejectedException {
         Map<String, Set<String>> watchOnly = new HashMap<>();
-        node.stores().allStores().forEach(store -> watchOnly.put(store.key().toString(), watchOnlyMetrics(store)));
+        node.stores()
+                .allStores()
+                .forEach(store -> watchOnly.put(store.key().toString(), nonThrottlingMetricNames(store)));
         return groupQuery.scanInBatches(batchSteps, segment -> {
             segment.seriesByStore()
                     .keySet()
-                    .forEach(name -> tallies.computeIfAbsent(name, added -> groupQuery.newThrottledTimeTally(null)));
+                    .forEach(name ->
+                            tallies.computeIfAbsent(name, added -> groupQuery.newThrottledTimeAccumulator(null)));
             // Also process stores that have no data in this part of the history: an app that was refused earlier may
             // still be waiting, and that time counts as throttled.
             tallies.forEach((name, tally) -> {
                 StoreTimeSeries series = segment.seriesOfStore(name);
-                series.setWatchOnlyMetrics(watchOnly.getOrDefault(name, Set.of()));
-                tally.addHistory(segment.timeSteps(), series);
+                series.setNonThrottlingMetrics(watchOnly.getOrDefault(name, Set.of()));
+                tally.addHistory(segment.timeAxis(), series);
             });
         });
     }
@@ -270,8 +276,8 @@ public final class HistoryRoutes {
 
     /** Renders the merged history of all freno nodes as a JSON or CSV response. */
     private record HistoryRenderer(HistoryMerger.MergedHistory merged, long toMillis) {
-        private TimeAxis timeSteps() {
-            return merged.segment().timeSteps();
+        private TimeAxis timeAxis() {
+            return merged.segment().timeAxis();
         }
 
         /**
@@ -282,7 +288,11 @@ public final class HistoryRoutes {
          * @param zone time zone for the summary text
          */
         HttpAnswer renderStoreHistoryJson(
-                String name, StoreTimeSeries store, ThrottledTimeTally tally, List<MetricSpec> specs, ZoneId zone) {
+                String name,
+                StoreTimeSeries store,
+                ThrottledTimeAccumulator tally,
+                List<MetricSpec> specs,
+                ZoneId zone) {
             String shortName = name.substring(name.indexOf('/') + 1);
             Function<String, @Nullable String> units = metric -> specs.stream()
                     .filter(spec -> spec.name().equals(metric))
@@ -292,7 +302,7 @@ public final class HistoryRoutes {
             JsonWriter json = beginJsonResponse("Store", name)
                     .put(
                             "Summary",
-                            HistorySummary.summarize(shortName, timeSteps(), store, tally, toMillis, zone, units))
+                            HistorySummary.summarize(shortName, timeAxis(), store, tally, toMillis, zone, units))
                     .openArray("Held");
             for (AppThrottlingStats app : tally.throttledApps()) {
                 json.openObject()
@@ -300,7 +310,7 @@ public final class HistoryRoutes {
                         .put("Refused", app.refused())
                         .put("Allowed", app.allowed())
                         .put("Reasons", new TreeMap<>(app.reasons()));
-                toWaitingTime(app).write(json);
+                toAppThrottledTime(app).write(json);
                 json.closeObject();
             }
             json.closeArray();
@@ -312,7 +322,7 @@ public final class HistoryRoutes {
             json.openArray("Hosts");
             store.seriesByHost().forEach((host, values) -> {
                 json.openObject().put("Name", host.host()).put("Metric", host.metric());
-                writeSeries(json, hostSeries(host, values)).closeObject();
+                writeSeries(json, hostMetricSeries(host, values)).closeObject();
             });
             json.closeArray().openArray("Apps");
             store.checkCountsByApp().forEach((app, checks) -> {
@@ -320,7 +330,7 @@ public final class HistoryRoutes {
                 checkCountSeries(checks).forEach(series -> writeSeries(json, series));
                 json.closeObject();
             });
-            return finishResponseWithGaps(json.closeArray());
+            return appendHistoryGapsAndFinishJson(json.closeArray());
         }
 
         HttpAnswer renderStoreCsv(StoreTimeSeries store) {
@@ -328,7 +338,7 @@ public final class HistoryRoutes {
             store.seriesByMetric()
                     .forEach((metric, findings) ->
                             columns.addAll(toCsvColumns(toMetricHistory(metric, null, findings))));
-            store.seriesByHost().forEach((host, values) -> columns.add(hostSeries(host, values)));
+            store.seriesByHost().forEach((host, values) -> columns.add(hostMetricSeries(host, values)));
             store.checkCountsByApp().forEach((app, checks) -> {
                 columns.add(sumCheckCounts("", app + " allowed", checks, CheckResultCategory.ALLOWED));
                 columns.add(sumCheckCounts(
@@ -346,13 +356,13 @@ public final class HistoryRoutes {
         }
 
         /** Renders the history of one app's checks on each store as JSON. */
-        HttpAnswer renderAppHistoryJson(String app, Map<String, ThrottledTimeTally> tallies) {
+        HttpAnswer renderAppHistoryJson(String app, Map<String, ThrottledTimeAccumulator> tallies) {
             JsonWriter json = writeSeries(beginJsonResponse("App", app), timestampSeries())
                     .openArray("Stores");
             merged.segment().seriesByStore().forEach((name, store) -> {
                 Map<CheckReason, int[]> checks = store.checkCountsByApp().getOrDefault(app, Map.of());
-                ThrottledTimeTally tally = tallies.get(name);
-                toWaitingTime(tally == null ? null : tally.statsOfApp(app))
+                ThrottledTimeAccumulator tally = tallies.get(name);
+                toAppThrottledTime(tally == null ? null : tally.statsOfApp(app))
                         .write(json.openObject().put("Store", name));
                 checkCountSeries(checks).forEach(series -> writeSeries(json, series));
                 json.openObject("Reasons");
@@ -360,7 +370,7 @@ public final class HistoryRoutes {
                         reason.name(), Arrays.stream(counts).asLongStream().sum()));
                 json.closeObject().closeObject();
             });
-            return finishResponseWithGaps(json.closeArray());
+            return appendHistoryGapsAndFinishJson(json.closeArray());
         }
 
         HttpAnswer renderAppCsv(String app) {
@@ -379,9 +389,9 @@ public final class HistoryRoutes {
          * and the value of each time series.
          */
         private void addCsvRows(CsvResponse csv, List<String> fixedCells, List<ResponseTimeSeries> columns) {
-            for (int i = 0; i < timeSteps().count(); i++) {
+            for (int i = 0; i < timeAxis().count(); i++) {
                 List<@Nullable Object> line = new ArrayList<>();
-                line.add(Instant.ofEpochMilli(timeSteps().stepStartMillis(i)));
+                line.add(Instant.ofEpochMilli(timeAxis().stepStartMillis(i)));
                 line.addAll(fixedCells);
                 for (ResponseTimeSeries column : columns) {
                     line.add(column.at().apply(i));
@@ -391,7 +401,7 @@ public final class HistoryRoutes {
         }
 
         private ResponseTimeSeries timestampSeries() {
-            return new ResponseTimeSeries("Times", "", timeSteps()::stepStartMillis);
+            return new ResponseTimeSeries("Times", "", timeAxis()::stepStartMillis);
         }
 
         /**
@@ -405,11 +415,11 @@ public final class HistoryRoutes {
             List<@Nullable Double> loads = new ArrayList<>();
             List<@Nullable String> hosts = new ArrayList<>();
             List<@Nullable String> reasons = new ArrayList<>();
-            for (int i = 0; i < timeSteps().count(); i++) {
+            for (int i = 0; i < timeAxis().count(); i++) {
                 MetricCheckResult finding = findings[i];
                 values.add(finding == null ? null : valueIfMeasured(finding, finding.value()));
                 thresholds.add(finding == null ? null : roundForDisplay(finding.threshold()));
-                loads.add(finding == null ? null : valueIfMeasured(finding, finding.roundedLoad()));
+                loads.add(finding == null ? null : valueIfMeasured(finding, finding.roundedLoadRatio()));
                 hosts.add(finding == null ? null : Objects.toString(finding.host(), null));
                 reasons.add(finding == null ? null : finding.reason().toString());
             }
@@ -426,10 +436,10 @@ public final class HistoryRoutes {
         }
 
         private static @Nullable Double valueIfMeasured(MetricCheckResult finding, double value) {
-            return finding.reason().hasValue() ? roundForDisplay(value) : null;
+            return finding.reason().hasMeasuredValue() ? roundForDisplay(value) : null;
         }
 
-        private static ResponseTimeSeries hostSeries(StoreTimeSeries.HostMetric host, float[] values) {
+        private static ResponseTimeSeries hostMetricSeries(StoreTimeSeries.HostMetric host, float[] values) {
             return new ResponseTimeSeries("Values", host.host() + " " + host.metric(), i -> roundForDisplay(values[i]));
         }
 
@@ -450,7 +460,7 @@ public final class HistoryRoutes {
 
         private ResponseTimeSeries sumCheckCounts(
                 String key, String column, Map<CheckReason, int[]> checks, CheckResultCategory... answers) {
-            long[] sum = new long[timeSteps().count()];
+            long[] sum = new long[timeAxis().count()];
             checks.forEach((reason, counts) -> {
                 if (List.of(answers).contains(CheckResultCategory.of(reason))) {
                     Arrays.setAll(sum, i -> sum[i] + counts[i]);
@@ -462,26 +472,26 @@ public final class HistoryRoutes {
         private JsonWriter beginJsonResponse(String key, String name) {
             return JsonWriter.startObject()
                     .put(key, name)
-                    .put("From", Instant.ofEpochMilli(timeSteps().fromMillis()))
+                    .put("From", Instant.ofEpochMilli(timeAxis().fromMillis()))
                     .put("To", Instant.ofEpochMilli(toMillis))
-                    .put("StepMillis", timeSteps().stepMillis());
+                    .put("StepMillis", timeAxis().stepMillis());
         }
 
         private JsonWriter writeSeries(JsonWriter json, ResponseTimeSeries series) {
             json.openArray(series.key());
-            for (int i = 0; i < timeSteps().count(); i++) {
+            for (int i = 0; i < timeAxis().count(); i++) {
                 json.add(series.at().apply(i));
             }
             return json.closeArray();
         }
 
-        private HttpAnswer finishResponseWithGaps(JsonWriter json) {
-            MissingTimeRange.writeJsonArray(json, toMissingRanges(merged.missing()));
+        private HttpAnswer appendHistoryGapsAndFinishJson(JsonWriter json) {
+            MissingTimeRange.writeJsonArray(json, toMissingTimeRanges(merged.missing()));
             return HttpAnswer.json(json);
         }
     }
 
-    static List<MissingTimeRange> toMissingRanges(List<HistoryMerger.HistoryGap> gaps) {
+    static List<MissingTimeRange> toMissingTimeRanges(List<HistoryMerger.HistoryGap> gaps) {
         return gaps.stream()
                 .map(gap -> MissingTimeRange.of(
                         gap.node(), gap.span().from(), gap.span().to(), gap.reason()))

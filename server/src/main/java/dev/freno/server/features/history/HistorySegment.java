@@ -43,14 +43,14 @@ public final class HistorySegment {
 
     /** Creates an empty result for a history query. */
     static HistorySegment empty(TimeAxis steps) {
-        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, seriesLimitForQueryResult(steps));
+        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, maxTimeSeriesPerQuery(steps));
     }
 
     /**
      * Returns how many time series the result of a history query may hold. A query with fewer data points per series
      * may hold more series, so that the maximum memory use stays about the same.
      */
-    static TimeSeriesLimit seriesLimitForQueryResult(TimeAxis steps) {
+    static TimeSeriesLimit maxTimeSeriesPerQuery(TimeAxis steps) {
         double scale = Math.max(1, (double) TimeAxis.MAX_POINTS / steps.count());
         return new TimeSeriesLimit(
                 (int) Math.min(50 * scale, HistoryRecorder.MAX_METRICS),
@@ -59,7 +59,7 @@ public final class HistorySegment {
     }
 
     /** Returns the time axis (start, resolution and number of data points) that all series of this history share. */
-    public TimeAxis timeSteps() {
+    public TimeAxis timeAxis() {
         return steps;
     }
 
@@ -108,11 +108,11 @@ public final class HistorySegment {
      * copied to every time step that it overlaps. A check count is divided among the steps that it overlaps, and is
      * skipped if its own step begins before the range, so that it is not counted twice.
      */
-    void mergeRange(HistorySegment other, long fromMillis, long toMillis) {
+    void mergeTimeRangeFrom(HistorySegment other, long fromMillis, long toMillis) {
         long from = Math.max(fromMillis, steps.fromMillis());
         long to = Math.min(toMillis, steps.endMillis());
-        uptimeRanges = uptimeRanges.plus(other.uptimeRanges.intersect(TimeRanges.of(from, to)));
-        leadershipRanges = leadershipRanges.plus(other.leadershipRanges.intersect(TimeRanges.of(from, to)));
+        uptimeRanges = uptimeRanges.unionWith(other.uptimeRanges.intersect(TimeRanges.of(from, to)));
+        leadershipRanges = leadershipRanges.unionWith(other.leadershipRanges.intersect(TimeRanges.of(from, to)));
         TimeAxis otherSteps = other.steps;
         other.stores.forEach((name, series) -> {
             StoreTimeSeries target = seriesOfStore(name);
@@ -179,8 +179,8 @@ public final class HistorySegment {
                 || in.readInt() != expected.count()) {
             throw new IOException("the response does not match the query");
         }
-        HistorySegment segment = new HistorySegment(
-                expected, readTimeRanges(in), readTimeRanges(in), seriesLimitForQueryResult(expected));
+        HistorySegment segment =
+                new HistorySegment(expected, readTimeRanges(in), readTimeRanges(in), maxTimeSeriesPerQuery(expected));
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
             int length = in.readInt();

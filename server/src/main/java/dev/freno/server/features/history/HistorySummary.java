@@ -20,7 +20,7 @@ public final class HistorySummary {
     private static final long MINUTE = 60_000;
 
     private final TimeAxis steps;
-    private final ThrottledTimeTally tally;
+    private final ThrottledTimeAccumulator tally;
     private final long toMillis;
     private final DateTimeFormatter clock;
     private final String zone;
@@ -33,7 +33,7 @@ public final class HistorySummary {
 
     private HistorySummary(
             TimeAxis steps,
-            ThrottledTimeTally tally,
+            ThrottledTimeAccumulator tally,
             long toMillis,
             ZoneId zone,
             Function<String, @Nullable String> units) {
@@ -63,7 +63,7 @@ public final class HistorySummary {
             String name,
             TimeAxis steps,
             StoreTimeSeries store,
-            ThrottledTimeTally tally,
+            ThrottledTimeAccumulator tally,
             long toMillis,
             ZoneId zone,
             Function<String, @Nullable String> units) {
@@ -89,7 +89,7 @@ public final class HistorySummary {
             }
         }
         List<WorstMetricState> refused = recorded.stream()
-                .filter(step -> StoreTimeSeries.refusesWrites(step.finding))
+                .filter(step -> StoreTimeSeries.isThrottlingState(step.finding))
                 .toList();
         if (recorded.isEmpty()) {
             return "Nothing is known of " + name + " from " + formatTime(steps.fromMillis()) + " to "
@@ -102,7 +102,7 @@ public final class HistorySummary {
             return name + " was within its thresholds " + range + ".";
         }
         long shownMillis = refused.size() * steps.stepMillis();
-        long refusedMillis = Math.min(shownMillis, tally.refusedMillis());
+        long refusedMillis = Math.min(shownMillis, tally.writesRefusedMillis());
         boolean wasAlwaysRefusing = refused.size() == recorded.size() && shownMillis - refusedMillis < MINUTE;
         String first = formatTime(refused.getFirst().atMillis);
         String last = formatEndTime(refused);
@@ -132,10 +132,10 @@ public final class HistorySummary {
      */
     private String describeRefusalCauses(List<WorstMetricState> refused) {
         List<WorstMetricState> measured = refused.stream()
-                .filter(step -> step.finding.reason().hasValue())
+                .filter(step -> step.finding.reason().hasMeasuredValue())
                 .toList();
         List<WorstMetricState> withoutValue = refused.stream()
-                .filter(step -> !step.finding.reason().hasValue())
+                .filter(step -> !step.finding.reason().hasMeasuredValue())
                 .toList();
         long withoutValueMillis = Math.min(withoutValue.size() * steps.stepMillis(), tally.millisWithoutMetricValue());
         String worst = measured.stream()

@@ -22,7 +22,7 @@ final class StoreMetricSampler implements StoreListener {
     /** The latest result of comparing each of the store's metrics with its threshold. */
     private List<MetricCheckResult> currentFindings = List.of();
 
-    private StoreTimeSeries worst = StoreTimeSeries.ofOneTimeStep();
+    private StoreTimeSeries worst = StoreTimeSeries.createForSingleSample();
 
     StoreMetricSampler(StoreSpec spec) {
         this.spec = spec;
@@ -47,7 +47,7 @@ final class StoreMetricSampler implements StoreListener {
     }
 
     @Override
-    public synchronized void onFindings(List<MetricCheckResult> findings) {
+    public synchronized void onMetricResults(List<MetricCheckResult> findings) {
         currentFindings = findings;
         findings.forEach(finding -> worst.addDataPoint(0, finding));
     }
@@ -57,10 +57,10 @@ final class StoreMetricSampler implements StoreListener {
      * Tracking for the next data point starts from the current values.
      */
     synchronized StoreTimeSeries takeSample() {
-        onFindings(currentFindings);
+        onMetricResults(currentFindings);
         StoreTimeSeries taken = worst;
-        worst = StoreTimeSeries.ofOneTimeStep();
-        onFindings(currentFindings);
+        worst = StoreTimeSeries.createForSingleSample();
+        onMetricResults(currentFindings);
         latestHostValues.forEach((host, value) -> worst.addDataPoint(0, host, value));
         return taken;
     }

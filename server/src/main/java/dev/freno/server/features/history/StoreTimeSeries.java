@@ -66,7 +66,7 @@ public final class StoreTimeSeries {
         this.budget = budget;
     }
 
-    static StoreTimeSeries ofOneTimeStep() {
+    static StoreTimeSeries createForSingleSample() {
         return new StoreTimeSeries(1, TimeSeriesLimit.unlimited());
     }
 
@@ -89,7 +89,7 @@ public final class StoreTimeSeries {
     }
 
     /** Sets the names of the metrics that are only monitored, and never cause a check to be refused. */
-    public void setWatchOnlyMetrics(Set<String> names) {
+    public void setNonThrottlingMetrics(Set<String> names) {
         watchOnlyMetrics = Set.copyOf(names);
     }
 
@@ -132,16 +132,16 @@ public final class StoreTimeSeries {
         if (one.reason() == CheckReason.NOT_COLLECTED_YET || other.reason() == CheckReason.NOT_COLLECTED_YET) {
             return one.reason() != CheckReason.NOT_COLLECTED_YET;
         }
-        return one.reason().hasValue()
-                ? other.reason().hasValue() && one.load() > other.load()
-                : other.reason().hasValue();
+        return one.reason().hasMeasuredValue()
+                ? other.reason().hasMeasuredValue() && one.load() > other.load()
+                : other.reason().hasMeasuredValue();
     }
 
     /**
      * Returns whether the history counts a metric's state as time in which the store refused writes. The state
      * {@code NOT_COLLECTED_YET}, before the first probe, does not count.
      */
-    static boolean refusesWrites(@Nullable MetricCheckResult finding) {
+    static boolean isThrottlingState(@Nullable MetricCheckResult finding) {
         return finding != null
                 && finding.reason() != CheckReason.OK
                 && finding.reason() != CheckReason.NOT_COLLECTED_YET;

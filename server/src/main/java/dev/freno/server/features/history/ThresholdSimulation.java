@@ -30,7 +30,7 @@ public final class ThresholdSimulation {
     private double latestThreshold = Double.NaN;
 
     /** How the simulated threshold would have changed the checks of one time step. */
-    enum EffectOnChecks {
+    enum SimulatedCheckOutcome {
         AS_IT_WAS,
         /** With the simulated threshold, all checks would have been refused, except those of exempt apps. */
         REFUSED,
@@ -42,8 +42,9 @@ public final class ThresholdSimulation {
      * How the simulated threshold would have changed the checks of one time step, and which host would have exceeded
      * that threshold.
      */
-    record SimulatedStep(EffectOnChecks effect, @Nullable InstanceKey host) {
-        static final SimulatedStep AS_IT_WAS = new SimulatedStep(EffectOnChecks.AS_IT_WAS, null);
+    record SimulatedStep(
+            SimulatedCheckOutcome effect, @Nullable InstanceKey host) {
+        static final SimulatedStep AS_IT_WAS = new SimulatedStep(SimulatedCheckOutcome.AS_IT_WAS, null);
     }
 
     /**
@@ -79,7 +80,7 @@ public final class ThresholdSimulation {
      * it can only cause more throttling. Always true for a metric that is only monitored, and so never throttled
      * anything.
      */
-    public boolean onlyAddsThrottling() {
+    public boolean isAtLeastAsStrictAsRecorded() {
         return metric.watchOnly() || threshold <= lowestThreshold;
     }
 
@@ -107,7 +108,7 @@ public final class ThresholdSimulation {
         latestThreshold = finding.threshold();
         lowestThreshold = Math.min(lowestThreshold, latestThreshold);
         highestThreshold = Math.max(highestThreshold, latestThreshold);
-        if (!finding.reason().hasValue()) {
+        if (!finding.reason().hasMeasuredValue()) {
             return SimulatedStep.AS_IT_WAS;
         }
         boolean isHigh = equalsSimulatedThreshold(latestThreshold)
@@ -117,7 +118,8 @@ public final class ThresholdSimulation {
         boolean isHighElsewhere = other != null && isThresholdExceeded(other.reason());
         boolean refused = !metric.watchOnly()
                 && (isThresholdExceeded(finding.reason()) || finding.reason() == CheckReason.RECOVERING);
-        boolean recovers = simulateRecoveryPeriod(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
+        boolean recovers =
+                simulateRecoveryPeriod(mainMetricValueAt(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
         // Keep the recorded check results of this time step if the simulated and the real threshold both allow writes,
         // or both refuse them. If both refuse but the simulated threshold is lower, count all of the step's checks as
@@ -128,18 +130,18 @@ public final class ThresholdSimulation {
             return SimulatedStep.AS_IT_WAS;
         }
         return refuses
-                ? new SimulatedStep(EffectOnChecks.REFUSED, finding.host())
-                : isHighElsewhere ? SimulatedStep.AS_IT_WAS : new SimulatedStep(EffectOnChecks.ALLOWED, null);
+                ? new SimulatedStep(SimulatedCheckOutcome.REFUSED, finding.host())
+                : isHighElsewhere ? SimulatedStep.AS_IT_WAS : new SimulatedStep(SimulatedCheckOutcome.ALLOWED, null);
     }
 
     /**
      * Returns the recorded value of the store's first metric in a time step, or NaN if there is none. After an
      * overload, this metric decides when the store allows writes again.
      */
-    private double firstMetricValue(StoreTimeSeries store, int step) {
+    private double mainMetricValueAt(StoreTimeSeries store, int step) {
         @Nullable MetricCheckResult[] findings = store.seriesByMetric().get(firstMetric);
         MetricCheckResult finding = findings == null ? null : findings[step];
-        return finding == null || !finding.reason().hasValue() ? Double.NaN : finding.value();
+        return finding == null || !finding.reason().hasMeasuredValue() ? Double.NaN : finding.value();
     }
 
     private static boolean isThresholdExceeded(CheckReason reason) {

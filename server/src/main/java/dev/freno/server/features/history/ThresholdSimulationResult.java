@@ -61,7 +61,7 @@ public record ThresholdSimulationResult(
             String name,
             @Nullable AppThrottlingStats recorded,
             @Nullable AppThrottlingStats simulated) {
-        private long simulatedMillis() {
+        private long simulatedThrottledMillis() {
             return simulated == null ? 0 : simulated.millis();
         }
 
@@ -71,7 +71,7 @@ public record ThresholdSimulationResult(
             if (simulated == null) {
                 return name + " would not have been held, and was for " + HistorySummary.formatDuration(before);
             }
-            String time = HistorySummary.formatDuration(simulatedMillis());
+            String time = HistorySummary.formatDuration(simulatedThrottledMillis());
             boolean isSame = before > 0 && time.equals(HistorySummary.formatDuration(before));
             String cause = simulated.describeCause("because of ");
             return name + " would have been held for " + time
@@ -93,12 +93,12 @@ public record ThresholdSimulationResult(
         List<AppThrottlingComparison> apps = new ArrayList<>();
         simulated.forEach(app -> apps.add(new AppThrottlingComparison(app.app(), before.remove(app.app()), app)));
         before.values().forEach(app -> apps.add(new AppThrottlingComparison(app.app(), app, null)));
-        apps.sort(Comparator.comparingLong(AppThrottlingComparison::simulatedMillis)
+        apps.sort(Comparator.comparingLong(AppThrottlingComparison::simulatedThrottledMillis)
                 .reversed()
                 .thenComparing(AppThrottlingComparison::name));
         EstimateReliability reliability = simulation.isThresholdUnchanged()
                 ? EstimateReliability.EXACT
-                : simulation.onlyAddsThrottling() ? EstimateReliability.UPPER : EstimateReliability.NONE;
+                : simulation.isAtLeastAsStrictAsRecorded() ? EstimateReliability.UPPER : EstimateReliability.NONE;
         return new ThresholdSimulationResult(
                 apps, reliability, simulation.hasMetricHistory(), simulation.lastRecordedThreshold());
     }

@@ -39,13 +39,15 @@ record ThrottledTimeEstimate(
     static final ThrottledTimeEstimate NONE = new ThrottledTimeEstimate(0, 0, 0, NOT_WAITING, 0);
 
     /** Returns the throttled time after one more time step with the given numbers of refused and allowed checks. */
-    ThrottledTimeEstimate afterTimeStep(long stepMillis, long refused, long allowed) {
+    ThrottledTimeEstimate addTimeStep(long stepMillis, long refused, long allowed) {
         if (refused == 0) {
-            return allowed > 0 || sinceRefusalMillis == NOT_WAITING ? endWait() : afterStepWithoutChecks(stepMillis);
+            return allowed > 0 || sinceRefusalMillis == NOT_WAITING
+                    ? endThrottledPeriod()
+                    : addTimeStepWithoutChecks(stepMillis);
         }
         if (allowed == 0 && sinceRefusalMillis == NOT_WAITING) {
             long part = Math.min(stepMillis, refused * MIN_SLEEP_MILLIS);
-            ThrottledTimeEstimate begun = endWait().extendWait(part, 0);
+            ThrottledTimeEstimate begun = endThrottledPeriod().extendThrottledPeriod(part, 0);
             return new ThrottledTimeEstimate(
                     begun.millis,
                     begun.longestMillis,
@@ -54,31 +56,31 @@ record ThrottledTimeEstimate(
                     stepMillis - part);
         }
         if (allowed == 0) {
-            return extendWait(stepMillis, 0);
+            return extendThrottledPeriod(stepMillis, 0);
         }
         long rest = Math.max(MIN_SLEEP_MILLIS, stepMillis / (refused + allowed));
         long part = Math.min(stepMillis, refused * rest);
         // This time step has both refused and allowed checks. If the app was already waiting, assume that the refused
         // checks came first and prolonged that wait. Otherwise count them as a new, short wait.
         return sinceRefusalMillis == NOT_WAITING
-                ? endWait().extendWait(part, NOT_WAITING)
-                : extendWait(part, NOT_WAITING).endWait();
+                ? endThrottledPeriod().extendThrottledPeriod(part, NOT_WAITING)
+                : extendThrottledPeriod(part, NOT_WAITING).endThrottledPeriod();
     }
 
-    private ThrottledTimeEstimate afterStepWithoutChecks(long stepMillis) {
+    private ThrottledTimeEstimate addTimeStepWithoutChecks(long stepMillis) {
         long left = GIVE_UP_MILLIS - sinceRefusalMillis;
         return stepMillis < left
-                ? extendWait(stepMillis, sinceRefusalMillis + stepMillis)
-                : extendWait(left, NOT_WAITING).endWait();
+                ? extendThrottledPeriod(stepMillis, sinceRefusalMillis + stepMillis)
+                : extendThrottledPeriod(left, NOT_WAITING).endThrottledPeriod();
     }
 
-    private ThrottledTimeEstimate extendWait(long extraMillis, long sinceRefusal) {
+    private ThrottledTimeEstimate extendThrottledPeriod(long extraMillis, long sinceRefusal) {
         long stretch = currentWaitMillis + uncountedMillis + extraMillis;
         return new ThrottledTimeEstimate(
                 millis + uncountedMillis + extraMillis, Math.max(longestMillis, stretch), stretch, sinceRefusal, 0);
     }
 
-    private ThrottledTimeEstimate endWait() {
+    private ThrottledTimeEstimate endThrottledPeriod() {
         return currentWaitMillis == 0 && sinceRefusalMillis == NOT_WAITING
                 ? this
                 : new ThrottledTimeEstimate(millis, longestMillis, 0, NOT_WAITING, 0);

@@ -6,10 +6,10 @@ import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.RequestParameters;
 import dev.freno.server.http.wire.RequestRejectedException;
-import dev.freno.server.responses.WaitingAppsResponse;
-import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
-import dev.freno.server.responses.WhatIfResponse;
-import dev.freno.server.responses.WhatIfResponse.SimulatedApp;
+import dev.freno.server.responses.ThresholdSimulationResponse;
+import dev.freno.server.responses.ThresholdSimulationResponse.SimulatedApp;
+import dev.freno.server.responses.ThrottledAppsHistoryResponse;
+import dev.freno.server.responses.ThrottledAppsHistoryResponse.ThrottledAppEntry;
 import dev.freno.server.stores.check.LiveStore;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,19 +41,20 @@ public final class ThrottledTimeRoutes {
     /** Handles {@code /history/apps}: lists every throttled app on every store. */
     public HttpAnswer listThrottledApps(RouteRequest call) throws RequestRejectedException {
         return history.answerHistoryQuery(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
-            Map<String, ThrottledTimeTally> tallies = new TreeMap<>();
+            Map<String, ThrottledTimeAccumulator> tallies = new TreeMap<>();
             List<HistoryMerger.HistoryGap> gaps = history.sumThrottledTimeOfAllStores(
                     groupQuery, DistributedHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
-            return routes.runOnHistoryThread(() -> {
-                List<WaitingApp> apps = new ArrayList<>();
+            return routes.runOnHistoryQueryThread(() -> {
+                List<ThrottledAppEntry> apps = new ArrayList<>();
                 tallies.forEach((store, tally) -> tally.throttledApps()
-                        .forEach(app -> apps.add(new WaitingApp(app.app(), store, HistoryRoutes.toWaitingTime(app)))));
+                        .forEach(app -> apps.add(
+                                new ThrottledAppEntry(app.app(), store, HistoryRoutes.toAppThrottledTime(app)))));
                 apps.sort(Comparator.comparingLong(app -> -app.time().totalMillis()));
-                return HttpAnswer.json(new WaitingAppsResponse(
+                return HttpAnswer.json(new ThrottledAppsHistoryResponse(
                         formatTime(groupQuery.fromMillis()),
                         formatTime(groupQuery.toMillis()),
                         apps,
-                        HistoryRoutes.toMissingRanges(gaps)));
+                        HistoryRoutes.toMissingTimeRanges(gaps)));
             });
         });
     }
@@ -87,21 +88,21 @@ public final class ThrottledTimeRoutes {
                 live.state().spec());
         String path = "/history/stores/" + HistoryRoutes.requestPath(call).substring("/what-if/".length());
         return history.answerHistoryQuery(call, path, name, null, 1, groupQuery -> {
-            ThrottledTimeTally recorded = groupQuery.newThrottledTimeTally(null);
-            ThrottledTimeTally simulated = groupQuery.newThrottledTimeTally(simulation);
+            ThrottledTimeAccumulator recorded = groupQuery.newThrottledTimeAccumulator(null);
+            ThrottledTimeAccumulator simulated = groupQuery.newThrottledTimeAccumulator(simulation);
             List<HistoryMerger.HistoryGap> gaps =
                     HistoryRoutes.sumThrottledTimeOfStore(groupQuery, name, live, List.of(recorded, simulated));
             ThresholdSimulationResult result =
                     ThresholdSimulationResult.of(recorded.throttledApps(), simulated.throttledApps(), simulation);
-            Long knownFrom = recorded.firstRecordMillis();
+            Long knownFrom = recorded.firstSampleTimeMillis();
             List<SimulatedApp> apps = result.apps().stream()
                     .map(app -> new SimulatedApp(
                             app.name(),
                             app.describe(),
-                            HistoryRoutes.toWaitingTime(app.recorded()),
-                            HistoryRoutes.toWaitingTime(app.simulated())))
+                            HistoryRoutes.toAppThrottledTime(app.recorded()),
+                            HistoryRoutes.toAppThrottledTime(app.simulated())))
                     .toList();
-            return HttpAnswer.json(new WhatIfResponse(
+            return HttpAnswer.json(new ThresholdSimulationResponse(
                     name,
                     formatTime(groupQuery.fromMillis()),
                     formatTime(groupQuery.toMillis()),
@@ -116,7 +117,7 @@ public final class ThrottledTimeRoutes {
                     result.reliability().name(),
                     result.reliability().describe(),
                     apps,
-                    HistoryRoutes.toMissingRanges(gaps)));
+                    HistoryRoutes.toMissingTimeRanges(gaps)));
         });
     }
 }

@@ -43,7 +43,7 @@ public record TimeRanges(List<TimeRange> all) {
         return new TimeRanges(joined);
     }
 
-    TimeRanges plus(TimeRanges other) {
+    TimeRanges unionWith(TimeRanges other) {
         List<TimeRange> both = new ArrayList<>(all);
         both.addAll(other.all);
         return union(both);

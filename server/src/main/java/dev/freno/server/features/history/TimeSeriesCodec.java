@@ -98,13 +98,16 @@ final class TimeSeriesCodec {
             out.writeDictionaryString(each == null || each.host() == null ? null : String.valueOf(each.host()));
         }
         for (MetricCheckResult each : findings) {
-            out.writeFloat(each != null && each.reason().hasValue() ? reduceFloatPrecision(each.value()) : 0);
+            out.writeFloat(each != null && each.reason().hasMeasuredValue() ? reduceFloatPrecision(each.value()) : 0);
         }
         for (MetricCheckResult each : findings) {
             out.writeFloat(each == null ? 0 : (float) Math.min(each.threshold(), StoreTimeSeries.MAX_VALUE));
         }
         for (MetricCheckResult each : findings) {
-            out.writeFloat(each != null && each.reason().hasValue() ? reduceFloatPrecision(each.roundedLoad()) : 0);
+            out.writeFloat(
+                    each != null && each.reason().hasMeasuredValue()
+                            ? reduceFloatPrecision(each.roundedLoadRatio())
+                            : 0);
         }
     }
 

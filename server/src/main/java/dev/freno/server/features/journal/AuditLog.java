@@ -103,7 +103,7 @@ final class AuditLog implements AutoCloseable {
     }
 
     /** Returns whether a command must be recorded in the audit file before it is executed ({@code Audit.Required}). */
-    boolean isRequiredForCommands() {
+    boolean mustLogBeforeExecutingCommand() {
         return settings.required();
     }
 
@@ -199,23 +199,26 @@ final class AuditLog implements AutoCloseable {
     private @Nullable String formatEvent(Event event, long at) {
         return switch (event) {
             case Event.RuleCommandHandled details ->
-                finishLineWithOutcome(beginCommandAuditLine(details.command(), details.sender()), details.outcome());
+                appendOutcomeAndFinishLine(
+                        beginCommandAuditLine(details.command(), details.sender()), details.outcome());
             case Event.LoginRefused details ->
-                finishLineWithOutcome(
-                        beginAuditLine(at, "login", details.sender()), new CommandOutcome.NotDone(details.why()));
+                appendOutcomeAndFinishLine(
+                        beginAuditLine(at, "login", details.sender()),
+                        new CommandOutcome.CommandNotApplied(details.why()));
             case Event.RequestRefused details ->
-                finishLineWithOutcome(
+                appendOutcomeAndFinishLine(
                         beginAuditLine(at, "request", details.sender()).put("request", details.request()),
-                        new CommandOutcome.NotDone(details.why()));
+                        new CommandOutcome.CommandNotApplied(details.why()));
             case Event.AccessChanged details ->
-                finishAuditLineWithChanges(
+                appendChangesAndFinishLine(
                         beginAuditLine(at, "access", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationReloaded details ->
-                finishAuditLineWithChanges(
+                appendChangesAndFinishLine(
                         beginAuditLine(at, "reload", null), details.added(), details.changed(), details.removed());
             case Event.ConfigurationRefused details ->
-                finishLineWithOutcome(
-                        beginAuditLine(at, "reload", null), new CommandOutcome.NotDone("errors: " + details.errors()));
+                appendOutcomeAndFinishLine(
+                        beginAuditLine(at, "reload", null),
+                        new CommandOutcome.CommandNotApplied("errors: " + details.errors()));
             case Event.MembersChanged details ->
                 beginAuditLine(at, "members", null)
                         .put("added", details.added())
@@ -279,21 +282,21 @@ final class AuditLog implements AutoCloseable {
         return expiry == null ? null : expiry.isPermanent() ? "for ever" : Instant.ofEpochMilli(expiry.epochMillis());
     }
 
-    private static String finishAuditLineWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
-        return finishLineWithOutcome(
+    private static String appendChangesAndFinishLine(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
+        return appendOutcomeAndFinishLine(
                 line.put("added", added).put("changed", changed).put("removed", removed), CommandOutcome.DONE);
     }
 
-    private static String finishLineWithOutcome(JsonWriter line, CommandOutcome outcome) {
+    private static String appendOutcomeAndFinishLine(JsonWriter line, CommandOutcome outcome) {
         return switch (outcome) {
-            case CommandOutcome.Done _ ->
+            case CommandOutcome.CommandApplied _ ->
                 line.put("outcome", "done").closeObject().text();
-            case CommandOutcome.NotDone details ->
+            case CommandOutcome.CommandNotApplied details ->
                 line.put("outcome", "refused")
                         .put("why", details.why())
                         .closeObject()
                         .text();
-            case CommandOutcome.Unknown details ->
+            case CommandOutcome.CommandOutcomeUnknown details ->
                 line.put("outcome", "unknown")
                         .put("why", details.why())
                         .closeObject()

@@ -35,7 +35,7 @@ record AuditSettings(@Nullable Path file, long maxBytes, int keep, boolean requi
 
     /** Returns the audit file and its directory, which must be writable because rotation creates new files there. */
     @Override
-    public List<Path> writtenFiles() {
+    public List<Path> outputFiles() {
         if (file == null) {
             return List.of();
         }

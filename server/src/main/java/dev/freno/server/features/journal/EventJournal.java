@@ -215,7 +215,7 @@ final class EventJournal implements AutoCloseable {
                         .lines()
                         .toList()) {
                     EventEntry entry = EventEntry.parse(line);
-                    if (entry != null && entry.atMillis() >= oldest) {
+                    if (entry != null && entry.timestampMillis() >= oldest) {
                         older.addFirst(entry);
                     }
                 }
@@ -254,13 +254,13 @@ final class EventJournal implements AutoCloseable {
             Set<String> hosts,
             @Nullable EventTopic topic,
             int limit) {
-        EventQuery withHosts(Set<String> names) {
+        EventQuery withHostFilter(Set<String> names) {
             return new EventQuery(fromMillis, toMillis, app, store, names, topic, limit);
         }
 
         private boolean matches(EventEntry entry) {
-            return entry.atMillis() >= fromMillis
-                    && entry.atMillis() < toMillis
+            return entry.timestampMillis() >= fromMillis
+                    && entry.timestampMillis() < toMillis
                     && (topic == null || topic == entry.topic())
                     && (app == null || isSameApp(app, entry.app()))
                     && (store == null || concernsStore(entry, store));
@@ -307,7 +307,7 @@ final class EventJournal implements AutoCloseable {
                 entries = List.copyOf(category.entries);
             }
             entries.stream()
-                    .filter(entry -> entry.atMillis() >= oldest && query.matches(entry))
+                    .filter(entry -> entry.timestampMillis() >= oldest && query.matches(entry))
                     .limit(query.limit() + 1L)
                     .forEach(found::add);
         }

@@ -50,8 +50,8 @@ final class EventRoutes {
         EventJournal.EventQuery query = parseQuery(call);
         List<PeerQueryClient.PeerReply> answers =
                 routes.queryOtherNodes(call, buildUrlForOtherNodes(call, query), member -> true);
-        return routes.runOnReportThread(
-                () -> mergeAndRenderEvents(call, query.withHosts(hostNamesOf(query.store())), answers));
+        return routes.runOnLargeResponseThread(
+                () -> mergeAndRenderEvents(call, query.withHostFilter(hostNamesOf(query.store())), answers));
     }
 
     private EventJournal.EventQuery parseQuery(RouteRequest call) throws RequestRejectedException {
@@ -146,7 +146,7 @@ final class EventRoutes {
         missing.forEach(
                 (node, why) -> ranges.add(MissingTimeRange.of(node, query.fromMillis(), query.toMillis(), why)));
         return HttpAnswer.json(new EventsResponse(
-                found.entries().stream().map(EventEntry::toEventLine).toList(), found.hasMore(), ranges));
+                found.entries().stream().map(EventEntry::toEventJson).toList(), found.hasMore(), ranges));
     }
 
     private static HttpAnswer renderCsv(EventSearchResult found) {

@@ -28,7 +28,7 @@ public record EventSearchResult(List<EventEntry> entries, boolean hasMore) {
 
     /** An event in the merged event list of all freno nodes, with the names of the nodes that reported it. */
     private record MergedEvent(EventEntry entry, Set<String> nodes) {
-        boolean isDuplicatedBy(EventEntry other) {
+        boolean isSameEventFromOtherNode(EventEntry other) {
             return !nodes.contains(other.node())
                     && entry.kind() == other.kind()
                     && entry.topic() == other.topic()
@@ -65,12 +65,12 @@ public record EventSearchResult(List<EventEntry> entries, boolean hasMore) {
         // the events before 10:00 from all nodes, so that the merged list has no hidden holes.
         long completeSinceMillis = answers.stream()
                 .filter(answer -> answer.hasMore && !answer.entries.isEmpty())
-                .mapToLong(answer -> answer.entries.getLast().atMillis())
+                .mapToLong(answer -> answer.entries.getLast().timestampMillis())
                 .max()
                 .orElse(Long.MIN_VALUE);
         List<EventEntry> merged = kept.stream()
                 .map(MergedEvent::entry)
-                .filter(entry -> entry.atMillis() >= completeSinceMillis)
+                .filter(entry -> entry.timestampMillis() >= completeSinceMillis)
                 .sorted(EventEntry.NEWEST_FIRST)
                 .limit(limit)
                 .toList();
@@ -86,10 +86,10 @@ public record EventSearchResult(List<EventEntry> entries, boolean hasMore) {
             return false;
         }
         for (MergedEvent before : kept.reversed()) {
-            if (entry.atMillis() - before.entry.atMillis() > DUPLICATE_WINDOW.toMillis()) {
+            if (entry.timestampMillis() - before.entry.timestampMillis() > DUPLICATE_WINDOW.toMillis()) {
                 return false;
             }
-            if (before.isDuplicatedBy(entry)) {
+            if (before.isSameEventFromOtherNode(entry)) {
                 before.nodes.add(entry.node());
                 return true;
             }

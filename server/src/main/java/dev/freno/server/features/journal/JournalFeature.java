@@ -54,7 +54,7 @@ final class JournalFeature implements NodeFeature {
                 config.historyRetention().isZero() || state == null ? null : state.resolve("events"),
                 Collections.max(List.of(config.historyRetention(), MIN_RETENTION)),
                 moments,
-                node.events()::addRecentEntries);
+                node.events()::addToRecentEvents);
         this.audit = new AuditLog(
                 auditWriter,
                 config.featureSettings(AuditSettings.class),
@@ -75,7 +75,7 @@ final class JournalFeature implements NodeFeature {
 
     @Override
     public boolean needsEventForEveryCommand() {
-        return audit.isRequiredForCommands();
+        return audit.mustLogBeforeExecutingCommand();
     }
 
     @Override
@@ -85,7 +85,7 @@ final class JournalFeature implements NodeFeature {
 
     @Override
     public void addMetrics(MetricWriter metrics) {
-        metrics.add("freno_audit_missing_lines_total", audit.droppedLines());
+        metrics.addSample("freno_audit_missing_lines_total", audit.droppedLines());
     }
 
     @Override

@@ -5,7 +5,7 @@ import dev.freno.core.check.RetryAfter;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.counters.CheckCounters;
-import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
+import dev.freno.server.counters.CheckCounters.CheckCountCallback;
 import dev.freno.server.counters.CheckResultCategory;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.stores.check.WaitingCheckCounts;
@@ -49,7 +49,7 @@ final class RecentCheckStatistics {
     /** An app that sends no check for this many five-second intervals (five minutes) disappears from the web page. */
     private static final int KEPT_STEPS = (int) Duration.ofMinutes(5).dividedBy(STEP);
 
-    private final Consumer<CheckCountConsumer> checks;
+    private final Consumer<CheckCountCallback> checks;
     private final NavigableMap<String, NavigableMap<StoreKey, CheckCounts>> apps = new TreeMap<>();
     private int recordedSteps = 1;
 
@@ -146,7 +146,7 @@ final class RecentCheckStatistics {
      * Records how many checks of each app are held open until writes are allowed, as the query parameter {@code wait}
      * requests. The normal counters include such a check only when it is answered, which may be a minute later.
      */
-    void recordWaitingChecks(Map<StoreKey, List<WaitingCheckCounts.WaitingApp>> waiting) {
+    void recordLongPollingChecks(Map<StoreKey, List<WaitingCheckCounts.WaitingApp>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));
         waiting.forEach((store, all) -> all.stream()
                 .filter(app -> !app.name().isEmpty() && !AppName.isInternal(app.name()))
@@ -177,7 +177,7 @@ final class RecentCheckStatistics {
     }
 
     /** Adds each app's checks per minute on each store to the web page's live data. */
-    void addToSnapshot(WebPageSnapshot snapshot) {
+    void addCheckRatesToWebPage(WebPageSnapshot snapshot) {
         apps.forEach((app, stores) -> {
             Map<StoreKey, long[]> now = new TreeMap<>();
             stores.forEach((store, tally) -> now.put(store, tally.checksPerMinute(recordedSteps)));
@@ -202,7 +202,7 @@ final class RecentCheckStatistics {
                 return json.closeArray().closeObject().text();
             });
         });
-        snapshot.apps.retainJsonFragments(apps::containsKey);
+        snapshot.apps.removeObsoleteJsonFragments(apps::containsKey);
     }
 
     /** Returns, for each store, the apps that a rule refused recently and that have not been allowed since. */
@@ -222,7 +222,7 @@ final class RecentCheckStatistics {
      * @param refusing the stores that refuse writes now; on these, apps that sleep between two checks also count as
      *     waiting
      */
-    Map<StoreKey, List<String>> appsWaitingByStore(Set<StoreKey> refusing) {
+    Map<StoreKey, List<String>> throttledAppsByStore(Set<StoreKey> refusing) {
         Map<StoreKey, NavigableMap<String, Long>> refused = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
             if (tally.recentRefusalCount() > 0 || (tally.refusedSteps < THROTTLED_STEPS && refusing.contains(store))) {

@@ -15,12 +15,12 @@ import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.events.EventText;
-import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.StoreStatus;
-import dev.freno.server.responses.StoreStatus.HostRow;
-import dev.freno.server.responses.StoreStatus.OtherHostRow;
+import dev.freno.server.responses.StoreStatus.HostStatusRow;
+import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.report.StoreReportNote;
@@ -65,7 +65,7 @@ public final class StoreJsonRenderer {
         StoreState state = report.state();
         boolean dormant = report.dormant();
         CheckVerdict.MetricsVerdict verdict = report.withLastKnownValues(now).verdict(now);
-        CheckVerdict.RequiredStoreVerdict blocker = verdict.blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = verdict.blockingRequiredStore();
         MetricCheckResult decisive = VerdictFormatter.mostRelevantMetricResult(verdict);
         // Look up the metric that decides the store's checks by name rather than by object identity. A result such as
         // "the primary is read-only" may not be in the list of per-metric results.
@@ -75,7 +75,7 @@ public final class StoreJsonRenderer {
                 .indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
         String name = state.spec().key().toString();
-        Double value = decisive.reason().hasValue() ? Double.valueOf(decisive.value()) : null;
+        Double value = decisive.reason().hasMeasuredValue() ? Double.valueOf(decisive.value()) : null;
         boolean isRefusedElsewhere = blocker == null && verdict.reason() == CheckReason.SHARE_DOMAIN;
         String worst = decisive.host() == null || blocker != null || isRefusedElsewhere
                 ? null
@@ -94,13 +94,13 @@ public final class StoreJsonRenderer {
         KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
         String hint = cause == null
                 ? findWarning(report, now)
-                : RefusalAdvice.of(cause).remedyAsPlainText().replaceFirst("\\.$", "");
-        Long since = history.refusingSinceMillis(report.refusal(), now);
-        List<HostRow> hosts = report.hosts(metric, now).stream()
+                : RefusalCauseAndRemedy.of(cause).remedyAsPlainText().replaceFirst("\\.$", "");
+        Long since = history.writesRefusedSinceMillis(report.refusal(), now);
+        List<HostStatusRow> hosts = report.hosts(metric, now).stream()
                 .map(host ->
                         toHostDisplayRow(host, metric, dormant, report.failureStartNanos(metric, host.host()), now))
                 .toList();
-        Map<MetricSpec, List<HostRow>> others = new LinkedHashMap<>();
+        Map<MetricSpec, List<HostStatusRow>> others = new LinkedHashMap<>();
         // The web page shows one value for each replica. Use the store's first metric that is measured on replicas,
         // such as lag, even if a metric of the primary comes earlier in the configuration.
         MetricSpec first = state.spec().metrics().stream()
@@ -155,9 +155,9 @@ public final class StoreJsonRenderer {
                 host.exclusion()))));
 
         snapshot.stores.putJsonFragment(name, changeKey, () -> {
-            List<OtherHostRow> otherHosts = new ArrayList<>();
-            others.forEach((other, rows) ->
-                    rows.forEach(row -> otherHosts.add(new OtherHostRow(row, other.threshold(), other.unit()))));
+            List<SecondaryMetricHostRow> otherHosts = new ArrayList<>();
+            others.forEach((other, rows) -> rows.forEach(
+                    row -> otherHosts.add(new SecondaryMetricHostRow(row, other.threshold(), other.unit()))));
             StoreStatus status = new StoreStatus(
                     name,
                     shortName,
@@ -171,12 +171,12 @@ public final class StoreJsonRenderer {
                     since,
                     worst,
                     value,
-                    value == null ? null : decisive.roundedLoad(),
+                    value == null ? null : decisive.roundedLoadRatio(),
                     failure,
                     hint,
                     waiting,
                     blockedByRule,
-                    history.toRecentLoads(),
+                    history.toLoadChartData(),
                     hosts,
                     others.isEmpty() ? null : otherHosts);
             JsonWriter json = JsonWriter.startObject();
@@ -200,7 +200,7 @@ public final class StoreJsonRenderer {
         snapshot.stores.putJsonFragment(store.toString(), changeKey, () -> {
             String why = "freno cannot show it because of a bug: see the log of this node";
             JsonWriter json = JsonWriter.startObject();
-            StoreStatus.writePlaceholder(
+            StoreStatus.writePlaceholderJson(
                     json,
                     store.toString(),
                     shortName,
@@ -208,7 +208,7 @@ public final class StoreJsonRenderer {
                     since == null ? "" : why,
                     since,
                     why,
-                    history.toRecentLoads());
+                    history.toLoadChartData());
             return json.closeObject().text();
         });
     }
@@ -225,7 +225,7 @@ public final class StoreJsonRenderer {
         return Math.round(20 * (load <= 1 ? load : 1 + Math.log(load)));
     }
 
-    private static HostRow toHostDisplayRow(
+    private static HostStatusRow toHostDisplayRow(
             HostReading host, MetricSpec metric, boolean dormant, @Nullable Long failingSinceNanos, Moment now) {
         String name = host.host().toString();
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
@@ -235,7 +235,7 @@ public final class StoreJsonRenderer {
                 long age = Math.max(0, now.nanos() - value.atNanos());
                 String failure =
                         age > metric.freshnessNanos() && !dormant ? describeFailure(ProbeFailureKind.STALE) : null;
-                yield new HostRow(
+                yield new HostStatusRow(
                         name,
                         value.value(),
                         age / NANOS_PER_MILLI,
@@ -246,9 +246,10 @@ public final class StoreJsonRenderer {
             case MetricReading.Failure failure -> {
                 long since = failingSinceNanos == null ? failure.atNanos() : failingSinceNanos;
                 long age = (now.nanos() - since) / NANOS_PER_MILLI;
-                yield new HostRow(name, null, Math.max(0, age), describeFailure(failure.kind()), failure.detail(), why);
+                yield new HostStatusRow(
+                        name, null, Math.max(0, age), describeFailure(failure.kind()), failure.detail(), why);
             }
-            case null -> new HostRow(name, null, null, null, null, why);
+            case null -> new HostStatusRow(name, null, null, null, null, why);
         };
     }
 

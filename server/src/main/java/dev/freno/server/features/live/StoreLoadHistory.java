@@ -2,7 +2,7 @@ package dev.freno.server.features.live;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.responses.StoreStatus.LoadHistory;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class StoreLoadHistory {
     private long step;
     private int completedSteps;
     private float worst = Float.NEGATIVE_INFINITY;
-    private long refusesSinceNanos = RefusalPeriod.NEVER;
+    private long refusesSinceNanos = WriteRefusalPeriod.NEVER;
     private long refusesSinceMillis;
 
     StoreLoadHistory(long nowMillis) {
@@ -60,13 +60,13 @@ final class StoreLoadHistory {
      * Returns the wall-clock time since which the store has refused writes, or null if it allows writes. The result
      * stays constant during one refusal, even if the clock is adjusted.
      */
-    @Nullable Long refusingSinceMillis(RefusalPeriod refusal, Moment now) {
+    @Nullable Long writesRefusedSinceMillis(WriteRefusalPeriod refusal, Moment now) {
         long since = refusal.sinceNanos();
-        if (since != refusesSinceNanos && since != RefusalPeriod.NEVER) {
+        if (since != refusesSinceNanos && since != WriteRefusalPeriod.NEVER) {
             refusesSinceMillis = now.epochMillis() - (now.nanos() - since) / NANOS_PER_MILLI;
         }
         refusesSinceNanos = since;
-        return since == RefusalPeriod.NEVER ? null : refusesSinceMillis;
+        return since == WriteRefusalPeriod.NEVER ? null : refusesSinceMillis;
     }
 
     /** Returns the index of the chart's current five-second interval, counted from the Unix epoch. */
@@ -79,7 +79,7 @@ final class StoreLoadHistory {
         return completedSteps == 0 ? Double.NaN : roundToTwoDecimals(loads[STEPS - 1]);
     }
 
-    LoadHistory toRecentLoads() {
+    LoadHistory toLoadChartData() {
         List<@Nullable Double> completed = new ArrayList<>(completedSteps);
         for (int i = STEPS - completedSteps; i < STEPS; i++) {
             completed.add(Float.isNaN(loads[i]) ? null : roundToTwoDecimals(loads[i]));

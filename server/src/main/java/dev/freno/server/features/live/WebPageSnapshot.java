@@ -3,7 +3,7 @@ package dev.freno.server.features.live;
 import dev.freno.server.events.EventBus;
 import dev.freno.server.events.EventEntry;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.LiveStatusUpdate;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ final class WebPageSnapshot {
          * Removes the items of the web page, such as stores or apps, whose names fail the predicate. Each leaves a
          * marker that notifies browsers of the removal, and that is kept for {@link #REMEMBERED_VERSIONS} versions.
          */
-        void retainJsonFragments(Predicate<String> exists) {
+        void removeObsoleteJsonFragments(Predicate<String> exists) {
             byName.values()
                     .removeIf(fragment ->
                             fragment.json.isEmpty() && fragment.changedInVersion <= version - REMEMBERED_VERSIONS);
@@ -152,17 +152,17 @@ final class WebPageSnapshot {
 
     private SnapshotUpdate buildSnapshotUpdate(long clientVersion) {
         boolean isFull = clientVersion == NO_VERSION;
-        JsonWriter json = JsonWriter.startObject().put(LiveUpdate.NOW, atMillis);
+        JsonWriter json = JsonWriter.startObject().put(LiveStatusUpdate.NOW, atMillis);
         fields.fragmentsChangedAfter(clientVersion, false).forEach(fragment -> json.addRaw(fragment.json));
-        writeJsonArray(json, LiveUpdate.STORES, stores.fragmentsChangedAfter(clientVersion, false), isFull);
+        writeJsonArray(json, LiveStatusUpdate.STORES, stores.fragmentsChangedAfter(clientVersion, false), isFull);
         writeJsonArray(json, "Apps", apps.fragmentsChangedAfter(clientVersion, false), isFull);
-        writeJsonArray(json, LiveUpdate.EVENTS, events.fragmentsChangedAfter(clientVersion, false), isFull);
+        writeJsonArray(json, LiveStatusUpdate.EVENTS, events.fragmentsChangedAfter(clientVersion, false), isFull);
         List<JsonFragment> goneStores = stores.fragmentsChangedAfter(clientVersion, true);
         List<JsonFragment> goneApps = apps.fragmentsChangedAfter(clientVersion, true);
         if (!isFull && !(goneStores.isEmpty() && goneApps.isEmpty())) {
-            json.openObject(LiveUpdate.REMOVED)
+            json.openObject(LiveStatusUpdate.REMOVED)
                     .put(
-                            LiveUpdate.STORES,
+                            LiveStatusUpdate.STORES,
                             goneStores.stream().map(JsonFragment::name).toList())
                     .put("Apps", goneApps.stream().map(JsonFragment::name).toList())
                     .closeObject();

@@ -19,11 +19,11 @@ import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ActiveRuleEntry;
 import dev.freno.server.responses.ConfigReloadStatus;
-import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.RefusalPeriod;
 import dev.freno.server.stores.check.WaitingCheckCounts;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -115,7 +115,7 @@ final class WebPageSnapshotBuilder {
         return snapshot;
     }
 
-    String leaderRequestPath() {
+    String pathForFetchingLeaderSnapshot() {
         return leaderIds.size() == LEADER_IDS ? "/now?after=" + leaderIds.peek() : "/now";
     }
 
@@ -135,11 +135,11 @@ final class WebPageSnapshotBuilder {
         Set<StoreKey> served = new HashSet<>();
         for (LiveStore store : node.stores().allStores()) {
             served.add(store.key());
-            StoreLoadHistory history = loadHistoryOf(store.key(), now);
-            if (!runCatchingStoreErrors(store.key(), () -> {
+            StoreLoadHistory history = getOrCreateLoadHistory(store.key(), now);
+            if (!runAndLogStoreErrors(store.key(), () -> {
                 CheckVerdict.MetricsVerdict verdict = node.stores().evaluateStore(store, now);
-                boolean hasValue = verdict.decisive().reason().hasValue();
-                float load = hasValue ? (float) verdict.decisive().roundedLoad() : Float.NaN;
+                boolean hasValue = verdict.decisive().reason().hasMeasuredValue();
+                float load = hasValue ? (float) verdict.decisive().roundedLoadRatio() : Float.NaN;
                 history.recordLoad(now.epochMillis(), load);
             })) {
                 history.recordLoad(now.epochMillis(), Float.NaN);
@@ -156,7 +156,7 @@ final class WebPageSnapshotBuilder {
      * Runs an action for one store, so that a bug that affects only this store does not hide the other stores. If the
      * action throws, logs the exception once and returns false.
      */
-    private boolean runCatchingStoreErrors(StoreKey store, Runnable action) {
+    private boolean runAndLogStoreErrors(StoreKey store, Runnable action) {
         try {
             action.run();
             return true;
@@ -168,7 +168,7 @@ final class WebPageSnapshotBuilder {
         }
     }
 
-    private StoreLoadHistory loadHistoryOf(StoreKey store, Moment now) {
+    private StoreLoadHistory getOrCreateLoadHistory(StoreKey store, Moment now) {
         return loads.computeIfAbsent(store, key -> new StoreLoadHistory(now.epochMillis()));
     }
 
@@ -207,7 +207,7 @@ final class WebPageSnapshotBuilder {
             addLocalState(List.of(), refuses || node.group().isLeader());
         } else {
             addNodeAndLeaderStatus(reportedLeader, reportedLeaderSince, null);
-            events.recentEntries().stream()
+            events.recentEvents().stream()
                     .filter(entry -> LOCAL_TOPICS.contains(entry.topic()))
                     .forEach(snapshot::addEvent);
         }
@@ -226,19 +226,19 @@ final class WebPageSnapshotBuilder {
         // If both an Alertmanager alert and an operator throttle the same app, the web page shows only the stricter
         // rule. Send the operator's hidden rule to the browser as well, because the page's undo function must be able
         // to restore that rule.
-        List<Throttle> shown = List.copyOf(AppRule.highestPrecedencePerName(rules.throttles()));
-        addRules(LiveUpdate.THROTTLES, shown);
+        List<Throttle> shown = List.copyOf(AppRule.keepTopRulePerDisplayName(rules.throttles()));
+        addRules(LiveStatusUpdate.THROTTLES, shown);
         Set<String> ofAlerts = shown.stream()
                 .filter(rule -> rule.alert() != null)
-                .map(Throttle::name)
+                .map(Throttle::displayName)
                 .collect(Collectors.toSet());
         addRules(
                 "Hidden",
                 rules.throttles().stream()
-                        .filter(rule -> rule.alert() == null && ofAlerts.contains(rule.name()))
+                        .filter(rule -> rule.alert() == null && ofAlerts.contains(rule.displayName()))
                         .toList());
-        addRules(LiveUpdate.SKIPPED_HOSTS, rules.skippedHosts());
-        addRules(LiveUpdate.EXEMPTIONS, rules.exemptions());
+        addRules(LiveStatusUpdate.SKIPPED_HOSTS, rules.skippedHosts());
+        addRules(LiveStatusUpdate.EXEMPTIONS, rules.exemptions());
     }
 
     /**
@@ -250,8 +250,8 @@ final class WebPageSnapshotBuilder {
         addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
         addGroupMembers(others);
         addStores();
-        checks.addToSnapshot(snapshot);
-        events.recentEntries().forEach(snapshot::addEvent);
+        checks.addCheckRatesToWebPage(snapshot);
+        events.recentEvents().forEach(snapshot::addEvent);
     }
 
     /**
@@ -266,8 +266,10 @@ final class WebPageSnapshotBuilder {
                 since,
                 leaderlessSince,
                 node.config()
-                        .openAccessWarning(
-                                node.access().identities().anonymousCaller().level()),
+                        .anonymousAccessWarning(node.access()
+                                .configuredLogins()
+                                .anonymousCaller()
+                                .level()),
                 node.group().status().forced(),
                 node.warnings().get(),
                 ConfigReloadStatus.of(node.configuration().get())));
@@ -317,20 +319,21 @@ final class WebPageSnapshotBuilder {
         for (LiveStore store : all) {
             StoreKey key = store.key();
             storeCountByName.merge(key.name(), 1, Integer::sum);
-            if (node.stores().refusalPeriod(store).sinceNanos() != RefusalPeriod.NEVER) {
+            if (node.stores().writeRefusalPeriod(store).sinceNanos() != WriteRefusalPeriod.NEVER) {
                 waitingChecks.put(key, node.checker().waitingCheckCounts().waitingApps(key));
             }
         }
-        checks.recordWaitingChecks(waitingChecks);
-        Map<StoreKey, List<String>> waiting = checks.appsWaitingByStore(waitingChecks.keySet());
+        checks.recordLongPollingChecks(waitingChecks);
+        Map<StoreKey, List<String>> waiting = checks.throttledAppsByStore(waitingChecks.keySet());
         Map<StoreKey, Set<String>> denied = checks.appsDeniedByRule();
         Set<String> throttled = throttledApps();
         Set<String> names = new HashSet<>();
         for (LiveStore live : all) {
             StoreKey store = live.key();
             String shortName = storeCountByName.getOrDefault(store.name(), 1) == 1 ? store.name() : store.toString();
-            StoreLoadHistory history = loadHistoryOf(store, node.moments().now());
-            if (!runCatchingStoreErrors(store, () -> {
+            StoreLoadHistory history =
+                    getOrCreateLoadHistory(store, node.moments().now());
+            if (!runAndLogStoreErrors(store, () -> {
                 StoreReport report = node.reports().apply(store);
                 if (report != null) {
                     names.add(store.toString());
@@ -349,12 +352,12 @@ final class WebPageSnapshotBuilder {
                 }
             })) {
                 names.add(store.toString());
-                Long since = history.refusingSinceMillis(
-                        node.stores().refusalPeriod(live), node.moments().now());
+                Long since = history.writesRefusedSinceMillis(
+                        node.stores().writeRefusalPeriod(live), node.moments().now());
                 StoreJsonRenderer.renderErrorPlaceholder(snapshot, store, shortName, history, since);
             }
         }
-        snapshot.stores.retainJsonFragments(names::contains);
+        snapshot.stores.removeObsoleteJsonFragments(names::contains);
     }
 
     /**
@@ -395,11 +398,11 @@ final class WebPageSnapshotBuilder {
                         .putRecords(
                                 name,
                                 rules.stream()
-                                        .map(WebPageSnapshotBuilder::toLiveRule)
+                                        .map(WebPageSnapshotBuilder::toActiveRuleEntry)
                                         .toList()));
     }
 
-    private static ActiveRuleEntry toLiveRule(Rule rule) {
+    private static ActiveRuleEntry toActiveRuleEntry(Rule rule) {
         return new ActiveRuleEntry(
                 rule instanceof SkippedHost,
                 switch (rule) {
@@ -438,9 +441,9 @@ final class WebPageSnapshotBuilder {
             JsonWriter nodes = JsonWriter.startObject().put("Nodes", response.getList("Nodes"));
             snapshot.putJsonFragment("Nodes", nodes.text(), () -> nodes);
         }
-        copyItemsFromLeader(response, LiveUpdate.STORES, snapshot.stores);
-        copyItemsFromLeader(response, "Apps", snapshot.apps);
-        for (JsonFields event : response.getObjects(LiveUpdate.EVENTS)) {
+        copyItemsFromLeaderResponse(response, LiveStatusUpdate.STORES, snapshot.stores);
+        copyItemsFromLeaderResponse(response, "Apps", snapshot.apps);
+        for (JsonFields event : response.getObjects(LiveStatusUpdate.EVENTS)) {
             EventEntry entry = EventEntry.of(event);
             // Skip events that this version of freno cannot parse.
             if (entry != null) {
@@ -456,7 +459,8 @@ final class WebPageSnapshotBuilder {
         }
     }
 
-    private static void copyItemsFromLeader(JsonFields response, String list, WebPageSnapshot.JsonFragmentSet parts) {
+    private static void copyItemsFromLeaderResponse(
+            JsonFields response, String list, WebPageSnapshot.JsonFragmentSet parts) {
         Set<String> names = new HashSet<>();
         for (JsonFields item : response.getObjects(list)) {
             String name = item.getString("Name");
@@ -464,7 +468,7 @@ final class WebPageSnapshotBuilder {
             parts.putJsonFragment(
                     name, item, () -> JsonWriter.serialize(item).toString().strip());
         }
-        List<String> gone = response.getObject(LiveUpdate.REMOVED).getStrings(list);
-        parts.retainJsonFragments(response.hasField("After") ? name -> !gone.contains(name) : names::contains);
+        List<String> gone = response.getObject(LiveStatusUpdate.REMOVED).getStrings(list);
+        parts.removeObsoleteJsonFragments(response.hasField("After") ? name -> !gone.contains(name) : names::contains);
     }
 }

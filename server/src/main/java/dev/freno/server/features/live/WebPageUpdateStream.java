@@ -15,7 +15,7 @@ import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.ResponseMemoryBudget;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.LiveStatusUpdate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -100,7 +100,7 @@ final class WebPageUpdateStream {
         private final RequestContext request;
         private final HttpServerResponse response;
         private final Context loop;
-        private final ConfiguredLogins identitiesAtLogin = node.access().identities();
+        private final ConfiguredLogins identitiesAtLogin = node.access().configuredLogins();
         private final Promise<Void> ended = Promise.promise();
 
         /**
@@ -129,7 +129,7 @@ final class WebPageUpdateStream {
         }
 
         private void sendUpdate() {
-            if (node.access().identities() != identitiesAtLogin) {
+            if (node.access().configuredLogins() != identitiesAtLogin) {
                 // freno's access configuration has changed since this client opened its event stream. End the stream,
                 // so that the client reconnects and authenticates again.
                 endStream();
@@ -200,7 +200,7 @@ final class WebPageUpdateStream {
         this.vertx = node.vertx();
         this.node = node.parts();
         this.otherNodes = node.http().peerQueryClient();
-        this.unsent = node.http().responseBudget();
+        this.unsent = node.http().responseMemoryBudget();
         this.view = new WebPageSnapshotBuilder(node.parts(), node.events());
         this.thread = vertx.createSharedWorkerExecutor("freno-live", 1);
         this.samplingTimer = vertx.setPeriodic(
@@ -263,7 +263,7 @@ final class WebPageUpdateStream {
      */
     private static String callerIdentityJson(Caller caller) {
         JsonWriter you = JsonWriter.startObject()
-                .openObject(LiveUpdate.CALLER)
+                .openObject(LiveStatusUpdate.CALLER)
                 .put("Name", caller.name())
                 .put("May", caller.level().text());
         return "," + you.closeObject().text().substring(1);
@@ -314,7 +314,7 @@ final class WebPageUpdateStream {
                                 && node.moments().now().nanos() - previous.result() < MAX_SNAPSHOT_AGE_NANOS))) {
             return previous;
         }
-        RequestContext caller = pickRequestWithGroupWideLogin(requester);
+        RequestContext caller = pickRequestWithLoginValidOnAllNodes(requester);
         Future<Long> next;
         if (node.group().isLeader()) {
             next = refreshOnWorkerThread(() -> view.refreshFromLocalState(List.of()));
@@ -325,7 +325,7 @@ final class WebPageUpdateStream {
                     .queryNodes(caller, "/consensus/status", member -> true)
                     .compose(answers -> refreshOnWorkerThread(() -> view.refreshFromLocalState(answers)));
         } else {
-            next = thread.executeBlocking(view::leaderRequestPath)
+            next = thread.executeBlocking(view::pathForFetchingLeaderSnapshot)
                     .compose(path -> otherNodes.queryNodes(caller, path, MemberStatus::isLeader))
                     .compose(answers -> refreshOnWorkerThread(() -> view.refreshFromLeader(answers)));
         }
@@ -338,7 +338,7 @@ final class WebPageUpdateStream {
      * client that logged in with this node's local token, which other nodes would reject. Any client will do, because
      * all clients see the same data.
      */
-    private RequestContext pickRequestWithGroupWideLogin(RequestContext requester) {
+    private RequestContext pickRequestWithLoginValidOnAllNodes(RequestContext requester) {
         return Stream.concat(Stream.of(requester), viewers.stream().map(viewer -> viewer.request))
                 .filter(request -> request.caller().source() != Caller.AuthenticationSource.LOCAL_TOKEN)
                 .findFirst()

@@ -67,7 +67,7 @@ final class MemcachePublisher implements NodeFeature {
 
     @Override
     public void addRoutes(RouteTable routes) {
-        routes.addEventLoopRoute(
+        routes.addNonBlockingRoute(
                 "/config/memcache",
                 AccessLevel.OBSERVE,
                 call -> HttpAnswer.json(JsonWriter.startObject()

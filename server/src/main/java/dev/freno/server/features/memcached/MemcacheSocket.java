@@ -38,7 +38,7 @@ class MemcacheSocket implements AutoCloseable {
     /**
      * A memcached set or delete command for one key.
      *
-     * @param value the new value, which expires within {@link MemcacheStoreValue#LIFETIME}; null deletes the entry
+     * @param value the new value, which expires within {@link MemcacheMetricValue#LIFETIME}; null deletes the entry
      */
     record MemcacheCommand(String key, @Nullable String value) {}
 
@@ -101,7 +101,7 @@ class MemcacheSocket implements AutoCloseable {
         String value = write.value();
         return value == null
                 ? "delete " + write.key() + noReply + "\r\n"
-                : "set " + write.key() + " 0 " + MemcacheStoreValue.LIFETIME.toSeconds() + " " + value.length()
+                : "set " + write.key() + " 0 " + MemcacheMetricValue.LIFETIME.toSeconds() + " " + value.length()
                         + noReply + "\r\n" + value + "\r\n";
     }
 

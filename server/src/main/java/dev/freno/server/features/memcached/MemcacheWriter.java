@@ -115,9 +115,9 @@ final class MemcacheWriter {
          * Returns the memcached command (set or delete) that brings this store's entry up to date, or null if none is
          * needed.
          */
-        private @Nullable MemcacheCommand pendingCommand(Moment now) {
+        private @Nullable MemcacheCommand nextSetOrDeleteCommand(Moment now) {
             LiveStore live = stores.findStore(store);
-            MemcacheStoreValue found = live == null ? null : MemcacheStoreValue.of(live, stores, checker, now);
+            MemcacheMetricValue found = live == null ? null : MemcacheMetricValue.of(live, stores, checker, now);
             if (found != null && !found.isAlmostStale()) {
                 if (found.value() != value) {
                     value = found.value();
@@ -126,7 +126,7 @@ final class MemcacheWriter {
                             .toPlainString();
                 }
                 mayExistUntilNanos = now.nanos() + STALE_WRITE_WINDOW.toNanos();
-                return new MemcacheCommand(key, now.epochMillisOf(found.atNanos()) + ":" + formattedValue);
+                return new MemcacheCommand(key, now.monotonicToEpochMillis(found.atNanos()) + ":" + formattedValue);
             }
             // If the published value is unchanged but about to become stale, neither rewrite nor delete the memcached
             // entry: the entry expires by itself before the value is stale.
@@ -145,7 +145,7 @@ final class MemcacheWriter {
 
         private boolean isPublished(Moment now) {
             long writtenNanos = mayExistUntilNanos - STALE_WRITE_WINDOW.toNanos();
-            return !Double.isNaN(value) && now.nanos() - writtenNanos < MemcacheStoreValue.LIFETIME.toNanos();
+            return !Double.isNaN(value) && now.nanos() - writtenNanos < MemcacheMetricValue.LIFETIME.toNanos();
         }
     }
 
@@ -229,11 +229,11 @@ final class MemcacheWriter {
             return;
         }
         for (MetricSpec metric : store.state().spec().metrics()) {
-            if (!metric.watchOnly() && metric.freshnessNanos() <= MemcacheStoreValue.LIFETIME.toNanos()) {
+            if (!metric.watchOnly() && metric.freshnessNanos() <= MemcacheMetricValue.LIFETIME.toNanos()) {
                 LOG.warn(
                         "{}: not published, memcached keeps a value for up to {} ms and metric {} is stale after {} ms",
                         store.key(),
-                        MemcacheStoreValue.LIFETIME.toMillis(),
+                        MemcacheMetricValue.LIFETIME.toMillis(),
                         metric.name(),
                         metric.freshnessNanos() / 1_000_000);
             }
@@ -314,7 +314,7 @@ final class MemcacheWriter {
             boolean deletes = deletesAll || !isLeader.getAsBoolean();
             List<MemcacheCommand> batch = new ArrayList<>();
             for (PublishedStoreEntry entry : all.subList(from, Math.min(from + MAX_BATCH, all.size()))) {
-                MemcacheCommand write = deletes ? entry.deleteCommand() : entry.pendingCommand(now);
+                MemcacheCommand write = deletes ? entry.deleteCommand() : entry.nextSetOrDeleteCommand(now);
                 if (write != null) {
                     batch.add(write);
                 }
@@ -369,11 +369,11 @@ final class MemcacheWriter {
     /** Writes the metrics of this memcached server, unless no key maps to it. May be called on any thread. */
     void addMetricsTo(MetricWriter metrics) {
         if (isUsed) {
-            metrics.add("freno_memcache_connected", isConnected ? 1 : 0, name);
-            metrics.add("freno_memcache_entries", publishedEntries, name);
-            metrics.add("freno_memcache_sets_total", sets.sum(), name);
-            metrics.add("freno_memcache_deletes_total", deletes.sum(), name);
-            metrics.add("freno_memcache_failures_total", failures.sum(), name);
+            metrics.addSample("freno_memcache_connected", isConnected ? 1 : 0, name);
+            metrics.addSample("freno_memcache_entries", publishedEntries, name);
+            metrics.addSample("freno_memcache_sets_total", sets.sum(), name);
+            metrics.addSample("freno_memcache_deletes_total", deletes.sum(), name);
+            metrics.addSample("freno_memcache_failures_total", failures.sum(), name);
         }
     }
 }

@@ -6,7 +6,7 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
 import dev.freno.server.features.NodeFeature;
-import dev.freno.server.stores.check.DormancySettings;
+import dev.freno.server.stores.check.IdleStoreSettings;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ public final class MemcachedFeatureFactory implements FeatureFactory {
     public NodeFeature createFeature(FeatureContext node) {
         NodeConfig config = node.parts().config();
         MemcacheSettings settings = config.featureSettings(MemcacheSettings.class);
-        if (!settings.servers().isEmpty() && config.stores().stream().anyMatch(DormancySettings::canBecomeDormant)) {
+        if (!settings.servers().isEmpty() && config.stores().stream().anyMatch(IdleStoreSettings::canBecomeDormant)) {
             LOG.warn("DormantProbeMillis: reading from memcached does not wake a dormant store, so"
                     + " clients find no fresh value there unless another client checks the store");
         }

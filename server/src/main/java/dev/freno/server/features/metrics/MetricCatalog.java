@@ -1,7 +1,7 @@
 package dev.freno.server.features.metrics;
 
 import dev.freno.server.counters.CheckCounters;
-import dev.freno.server.counters.HostCheckMeters;
+import dev.freno.server.counters.HostHealthCheckMeters;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -92,7 +92,7 @@ final class MetricCatalog {
                     CheckCounters.MAX_APPS,
                     CheckCounters.MAX_PAIRS,
                     StoreMetricsCollector.MAX_HOSTS,
-                    HostCheckMeters.MAX_STATUSES,
+                    HostHealthCheckMeters.MAX_STATUSES,
                     MetricsExporter.MAX_RULES);
 
     private final List<MetricDefinition> metrics;

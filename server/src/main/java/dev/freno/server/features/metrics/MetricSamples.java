@@ -37,7 +37,7 @@ final class MetricSamples implements MetricWriter {
     private record LabeledValue(Labels labels, double value) {}
 
     @Override
-    public void add(String name, Number value, String... labels) {
+    public void addSample(String name, Number value, String... labels) {
         MetricDefinition metric = catalog.definitionOf(name);
         samples.computeIfAbsent(metric, first -> new ArrayList<>())
                 .add(new LabeledValue(Labels.of(metric.labels().toArray(String[]::new), labels), value.doubleValue()));

@@ -9,9 +9,9 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.BuildProperties;
-import dev.freno.server.counters.HealthMonitor;
 import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.counters.NodeCounters;
+import dev.freno.server.counters.StoreHealthMonitor;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.NodeFeature;
 import dev.freno.server.group.GroupStatus;
@@ -78,13 +78,13 @@ final class MetricsExporter implements NodeFeature {
 
     @Override
     public void addRoutes(RouteTable routes) {
-        routes.addReportRoute(
+        routes.addLargeResponseRoute(
                 "/metrics",
                 OBSERVE,
                 call -> HttpAnswer.text(HttpResponseStatus.OK.code(), PROMETHEUS_TEXT, renderPrometheusText()));
-        routes.addReportRoute(
+        routes.addLargeResponseRoute(
                 "/debug/vars", OBSERVE, call -> HttpAnswer.json(JsonWriter.serialize(collectDebugVars())));
-        routes.addReportRoute(
+        routes.addLargeResponseRoute(
                 "/debug/metrics", OBSERVE, call -> HttpAnswer.json(JsonWriter.serialize(collectDebugVars())));
     }
 
@@ -106,7 +106,7 @@ final class MetricsExporter implements NodeFeature {
         probes.addToDebugVars(vars, uptime);
         node.group().rules().withoutExpiredRules(now.epochMillis()).throttles().stream()
                 .limit(MAX_RULES)
-                .forEach(throttle -> vars.put("throttled_states." + throttle.name(), 1));
+                .forEach(throttle -> vars.put("throttled_states." + throttle.displayName(), 1));
         vars.put("recent-apps", counters.recentApps().size());
         vars.put(DebugVarsResponse.PROCESS_ID, ProcessHandle.current().pid());
         vars.put("process.uptime-seconds", uptime);
@@ -121,17 +121,20 @@ final class MetricsExporter implements NodeFeature {
     private MetricSamples collectSamples(Moment now) {
         MetricSamples samples = new MetricSamples(catalog);
         counters.writeMetrics(samples);
-        samples.add("freno_checks_waiting", node.checker().waitingCheckCounts().count());
+        samples.addSample(
+                "freno_checks_waiting", node.checker().waitingCheckCounts().count());
         featureMetrics.accept(samples);
         counters.healthMonitor()
                 .lastHealthyTimes()
-                .forEach((store, last) -> samples.add(
-                        "freno_store_seconds_since_healthy", HealthMonitor.secondsSince(last, now), store.toString()));
+                .forEach((store, last) -> samples.addSample(
+                        "freno_store_seconds_since_healthy",
+                        StoreHealthMonitor.secondsSinceLastHealthy(last, now),
+                        store.toString()));
         StoreMetricsCollector.addMetricsOfAllStores(samples, node.stores(), node.reports(), hasHostSeries, now);
         addLeadershipMetrics(samples);
         addRuleMetrics(samples, node.group().rules().withoutExpiredRules(now.epochMillis()));
         Properties build = BuildProperties.read();
-        samples.add(
+        samples.addSample(
                 "freno_build_info",
                 1,
                 build.getProperty("git.build.version", "unknown"),
@@ -141,10 +144,10 @@ final class MetricsExporter implements NodeFeature {
 
     private void addLeadershipMetrics(MetricWriter metrics) {
         GroupStatus status = node.group().status();
-        metrics.add("freno_group_leading", node.group().isLeader() ? 1 : 0);
-        metrics.add("freno_group_healthy", status.healthy() ? 1 : 0);
-        metrics.add("freno_group_forced", status.forced() ? 1 : 0);
-        metrics.add(
+        metrics.addSample("freno_group_leading", node.group().isLeader() ? 1 : 0);
+        metrics.addSample("freno_group_healthy", status.healthy() ? 1 : 0);
+        metrics.addSample("freno_group_forced", status.forced() ? 1 : 0);
+        metrics.addSample(
                 "freno_group_clock_difference_seconds",
                 node.group().members().stream()
                         .map(member -> member.peerInfo().clockAhead())
@@ -157,22 +160,24 @@ final class MetricsExporter implements NodeFeature {
     private static void addRuleMetrics(MetricWriter metrics, Rules rules) {
         List<Throttle> throttles = rules.throttles();
         List<Exemption> exemptions = rules.exemptions();
-        metrics.add("freno_throttles", throttles.size());
-        metrics.add("freno_exemptions", exemptions.size());
-        metrics.add("freno_skipped_hosts", rules.skippedHosts().size());
+        metrics.addSample("freno_throttles", throttles.size());
+        metrics.addSample("freno_exemptions", exemptions.size());
+        metrics.addSample("freno_skipped_hosts", rules.skippedHosts().size());
         for (Throttle rule :
-                AppRule.highestPrecedencePerName(throttles.subList(0, Math.min(MAX_RULES, throttles.size())))) {
+                AppRule.keepTopRulePerDisplayName(throttles.subList(0, Math.min(MAX_RULES, throttles.size())))) {
             long setMillis = rule.origin().atMillis();
-            metrics.add("freno_throttle_ratio", rule.ratio(), rule.app(), storeLabel(rule));
-            metrics.add(
+            metrics.addSample("freno_throttle_ratio", rule.ratio(), rule.app(), storeLabel(rule));
+            metrics.addSample(
                     "freno_throttle_set_timestamp_seconds",
                     setMillis / MILLIS_PER_SECOND,
                     rule.app(),
                     storeLabel(rule));
-            metrics.add("freno_throttle_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
+            metrics.addSample(
+                    "freno_throttle_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
         }
         for (Exemption rule : exemptions.subList(0, Math.min(MAX_RULES, exemptions.size()))) {
-            metrics.add("freno_exemption_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
+            metrics.addSample(
+                    "freno_exemption_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
         }
     }
 

@@ -35,7 +35,7 @@ final class ProbeLatency {
 
     /** Probes per second as exponential moving averages over one, five and fifteen minutes, like Unix load averages. */
     private record ProbeRates(double one, double five, double fifteen) {
-        ProbeRates update(double latest) {
+        ProbeRates updateMovingAverages(double latest) {
             return new ProbeRates(
                     exponentialMovingAverage(one, latest, 1),
                     exponentialMovingAverage(five, latest, 5),
@@ -69,7 +69,7 @@ final class ProbeLatency {
         double latest = (count - lastCount) / (double) TICK.toSeconds();
         lastCount = count;
         ProbeRates before = rates;
-        rates = before == null ? new ProbeRates(latest, latest, latest) : before.update(latest);
+        rates = before == null ? new ProbeRates(latest, latest, latest) : before.updateMovingAverages(latest);
     }
 
     /** Adds the {@code probes.latency.*} keys of {@code /debug/vars}, with times in nanoseconds. */

@@ -49,7 +49,7 @@ final class StoreMetricsCollector {
                 hostsLeft = addHostMetrics(metrics, report, now, hostsLeft);
             }
         }
-        metrics.add(
+        metrics.addSample(
                 "freno_stores_dormant",
                 stores.allStores().stream().filter(LiveStore::isDormant).count());
     }
@@ -57,15 +57,16 @@ final class StoreMetricsCollector {
     private static void addStoreMetrics(MetricWriter metrics, LiveStore store, CheckVerdict.MetricsVerdict verdict) {
         String name = store.key().toString();
         for (MetricCheckResult finding : verdict.findings()) {
-            boolean isFresh = finding.reason().hasValue();
-            metrics.add("freno_store_value", isFresh ? finding.value() : Double.NaN, name, finding.metric());
-            metrics.add("freno_store_threshold", finding.threshold(), name, finding.metric());
-            metrics.add("freno_store_load", isFresh ? finding.roundedLoad() : Double.NaN, name, finding.metric());
+            boolean isFresh = finding.reason().hasMeasuredValue();
+            metrics.addSample("freno_store_value", isFresh ? finding.value() : Double.NaN, name, finding.metric());
+            metrics.addSample("freno_store_threshold", finding.threshold(), name, finding.metric());
+            metrics.addSample(
+                    "freno_store_load", isFresh ? finding.roundedLoadRatio() : Double.NaN, name, finding.metric());
         }
         // Omit freno_store_refuses for a dormant store, which is rarely probed because no client checks it. Its stale
         // values do not mean that it refuses writes: the next check would wait for a fresh probe.
         if (!store.isDormant()) {
-            metrics.add(
+            metrics.addSample(
                     "freno_store_refuses",
                     verdict.isAllowed() ? 0 : 1,
                     name,
@@ -75,12 +76,12 @@ final class StoreMetricsCollector {
 
     private static void addInventoryMetrics(MetricWriter metrics, String store, DiscoveryStatus inventory, Moment now) {
         Long confirmed = inventory.confirmedAtNanos();
-        metrics.add("freno_inventory_hosts", inventory.hosts(), store);
-        metrics.add(
+        metrics.addSample("freno_inventory_hosts", inventory.hosts(), store);
+        metrics.addSample(
                 "freno_inventory_age_seconds",
                 confirmed == null ? Double.NaN : Math.max(0, now.nanos() - confirmed) / NANOS_PER_SECOND,
                 store);
-        metrics.add("freno_inventory_failing", inventory.isFailing() ? 1 : 0, store);
+        metrics.addSample("freno_inventory_failing", inventory.isFailing() ? 1 : 0, store);
     }
 
     /** Exports the metric values of a store's hosts, and returns how many more per-host series fit within the limit. */
@@ -92,7 +93,7 @@ final class StoreMetricsCollector {
             for (HostReading host : store.hosts().get(i)) {
                 if (left > 0) {
                     left--;
-                    metrics.add(
+                    metrics.addSample(
                             "freno_host_value",
                             host.reading() instanceof MetricReading.Value value && value.atNanos() >= oldest
                                     ? value.value()

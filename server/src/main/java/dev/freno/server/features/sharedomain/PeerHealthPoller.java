@@ -7,8 +7,8 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.features.sharedomain.PeerStoreHealth.UnhealthyStoreReport;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.NodeMessageSigner;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.FetchException;
@@ -165,7 +165,7 @@ final class PeerHealthPoller implements AutoCloseable {
             LOG.warn("share domain: {} more changes", unlogged);
         }
         GroupStatus status = group.get();
-        DomainStatus services = status.services();
+        HealthyNodesAndDomainLeaders services = status.services();
         if (status.leading() && services != null) {
             List<String> leaders = selectPeers(services.leadersByDomain().values(), status.serviceId());
             peers.keySet().retainAll(leaders);
@@ -247,8 +247,7 @@ final class PeerHealthPoller implements AutoCloseable {
     private static PeerHealthReport parseHealthReport(FetchedResponse page) throws FetchException {
         if (page.status() == LOGIN_NEEDED) {
             throw new FetchException(
-                    "it requires a login: it needs this node's GroupSecret, or \"Anonymous\":"
-                            + " \"ask\"");
+                    "it requires a login: it needs this node's GroupSecret, or \"Anonymous\":" + " \"ask\"");
         }
         if (page.status() != OK) {
             throw new FetchException("it answers with status " + page.status());

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * <p>Updated by one thread. {@link #isHealthy} may be called on any thread, and costs one volatile read and a hash
  * lookup. It tests expiry against the given time, so reports expire even if the updating thread stalls.
  */
-final class PeerStoreHealth implements StoreRegistry.SharedHealth {
+final class PeerStoreHealth implements StoreRegistry.ShareDomainHealth {
     /** How long a health report from another freno group's leader stays valid. */
     static final Duration REPORT_LIFETIME = Duration.ofSeconds(5);
 
@@ -41,7 +41,7 @@ final class PeerStoreHealth implements StoreRegistry.SharedHealth {
      * @param untilNanos when the report expires unless it is renewed
      */
     record UnhealthyStoreReport(String peer, long seconds, long untilNanos) {
-        UnhealthyStoreReport merge(UnhealthyStoreReport other) {
+        UnhealthyStoreReport mergeUnhealthyReports(UnhealthyStoreReport other) {
             UnhealthyStoreReport longer = other.seconds > seconds ? other : this;
             return new UnhealthyStoreReport(longer.peer, longer.seconds, Math.max(untilNanos, other.untilNanos));
         }
@@ -90,8 +90,8 @@ final class PeerStoreHealth implements StoreRegistry.SharedHealth {
         reports.values().removeIf(report -> nowNanos >= report.untilNanos);
         Map<StoreKey, UnhealthyStoreReport> all = new HashMap<>();
         reports.values()
-                .forEach(report -> report.unhealthyStores.forEach(
-                        (store, unhealthyReport) -> all.merge(store, unhealthyReport, UnhealthyStoreReport::merge)));
+                .forEach(report -> report.unhealthyStores.forEach((store, unhealthyReport) ->
+                        all.merge(store, unhealthyReport, UnhealthyStoreReport::mergeUnhealthyReports)));
         unhealthyStores = Map.copyOf(all);
     }
 }

@@ -1,8 +1,8 @@
 package dev.freno.server.features.sharedomain;
 
-import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
 import dev.freno.server.features.NodeFeature;
@@ -18,7 +18,7 @@ public final class ShareDomainFeatureFactory implements FeatureFactory {
     @Override
     public NodeFeature createFeature(FeatureContext node) {
         NodeConfig config = node.parts().config();
-        boolean shares = config.group() instanceof GroupSettings.MySqlBackend
+        boolean shares = config.group() instanceof NodeGroupSettings.MySqlBackend
                 && !config.identity().shareDomain().isEmpty();
         return shares ? new ShareDomainFeature(node) : new NodeFeature() {};
     }
@@ -34,7 +34,7 @@ public final class ShareDomainFeatureFactory implements FeatureFactory {
             HttpServerTls tls = parts.config().web().tls();
             fetcher = new HttpFetcher(node.vertx(), NodeTls.trustAllClientOptions(tls));
             PeerStoreHealth health = new PeerStoreHealth(store -> parts.stores().findStore(store) != null);
-            parts.stores().setSharedHealth(health);
+            parts.stores().setShareDomainHealth(health);
             poller = PeerHealthPoller.start(
                     parts.group()::status,
                     fetcher,

@@ -75,7 +75,7 @@ final class ChatMessage {
                         case '~' -> "\u223c";
                         case '`' -> "\u02cb";
                         case '|' -> "\u2223";
-                        case '_' -> isWithinWord(text, i) ? "_" : "\u02cd";
+                        case '_' -> isCharacterInsideWord(text, i) ? "_" : "\u02cd";
                         case '(' -> i > 0 && text.charAt(i - 1) == ']' ? " (" : "(";
                         case '/' -> i > 0 && text.charAt(i - 1) == ':' ? ZERO_WIDTH_SPACE + "/" : "/";
                         case '#', '-', '+' -> (i == 0 ? ZERO_WIDTH_SPACE : "") + text.charAt(i);
@@ -88,7 +88,7 @@ final class ChatMessage {
         return WWW.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE);
     }
 
-    private static boolean isWithinWord(String text, int at) {
+    private static boolean isCharacterInsideWord(String text, int at) {
         return at > 0
                 && at + 1 < text.length()
                 && Character.isLetterOrDigit(text.charAt(at - 1))

@@ -71,7 +71,7 @@ final class Webhook implements AutoCloseable {
         this.context = context;
         this.worker = new BackgroundWorker("freno-webhook-" + settings.name(), context.moments());
         this.outbox = new WebhookOutbox(settings, worker, context);
-        worker.runPeriodicallyAfterDelay(context.timing().checkInterval(), this::reportLongFailures);
+        worker.runPeriodicallyAfterDelay(context.timing().checkInterval(), this::notifyOfLongLastingFailures);
     }
 
     /** Applies the webhook's settings after a configuration reload. */
@@ -103,7 +103,7 @@ final class Webhook implements AutoCloseable {
             case Event.StoreRefusesWrites details -> recordFailureStart(details.store(), event, entry, at);
             case Event.StoreAllowsWrites details -> {
                 failures.values()
-                        .removeIf(failure -> failure.event instanceof Event.UnthrottledWriter writer
+                        .removeIf(failure -> failure.event instanceof Event.UnthrottledWriterDetected writer
                                 && writer.store().equals(details.store()));
                 // The store allows writes again. If the store refused writes for AfterSeconds or longer, always notify
                 // the webhook of the recovery: a previous freno leader may have sent the message about the refusal.
@@ -113,7 +113,7 @@ final class Webhook implements AutoCloseable {
                         entry,
                         details.refusedFor().compareTo(settings.minFailureDuration()) >= 0);
             }
-            case Event.UnthrottledWriter details -> {
+            case Event.UnthrottledWriterDetected details -> {
                 // Notify the webhook once about a database account that writes heavily without sending checks. The
                 // delay (AfterSeconds) counts from when the store began to refuse writes, so this message never
                 // precedes the message about the refusal.
@@ -122,7 +122,7 @@ final class Webhook implements AutoCloseable {
                 failures.putIfAbsent(
                         List.of(details.store(), "writer", details.account()), new TrackedFailure(event, entry, since));
             }
-            case Event.HostFails details ->
+            case Event.HostProbeFailed details ->
                 recordFailureStart(List.of(details.store(), details.host(), details.metric()), event, entry, at);
             case Event.HostRecovered details ->
                 recordFailureEnd(List.of(details.store(), details.host(), details.metric()), event, entry, false);
@@ -145,9 +145,9 @@ final class Webhook implements AutoCloseable {
                 // store and its hosts, because no new event is published if they continue. The exception is host
                 // discovery, which publishes its failure again after a reload.
                 failures.values()
-                        .removeIf(failure -> concernsAnyStore(details.removed(), failure)
+                        .removeIf(failure -> isFailureOfAnyListedStore(details.removed(), failure)
                                 || (failure.event instanceof Event.HostDiscoveryFailed
-                                        && concernsAnyStore(details.changed(), failure)
+                                        && isFailureOfAnyListedStore(details.changed(), failure)
                                         && at.nanos() - failure.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
                 queueEventMessage(event, entry);
             }
@@ -160,19 +160,19 @@ final class Webhook implements AutoCloseable {
                                 failure.event instanceof Event.StoreEvent || failure.event instanceof Event.GroupEvent);
             // Do not notify the webhook when freno merely slows down or resumes the probing of a store that no client
             // checks.
-            case Event.StoreBecameDormant _, Event.StoreBecameActive _ -> {}
+            case Event.StoreBecameIdle _, Event.StoreBecameActive _ -> {}
             default -> queueEventMessage(event, entry);
         }
     }
 
-    private static boolean concernsAnyStore(List<StoreKey> stores, TrackedFailure failure) {
+    private static boolean isFailureOfAnyListedStore(List<StoreKey> stores, TrackedFailure failure) {
         return failure.event.store() != null && stores.contains(failure.event.store());
     }
 
     private void recordFailureStart(Object failureKey, Event event, EventEntry entry, Moment at) {
         failures.computeIfAbsent(failureKey, _ -> new TrackedFailure(event, entry, at)).lastSeen = at;
         if (settings.minFailureDuration().isZero()) {
-            reportLongFailures();
+            notifyOfLongLastingFailures();
         }
     }
 
@@ -193,7 +193,7 @@ final class Webhook implements AutoCloseable {
      * Notifies the webhook of the failures that have now lasted for {@code AfterSeconds}. While the freno group has no
      * leader, the notifications are postponed.
      */
-    private void reportLongFailures() {
+    private void notifyOfLongLastingFailures() {
         Moment now = context.moments().now();
         LeaderLocation leader = context.leader().get();
         reportLeaderLoss(leader, now);
@@ -206,7 +206,8 @@ final class Webhook implements AutoCloseable {
                 if (leader == LeaderLocation.HERE && isSubscribedTo(failure.event)) {
                     outbox.enqueueEvent(
                             failure.entry,
-                            settings.minFailureDuration().isZero() || failure.event instanceof Event.UnthrottledWriter
+                            settings.minFailureDuration().isZero()
+                                            || failure.event instanceof Event.UnthrottledWriterDetected
                                     ? ""
                                     : " This has lasted for " + EventText.formatDuration(lasted) + ".");
                 }
@@ -228,7 +229,7 @@ final class Webhook implements AutoCloseable {
                 // there is no store report that could show a recovery.
                 return;
             }
-            boolean isGone = failure.event instanceof Event.HostFails details && !isStillFailing(details, report);
+            boolean isGone = failure.event instanceof Event.HostProbeFailed details && !isStillFailing(details, report);
             if (isGone || (failure.event instanceof Event.StoreEvent && report.dormant())) {
                 failure.since = now;
             }
@@ -240,7 +241,7 @@ final class Webhook implements AutoCloseable {
         });
     }
 
-    private static boolean isStillFailing(Event.HostFails details, StoreReport report) {
+    private static boolean isStillFailing(Event.HostProbeFailed details, StoreReport report) {
         return report.state().spec().metrics().stream()
                 .anyMatch(metric -> metric.name().equals(details.metric())
                         && report.failureStartNanos(metric, details.host()) != null);
@@ -290,7 +291,7 @@ final class Webhook implements AutoCloseable {
     /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
     private void queueEventMessage(Event event, EventEntry entry) {
         boolean leadsElsewhere = context.leader().get() == LeaderLocation.ELSEWHERE;
-        if (isSubscribedTo(event) && (!leadsElsewhere || isLocalEvent(event))) {
+        if (isSubscribedTo(event) && (!leadsElsewhere || occursOnThisNodeOnly(event))) {
             outbox.enqueueEvent(
                     entry,
                     describeAuthorAndReason(event) + (leadsElsewhere ? " Reported by " + context.node() + "." : ""));
@@ -316,7 +317,7 @@ final class Webhook implements AutoCloseable {
      * Returns whether an event occurs on this node only, such as a refused login, a configuration reload or a received
      * command. Even a follower sends such events to the webhook, because the leader does not see them.
      */
-    private static boolean isLocalEvent(Event event) {
+    private static boolean occursOnThisNodeOnly(Event event) {
         return event instanceof Event.AccessEvent
                 || event instanceof Event.ConfigurationEvent
                 || event instanceof Event.RuleCommandHandled;

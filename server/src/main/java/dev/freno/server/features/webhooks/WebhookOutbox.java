@@ -169,7 +169,7 @@ final class WebhookOutbox implements AutoCloseable {
         try {
             int status = HttpFetcher.awaitResponse(context.http()
                     .post(
-                            settings.revealUrl(),
+                            settings.unmaskedUrl(),
                             headers,
                             message,
                             context.timing().deadline())

@@ -94,7 +94,7 @@ record WebhookSettings(
     }
 
     /** Returns the webhook's URL in clear text, for posting messages. */
-    URI revealUrl() {
+    URI unmaskedUrl() {
         return URI.create(url.reveal());
     }
 }

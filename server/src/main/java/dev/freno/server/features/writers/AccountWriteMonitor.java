@@ -153,17 +153,17 @@ final class AccountWriteMonitor implements NodeFeature {
 
     @Override
     public void start() {
-        worker.runPeriodicallyAfterDelay(TICK, this::pollDueStores);
+        worker.runPeriodicallyAfterDelay(TICK, this::pollStoresIfIntervalElapsed);
     }
 
     @Override
-    public @Nullable StoreReportNote noteForStoreReport(StoreKey store) {
+    public @Nullable StoreReportNote extraStoreStatusInfo(StoreKey store) {
         MonitoredStore monitored = monitoredStores.get(store);
         WriterStatistics latest = monitored == null ? null : monitored.latest;
-        return latest == null ? null : new AccountWritesNote(latest);
+        return latest == null ? null : new AccountWritesReportSection(latest);
     }
 
-    private void pollDueStores() {
+    private void pollStoresIfIntervalElapsed() {
         Moment now = moments.now();
         leaderSince = !isLeader.getAsBoolean() ? null : leaderSince == null ? now : leaderSince;
         List<RunningStore> currentStores = stores.get();
@@ -180,7 +180,7 @@ final class AccountWriteMonitor implements NodeFeature {
                     stopPolling(former);
                 }
             }
-            boolean refuses = store.liveStore().refusalDurationNanos(now.nanos()) > 0;
+            boolean refuses = store.stateForChecks().writeRefusalDurationNanos(now.nanos()) > 0;
             long pause = refuses ? REFUSING_INTERVAL_NANOS : NORMAL_INTERVAL_NANOS;
             if (!monitored.isPolling
                     && now.nanos() - monitored.polledNanos >= Math.max(pause, monitored.minIntervalNanos)) {
@@ -248,7 +248,7 @@ final class AccountWriteMonitor implements NodeFeature {
                 || primary == null
                 || !isProbeConnected
                 || !monitored.shouldPoll
-                || monitored.store.liveStore().isDormant()) {
+                || monitored.store.stateForChecks().isDormant()) {
             monitored.disconnect();
             monitored.latest = null;
             return 0;
@@ -279,7 +279,7 @@ final class AccountWriteMonitor implements NodeFeature {
             }
             case WritesByAccount counted -> {
                 Moment now = moments.now();
-                long refusedNanos = overThresholdNanos(monitored.store.liveStore(), now);
+                long refusedNanos = nanosSpentOverThreshold(monitored.store.stateForChecks(), now);
                 Duration leading = Duration.ofNanos(now.nanos() - since.nanos());
                 Duration observedFor = leading.compareTo(CHECK_RECORD_RETENTION) < 0 ? leading : CHECK_RECORD_RETENTION;
                 monitored.tally.addCounterReading(counted, now.nanos());
@@ -309,9 +309,9 @@ final class AccountWriteMonitor implements NodeFeature {
      * Returns how long the store has been refusing writes. Returns 0 if the cause is a missing metric value, because no
      * writing account should be blamed for an unreachable host.
      */
-    private static long overThresholdNanos(LiveStore store, Moment now) {
-        return Checker.evaluateStore(store.state(), now).decisive().reason().hasValue()
-                ? store.refusalDurationNanos(now.nanos())
+    private static long nanosSpentOverThreshold(LiveStore store, Moment now) {
+        return Checker.evaluateStore(store.state(), now).decisive().reason().hasMeasuredValue()
+                ? store.writeRefusalDurationNanos(now.nanos())
                 : 0;
     }
 
@@ -320,7 +320,7 @@ final class AccountWriteMonitor implements NodeFeature {
         monitored.reportedNanos.values().removeIf(reported -> nowNanos - reported > REPORT_INTERVAL_NANOS);
         if (unthrottledWriter != null
                 && monitored.reportedNanos.putIfAbsent(unthrottledWriter.account(), nowNanos) == null) {
-            events.publish(new Event.UnthrottledWriter(
+            events.publish(new Event.UnthrottledWriterDetected(
                     monitored.store.key(),
                     unthrottledWriter.account(),
                     unthrottledWriter.apps(),

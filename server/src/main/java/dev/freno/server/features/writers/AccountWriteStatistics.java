@@ -4,8 +4,8 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.report.WriterStatistics;
-import dev.freno.server.stores.report.WriterStatistics.SendsChecks;
-import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
+import dev.freno.server.stores.report.WriterStatistics.AccountChecksFreno;
+import dev.freno.server.stores.report.WriterStatistics.WriteVolumeUnit;
 import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -46,7 +46,8 @@ final class AccountWriteStatistics {
      * The write rate, in bytes or rows per second, below which a database account is assumed not to cause replication
      * lag.
      */
-    static final Map<WriteUnit, Double> SIGNIFICANT_RATE = Map.of(WriteUnit.BYTES, 100e3, WriteUnit.ROWS, 100.0);
+    static final Map<WriteVolumeUnit, Double> SIGNIFICANT_RATE =
+            Map.of(WriteVolumeUnit.BYTES, 100e3, WriteVolumeUnit.ROWS, 100.0);
 
     /**
      * If an account writes this many times {@link #SIGNIFICANT_RATE} (50 MB or 50,000 rows) between two readings of the
@@ -161,7 +162,7 @@ final class AccountWriteStatistics {
      */
     WriterStatistics summarize(LastCheckTimes checkingApps, long refusedNanos, Moment now) {
         long window = Math.min(NORMAL_WINDOW.toNanos() + refusedNanos, MAX_WINDOW.toNanos());
-        WriteUnit unit = previousReading == null ? WriteUnit.BYTES : previousReading.unit();
+        WriteVolumeUnit unit = previousReading == null ? WriteVolumeUnit.BYTES : previousReading.unit();
         double significantRate = Objects.requireNonNull(SIGNIFICANT_RATE.get(unit));
         Map<String, Long> recentWrites = new HashMap<>();
         Map<String, Integer> heavySamples = new HashMap<>();
@@ -208,7 +209,7 @@ final class AccountWriteStatistics {
                 .toList();
         boolean isEnough = refusedNanos > 0 && count >= MIN_SAMPLES && all >= MIN_ATTRIBUTED_FRACTION * log;
         WritingAccount unthrottledWriter = writers.stream()
-                .filter(writer -> isEnough && writer.asks() == SendsChecks.NO)
+                .filter(writer -> isEnough && writer.asks() == AccountChecksFreno.NO)
                 .filter(writer -> writer.share() >= MIN_SHARE)
                 .filter(writer -> heavySamples.getOrDefault(writer.account(), 0) >= MIN_SAMPLES)
                 .findFirst()
@@ -233,13 +234,13 @@ final class AccountWriteStatistics {
                         .orElse(0);
         Duration since = Duration.ofMillis(Math.max(0, now.epochMillis() - last * 1_000));
         Duration silentFor = since.compareTo(checkingApps.observedFor()) < 0 ? since : checkingApps.observedFor();
-        SendsChecks asks = apps.isEmpty()
-                ? SendsChecks.NEED_NOT
+        AccountChecksFreno asks = apps.isEmpty()
+                ? AccountChecksFreno.NEED_NOT
                 : since.compareTo(RECENT_CHECK_WINDOW) < 0
-                        ? SendsChecks.YES
+                        ? AccountChecksFreno.YES
                         : lastSeconds == null || checkingApps.observedFor().compareTo(MIN_OBSERVATION) < 0
-                                ? SendsChecks.UNKNOWN
-                                : SendsChecks.NO;
+                                ? AccountChecksFreno.UNKNOWN
+                                : AccountChecksFreno.NO;
         return new WritingAccount(account, apps, share, perSecond, totals.getOrDefault(account, 0L), asks, silentFor);
     }
 }

@@ -16,7 +16,7 @@ public final class AccountWritesFeatureFactory implements FeatureFactory {
 
     @Override
     public FeatureSettings readStoreSettings(ConfigSection store) {
-        return new AccountAppMapping(store.readNamedLists("Accounts"));
+        return new AccountAppMapping(store.readMapOfStringLists("Accounts"));
     }
 
     @Override

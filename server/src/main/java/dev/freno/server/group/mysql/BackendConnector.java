@@ -2,7 +2,7 @@ package dev.freno.server.group.mysql;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.net.MySqlConnection;
@@ -59,7 +59,7 @@ final class BackendConnector {
      *
      * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
      */
-    BackendConnector(GroupSettings.MySqlBackend settings, TimeSource moments) {
+    BackendConnector(NodeGroupSettings.MySqlBackend settings, TimeSource moments) {
         this.address = new InstanceKey(settings.host(), settings.port());
         this.account =
                 new MySqlConnector.Account(settings.user(), settings.password(), settings.schema(), "", settings.tls());

@@ -59,7 +59,7 @@ final class BackendRuleStore {
     private final Executor events;
     private final Consumer<Rules> onRulesChanged;
     private final BackendErrors failures;
-    private final RuleOriginTable origins = new RuleOriginTable();
+    private final RuleAuthorTable origins = new RuleAuthorTable();
     private final OutageTracker tooMany = new OutageTracker();
     private final Semaphore inFlightPermits = new Semaphore(MAX_IN_FLIGHT);
     private volatile Rules rules = Rules.NONE;
@@ -117,7 +117,7 @@ final class BackendRuleStore {
      * lease. After a DNS failover of the backend, an open connection may still lead to the demoted primary, whose rules
      * are outdated.
      */
-    boolean reloadAsLeaseHolder() {
+    boolean reloadRulesAndVerifyLease() {
         return reloadRules(true);
     }
 
@@ -202,15 +202,15 @@ final class BackendRuleStore {
         }
     }
 
-    static void purgeExpiredRules(Connection connection, RuleOriginTable origins, long nowMillis) throws SQLException {
+    static void purgeExpiredRules(Connection connection, RuleAuthorTable origins, long nowMillis) throws SQLException {
         RuleTable.THROTTLES.purgeExpiredRules(connection, nowMillis);
         RuleTable.HOSTS.purgeExpiredRules(connection, nowMillis);
-        purgeOptionalTable(() -> origins.deleteOrphanedOrigins(connection));
-        purgeOptionalTable(() -> RuleTable.EXEMPTIONS.purgeExpiredRules(connection, nowMillis));
+        purgeTableIfAccessible(() -> origins.deleteOrphanedRows(connection));
+        purgeTableIfAccessible(() -> RuleTable.EXEMPTIONS.purgeExpiredRules(connection, nowMillis));
     }
 
     /** Purges a table that older schemas lack, and ignores errors about a missing table or privilege. */
-    private static void purgeOptionalTable(BackendErrors.BackendOperation purge) throws SQLException {
+    private static void purgeTableIfAccessible(BackendErrors.BackendOperation purge) throws SQLException {
         try {
             purge.run();
         } catch (SQLException e) {
@@ -336,7 +336,7 @@ final class BackendRuleStore {
             found = table.lockAndReadRule(connection, key);
         } catch (SQLException e) {
             if (table == RuleTable.EXEMPTIONS && BackendErrors.isSchemaOrPrivilegeError(e)) {
-                return refusalResult(describeMissingExemptionsTable(e));
+                return refusedCommandResult(describeMissingExemptionsTable(e));
             }
             throw e;
         }
@@ -353,16 +353,16 @@ final class BackendRuleStore {
             return change;
         }
         if (found != null && !isSame && found.isActiveAt(moments.now().epochMillis())) {
-            return refusalResult("the collation of the backend's table takes '" + key + "' and '" + found.key()
+            return refusedCommandResult("the collation of the backend's table takes '" + key + "' and '" + found.key()
                     + "' for the same name; `freno schema` prints tables that do not");
         }
         table.upsertRule(connection, after);
         Rule stored = table.lockAndReadRule(connection, key);
-        if (!RuleTable.withoutOriginDetails(after).equals(stored)) {
-            return refusalResult(
-                    "the backend's table keeps " + stored + " for " + RuleTable.withoutOriginDetails(after));
+        if (!RuleTable.withoutAuthorAndReason(after).equals(stored)) {
+            return refusedCommandResult(
+                    "the backend's table keeps " + stored + " for " + RuleTable.withoutAuthorAndReason(after));
         }
-        return rules.withRule(origins.writeOrigin(connection, table, after));
+        return rules.withRule(origins.writeRuleAuthor(connection, table, after));
     }
 
     /**
@@ -377,7 +377,7 @@ final class BackendRuleStore {
                 .orElse(null);
     }
 
-    private Rules.ApplyResult refusalResult(String why) {
+    private Rules.ApplyResult refusedCommandResult(String why) {
         return new Rules.ApplyResult(rules, why);
     }
 }

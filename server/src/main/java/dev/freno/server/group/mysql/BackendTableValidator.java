@@ -19,7 +19,7 @@ record BackendTableValidator(String table, String nameColumn, int length) {
             new BackendTableValidator("service_health", "service_id", 260),
             new BackendTableValidator("throttled_apps", "app_name", 257),
             new BackendTableValidator("skipped_hosts", "host_name", 260),
-            new BackendTableValidator(RuleOriginTable.NAME, "rule_name", 260),
+            new BackendTableValidator(RuleAuthorTable.NAME, "rule_name", 260),
             new BackendTableValidator(RuleTable.EXEMPTIONS.table, "app_name", 257));
 
     private static final String COLUMNS =
@@ -32,9 +32,9 @@ record BackendTableValidator(String table, String nameColumn, int length) {
      * Returns whether freno cannot work without this backend table. {@code service_health}, {@code rule_origins} and
      * {@code exempt_apps} are optional.
      */
-    boolean isRequired() {
+    boolean isTableRequired() {
         return !table.equals("service_health")
-                && !table.equals(RuleOriginTable.NAME)
+                && !table.equals(RuleAuthorTable.NAME)
                 && !table.equals(RuleTable.EXEMPTIONS.table);
     }
 

@@ -1,6 +1,6 @@
 package dev.freno.server.group.mysql;
 
-import dev.freno.server.group.DomainStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.MemberStatus;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +22,7 @@ final class HeartbeatTable {
 
     static final int MAX_SERVICES = 1000;
 
-    private static final DomainStatus NONE = new DomainStatus(Map.of(), List.of());
+    private static final HealthyNodesAndDomainLeaders NONE = new HealthyNodesAndDomainLeaders(Map.of(), List.of());
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatTable.class);
 
     private static final String WRITE =
@@ -48,7 +48,7 @@ final class HeartbeatTable {
     private final BackendConnection backendConnection;
     private final BackendNodeIdentity self;
     private final BackendErrors failures;
-    private volatile DomainStatus services = NONE;
+    private volatile HealthyNodesAndDomainLeaders services = NONE;
     private volatile List<HeartbeatRow> heartbeats = List.of();
     private boolean isMissingTableLogged;
     private boolean hasLeft;
@@ -63,7 +63,7 @@ final class HeartbeatTable {
             String id,
             @Nullable Boolean isHealthy,
             @Nullable Duration sinceSeen) {
-        static HeartbeatRow withUnknownHealth(String id) {
+        static HeartbeatRow rowWithUnknownHealth(String id) {
             return new HeartbeatRow(id, null, null);
         }
     }
@@ -80,16 +80,16 @@ final class HeartbeatTable {
      * Returns the healthy nodes of this domain and the leaders of the other domains in the share domain, as of the last
      * poll. The lists are empty while the MySQL backend is unreachable.
      */
-    DomainStatus domainStatus() {
+    HealthyNodesAndDomainLeaders healthyNodesAndDomainLeaders() {
         return services;
     }
 
     /** Returns the nodes of this domain: all nodes with a heartbeat in the last hour, this node, and the leader. */
     List<MemberStatus> members(@Nullable String leader) {
         Map<String, HeartbeatRow> all = new TreeMap<>();
-        all.put(self.serviceId(), HeartbeatRow.withUnknownHealth(self.serviceId()));
+        all.put(self.serviceId(), HeartbeatRow.rowWithUnknownHealth(self.serviceId()));
         if (leader != null) {
-            all.put(leader, HeartbeatRow.withUnknownHealth(leader));
+            all.put(leader, HeartbeatRow.rowWithUnknownHealth(leader));
         }
         heartbeats.forEach(service -> all.put(service.id(), service));
         return all.values().stream().map(service -> toMember(service, leader)).toList();
@@ -108,14 +108,14 @@ final class HeartbeatTable {
     }
 
     /** Writes this node's heartbeat and reads those of the other nodes. Blocks for a few seconds at most. */
-    void exchangeHeartbeats() {
+    void sendHeartbeatAndPollPeers() {
         if (hasLeft) {
             return;
         }
         boolean isRead = failures.runAndLogFailure(() -> backendConnection.run(connection -> {
             Map<String, String> leaders = readLeaders(connection);
             heartbeats = writeAndReadHeartbeats(connection);
-            services = new DomainStatus(
+            services = new HealthyNodesAndDomainLeaders(
                     leaders,
                     heartbeats.stream()
                             .filter(service -> Boolean.TRUE.equals(service.isHealthy()))
@@ -127,7 +127,7 @@ final class HeartbeatTable {
         if (!isRead) {
             services = NONE;
             heartbeats = heartbeats.stream()
-                    .map(service -> HeartbeatRow.withUnknownHealth(service.id()))
+                    .map(service -> HeartbeatRow.rowWithUnknownHealth(service.id()))
                     .toList();
         }
     }

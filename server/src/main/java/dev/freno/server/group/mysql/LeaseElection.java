@@ -72,7 +72,7 @@ final class LeaseElection {
     record LeaseSnapshot(@Nullable String holder, long freshUntilNanos) {
         static final LeaseSnapshot NONE = new LeaseSnapshot(null, -1);
 
-        boolean isFreshAt(long nowNanos) {
+        boolean isSnapshotFreshAt(long nowNanos) {
             return nowNanos < freshUntilNanos;
         }
     }
@@ -183,7 +183,7 @@ final class LeaseElection {
         if (taken == null) {
             return;
         }
-        observation.discardObservedLeaseRow();
+        observation.clearLastReadLeaseRow();
         claimFromNanos = sentNanos;
         if (row == null) {
             claimFromNanos += LeaseTable.LEASE_DURATION.toNanos();
@@ -310,7 +310,7 @@ final class LeaseElection {
         }
 
         /** Discards the observed lease row, which is obsolete once this node has held the lease itself. */
-        void discardObservedLeaseRow() {
+        void clearLastReadLeaseRow() {
             seen = null;
         }
     }

@@ -3,7 +3,7 @@ package dev.freno.server.group.mysql;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
@@ -109,7 +109,7 @@ public final class MySqlGroup implements Group {
      * @throws GroupStartException if the CA file for TLS is unreadable
      */
     public static MySqlGroup open(
-            GroupSettings.MySqlBackend settings,
+            NodeGroupSettings.MySqlBackend settings,
             BackendNodeIdentity self,
             @Nullable Path stateDirectory,
             GroupListener listener,
@@ -136,7 +136,7 @@ public final class MySqlGroup implements Group {
         leaseThread.runPeriodically(election::delayUntilNextRenewalOrPoll, election::renewOrAcquireLease);
         rulesThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, ruleStore::reloadRules);
         rulesThread.runPeriodically(() -> PURGE, this::purgeExpiredRules);
-        healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, health::exchangeHeartbeats);
+        healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, health::sendHeartbeatAndPollPeers);
         events.runPeriodically(() -> NOTIFY_INTERVAL, this::notifyLeadershipChange);
         copyThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, this::saveRulesToDisk);
     }
@@ -149,7 +149,7 @@ public final class MySqlGroup implements Group {
 
     /** Reloads the rules from the backend. The future completes after the listener has received any changes. */
     private CompletableFuture<Boolean> readRules() {
-        return CompletableFuture.supplyAsync(ruleStore::reloadAsLeaseHolder, rulesThread)
+        return CompletableFuture.supplyAsync(ruleStore::reloadRulesAndVerifyLease, rulesThread)
                 .thenApplyAsync(Function.identity(), events);
     }
 
@@ -186,7 +186,7 @@ public final class MySqlGroup implements Group {
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(RuleCommand command) {
+    public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
         return closed.get()
                 ? CompletableFuture.completedFuture(new CommandResult.NoLeader())
                 : ruleStore.submitRuleCommand(command);
@@ -197,7 +197,7 @@ public final class MySqlGroup implements Group {
         boolean leading = isLeader();
         boolean hasLease = holdsLease();
         LeaseElection.LeaseSnapshot view = election.leaseSnapshot();
-        boolean healthy = !closed.get() && view.isFreshAt(moments.now().nanos());
+        boolean healthy = !closed.get() && view.isSnapshotFreshAt(moments.now().nanos());
         boolean isForced = isLeadershipForced();
         String leader = isForced && leading ? self.serviceId() : leaderName(view, healthy, hasLease);
         return new GroupStatus(
@@ -208,7 +208,7 @@ public final class MySqlGroup implements Group {
                 leading,
                 healthy,
                 isForced,
-                health.domainStatus());
+                health.healthyNodesAndDomainLeaders());
     }
 
     @Override
@@ -263,7 +263,8 @@ public final class MySqlGroup implements Group {
 
     private boolean isAwaitingNextLeader() {
         String leader = status().leader();
-        boolean isAlone = health.domainStatus().healthy().stream().allMatch(self.serviceId()::equals);
+        boolean isAlone =
+                health.healthyNodesAndDomainLeaders().healthy().stream().allMatch(self.serviceId()::equals);
         return !isAlone && !closed.get() && (leader == null || leader.equals(self.serviceId()));
     }
 

@@ -53,7 +53,7 @@ enum RuleTable {
      * Selects rules joined with {@code rule_origins}. Names must match exactly, whatever the rule table's collation.
      */
     private static final String WITH_ORIGINS = COLUMNS + "o.set_by, o.set_from, o.reason from {table} r left join "
-            + RuleOriginTable.NAME
+            + RuleAuthorTable.NAME
             + " o on o.rule_table = '{table}' and o.rule_name = convert(r.{name} using utf8mb4) collate utf8mb4_bin"
             + " and o.set_at = r.{at}";
 
@@ -101,7 +101,7 @@ enum RuleTable {
      * Reads all unexpired rules with their origins, at most {@link #maxRules} + 1 so that the caller can detect an
      * overflow. A row that is not a valid rule yields an empty Optional.
      */
-    List<Optional<Rule>> readActiveRules(Connection connection, RuleOriginTable origins, long nowMillis)
+    List<Optional<Rule>> readActiveRules(Connection connection, RuleAuthorTable origins, long nowMillis)
             throws SQLException {
         String where =
                 " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (maxRules + 1);
@@ -109,7 +109,7 @@ enum RuleTable {
         try {
             return JdbcStatements.queryRows(connection, fillInSqlTemplate(WITH_ORIGINS + where), this::parseRow, now);
         } catch (SQLException e) {
-            return origins.fallBackWithoutOrigins(
+            return origins.runFallbackWithoutAuthorTable(
                     e,
                     () -> JdbcStatements.queryRows(connection, fillInSqlTemplate(PLAIN + where), this::parseRow, now));
         }
@@ -244,13 +244,13 @@ enum RuleTable {
      * Returns the name and creation time, in epoch seconds, of every rule in this table that no command has removed,
      * even if it has expired. The rows of {@code rule_origins} for these rules must be kept.
      */
-    List<RuleOriginTable.RuleVersion> readNamesAndCreationTimes(Connection connection) throws SQLException {
+    List<RuleAuthorTable.RuleVersion> readNamesAndCreationTimes(Connection connection) throws SQLException {
         return JdbcStatements.queryRows(
                 connection,
                 fillInSqlTemplate(
                         "select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
                                 + " from {table} r where {end} is null or expires_at > " + REMOVED_MARKER),
-                row -> new RuleOriginTable.RuleVersion(table, row.getString(1), row.getLong(2)));
+                row -> new RuleAuthorTable.RuleVersion(table, row.getString(1), row.getLong(2)));
     }
 
     static long createdAtSeconds(Rule rule) {
@@ -261,7 +261,7 @@ enum RuleTable {
     static Rule roundToSeconds(Rule rule) {
         RuleOrigin origin = rule.origin();
         long until = rule.expiry().epochMillis();
-        return withExpiryAndOrigin(
+        return copyRuleWithExpiryAndAuthor(
                 rule,
                 until > Long.MAX_VALUE - SECOND ? Expiry.NEVER : new Expiry(Math.ceilDiv(until, SECOND) * SECOND),
                 new RuleOrigin(origin.who(), origin.from(), createdAtSeconds(rule) * SECOND, origin.reason()));
@@ -270,12 +270,12 @@ enum RuleTable {
     /**
      * Returns the rule as the original freno's tables store it: with its creation time, but without who set it and why.
      */
-    static Rule withoutOriginDetails(Rule rule) {
-        return withExpiryAndOrigin(
-                rule, rule.expiry(), RuleOrigin.ofTime(rule.origin().atMillis()));
+    static Rule withoutAuthorAndReason(Rule rule) {
+        return copyRuleWithExpiryAndAuthor(
+                rule, rule.expiry(), RuleOrigin.ofTimestampOnly(rule.origin().atMillis()));
     }
 
-    private static Rule withExpiryAndOrigin(Rule rule, Expiry expiry, RuleOrigin origin) {
+    private static Rule copyRuleWithExpiryAndAuthor(Rule rule, Expiry expiry, RuleOrigin origin) {
         return switch (rule) {
             case Throttle t ->
                 // Adding 0.0 turns a ratio of -0.0 into 0.0.

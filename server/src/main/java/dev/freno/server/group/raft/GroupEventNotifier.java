@@ -64,7 +64,7 @@ final class GroupEventNotifier {
 
     void notifyChanges(Moment now) {
         if (reportedLeading && isElectedLeader.getAsBoolean()) {
-            quorum.takeReachabilityChanges()
+            quorum.drainReachabilityChanges()
                     .forEach((member, isReachable) -> events.execute(() -> {
                         if (shouldNotify(member, isReachable, now.nanos())) {
                             listener.memberReachabilityChanged(member, isReachable);

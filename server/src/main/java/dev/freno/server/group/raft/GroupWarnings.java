@@ -73,7 +73,7 @@ final class GroupWarnings {
                         + " early or too late");
             }
         });
-        Set<InstanceKey> others = members.findGroupWithoutThisNode();
+        Set<InstanceKey> others = members.findRaftGroupExcludingThisNode();
         if (others != null) {
             found.add("The group " + others + " does not count this node as a member. "
                     + (directory.isNodeJoining()

@@ -2,7 +2,7 @@ package dev.freno.server.group.raft;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.RaftPeerState;
@@ -61,14 +61,14 @@ public final class RaftAdmin {
      *
      * @throws GroupStartException if the configured addresses or certificates are unusable
      */
-    public static RaftAdmin of(GroupSettings.Raft settings) throws GroupStartException {
+    public static RaftAdmin of(NodeGroupSettings.Raft settings) throws GroupStartException {
         ConfiguredMembers configured = ConfiguredMembers.of(settings);
         return new RaftAdmin(
                 configured, RaftPeerClient.withLongTimeout(configured, RatisSettings.tlsParameters(settings)));
     }
 
     /** Returns the raft addresses of the configured members, sorted. */
-    public static List<InstanceKey> configuredMembers(GroupSettings.Raft settings) throws GroupStartException {
+    public static List<InstanceKey> configuredMembers(NodeGroupSettings.Raft settings) throws GroupStartException {
         return ConfiguredMembers.of(settings).all();
     }
 
@@ -141,8 +141,8 @@ public final class RaftAdmin {
             }
             case RaftPeerState.Unreachable unreachable -> {
                 if (round >= ROUNDS_TO_ANSWER) {
-                    throw new GroupChangeException("no freno node can be reached at " + added + " ("
-                            + unreachable.why() + "): start it first, with RaftNodes naming it and " + members);
+                    throw new GroupChangeException("no freno node can be reached at " + added + " (" + unreachable.why()
+                            + "): start it first, with RaftNodes naming it and " + members);
                 }
                 return false;
             }

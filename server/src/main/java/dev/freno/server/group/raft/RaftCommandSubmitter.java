@@ -3,7 +3,7 @@ package dev.freno.server.group.raft;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.LeadershipLogEntry;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.members.MemberInfoCache;
 import dev.freno.server.group.raft.ratis.RaftNode;
@@ -84,7 +84,7 @@ final class RaftCommandSubmitter {
         // A member running an older freno would stop when it reads an exemption from the log.
         boolean isReadableByAll =
                 RuleCommandCodec.requiredFormatVersion(command) == RuleCommandCodec.WITHOUT_EXEMPTIONS;
-        String why = isReadableByAll ? null : members.findReasonToRefuseExemptions();
+        String why = isReadableByAll ? null : members.findWhyExemptionsAreUnsupported();
         if (why != null) {
             return CompletableFuture.completedFuture(new CommandResult.Refused(why));
         }
@@ -116,8 +116,8 @@ final class RaftCommandSubmitter {
      * Appends a leader's announcement or lease release to the raft log, and ignores the outcome. Whether the entry was
      * committed can be seen in the state machine.
      */
-    void appendLeaderLogEntry(LeaderLogEntry note) {
-        var _ = propose(LeaderLogEntry.encode(note));
+    void appendLeadershipLogEntry(LeadershipLogEntry note) {
+        var _ = propose(LeadershipLogEntry.encode(note));
     }
 
     private CompletionStage<CommandResult> propose(byte[] entry) {
@@ -152,7 +152,7 @@ final class RaftCommandSubmitter {
         }
         var _ = answer.whenComplete((reply, error) -> {
             inFlightPermits.release();
-            outcome.complete(error == null ? toCommandResult(reply) : unknownOutcome(error));
+            outcome.complete(error == null ? toCommandResult(reply) : toUnknownOutcomeResult(error));
         });
     }
 
@@ -173,12 +173,12 @@ final class RaftCommandSubmitter {
             case NotLeaderException _ ->
                 new CommandResult.OutcomeUnknown("this node ceased to lead while it was under way");
             case StateMachineException refused -> new CommandResult.Refused(String.valueOf(refused.getMessage()));
-            case null, default -> unknownOutcome(error);
+            case null, default -> toUnknownOutcomeResult(error);
         };
     }
 
     /** Maps an unexpected error to an unknown outcome, because the command may already be in the raft log. */
-    private static CommandResult unknownOutcome(@Nullable Throwable error) {
+    private static CommandResult toUnknownOutcomeResult(@Nullable Throwable error) {
         return new CommandResult.OutcomeUnknown(
                 error == null ? "no reason given" : String.valueOf(JavaUtils.unwrapCompletionException(error)));
     }

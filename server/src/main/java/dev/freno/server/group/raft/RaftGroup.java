@@ -5,7 +5,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
@@ -14,7 +14,7 @@ import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.RaftGroupReport;
-import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.LeadershipLogEntry;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
 import dev.freno.server.group.raft.members.MemberInfoCache;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A group that elects its leader and replicates its rules with raft. A node without peers is a group of one.
  *
- * <p>A throttle passed to {@link #submit} is appended to the leader's log ({@link RaftCommandSubmitter}). When a majority has the
+ * <p>A throttle passed to {@link #submitCommand} is appended to the leader's log ({@link RaftCommandSubmitter}). When a majority has the
  * entry on disk, each node applies it to its rules ({@link RulesStateMachine}), and the client gets its response. The
  * throttle therefore survives the leader's failure, which {@link RaftLeadership} describes.
  *
@@ -66,7 +66,7 @@ public final class RaftGroup implements Group {
     private final RaftTuning tuning;
     private final TimeSource moments;
     private final Consumer<String> onFatal;
-    private final LeaderLogEntry.LeaderAnnouncement announcement;
+    private final LeadershipLogEntry.LeaderAnnouncement announcement;
     private final RaftDataDirectory directory;
 
     /** The thread for periodic raft tasks, such as lease renewal. These tasks must not block. */
@@ -97,7 +97,7 @@ public final class RaftGroup implements Group {
     private long announceFromNanos;
 
     private RaftGroup(
-            GroupSettings.Raft settings,
+            NodeGroupSettings.Raft settings,
             @Nullable InstanceKey http,
             RaftTuning tuning,
             GroupListener listener,
@@ -108,7 +108,7 @@ public final class RaftGroup implements Group {
         this.moments = moments;
         this.onFatal = onFatal;
         members = ConfiguredMembers.of(settings);
-        announcement = new LeaderLogEntry.LeaderAnnouncement(members.ownName(), http);
+        announcement = new LeadershipLogEntry.LeaderAnnouncement(members.ownName(), http);
         Parameters parameters = RatisSettings.tlsParameters(settings);
         peerClient = new RaftPeerClient(members, parameters);
         // Opening the data directory locks it. Keep this the last step of the constructor that can fail, or the lock
@@ -159,7 +159,7 @@ public final class RaftGroup implements Group {
      * @throws GroupStartException if the node cannot join the group; no resources are left open
      */
     public static RaftGroup open(
-            GroupSettings.Raft settings,
+            NodeGroupSettings.Raft settings,
             @Nullable InstanceKey http,
             GroupListener listener,
             TimeSource moments,
@@ -169,7 +169,7 @@ public final class RaftGroup implements Group {
     }
 
     static RaftGroup open(
-            GroupSettings.Raft settings,
+            NodeGroupSettings.Raft settings,
             @Nullable InstanceKey http,
             RaftTuning tuning,
             GroupListener listener,
@@ -231,7 +231,7 @@ public final class RaftGroup implements Group {
                     && !announcement.equals(machine.leaderAnnouncement())
                     && now.nanos() >= announceFromNanos) {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
-                proposals.appendLeaderLogEntry(announcement);
+                proposals.appendLeadershipLogEntry(announcement);
             }
         } finally {
             notifier.notifyChanges(now);
@@ -266,7 +266,7 @@ public final class RaftGroup implements Group {
     private synchronized void failPermanently(String why) {
         if (!closed.get() && fatalError == null) {
             fatalError = why;
-            leadership.endPermanently();
+            leadership.resignPermanently();
             // If this node is still starting, the startup code handles the fatal error: it fails, or reports the error
             // once it has finished.
             if (started) {
@@ -294,7 +294,7 @@ public final class RaftGroup implements Group {
     }
 
     @Override
-    public CompletionStage<CommandResult> submit(RuleCommand command) {
+    public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
         return proposals.submit(command);
     }
 
@@ -326,7 +326,7 @@ public final class RaftGroup implements Group {
      * leader is assumed to use the same HTTP port as this node.
      */
     private @Nullable InstanceKey leaderHttpAddress(@Nullable String leader) {
-        LeaderLogEntry.LeaderAnnouncement announced = machine.leaderAnnouncement();
+        LeadershipLogEntry.LeaderAnnouncement announced = machine.leaderAnnouncement();
         InstanceKey own = announcement.http();
         if (leader != null && announced != null && announced.leader().equals(leader)) {
             return announced.http();
@@ -386,7 +386,7 @@ public final class RaftGroup implements Group {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        leadership.endPermanently();
+        leadership.resignPermanently();
         scheduler.close(Duration.ZERO);
         proposals.abandonPendingCommands("this node is stopping");
         entry.close();

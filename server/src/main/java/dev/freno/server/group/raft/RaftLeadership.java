@@ -3,7 +3,7 @@ package dev.freno.server.group.raft;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.LeaderLease;
-import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.LeadershipLogEntry;
 import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
@@ -61,7 +61,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     private final ConfiguredMembers members;
     private final ForcedLeadershipMonitor forced;
-    private final LeaderLogEntry.LeaderAnnouncement announcement;
+    private final LeadershipLogEntry.LeaderAnnouncement announcement;
     private final RaftNode node;
     private final Consumer<Duration> scheduleRenewal;
     private final TimeSource moments;
@@ -79,7 +79,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     RaftLeadership(
             ConfiguredMembers members,
             ForcedLeadershipMonitor forced,
-            LeaderLogEntry.LeaderAnnouncement announcement,
+            LeadershipLogEntry.LeaderAnnouncement announcement,
             RaftNode node,
             Consumer<Duration> scheduleRenewal,
             TimeSource moments,
@@ -108,7 +108,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     }
 
     /** Returns whether this node acts as leader because of {@code ForceLeadership}. */
-    boolean isForced() {
+    boolean isLeadershipForced() {
         return forced.isActive();
     }
 
@@ -116,11 +116,11 @@ final class RaftLeadership implements QuorumTracker.Listener {
      * Returns whether {@code ForceLeadership} is configured and still applies. It stops applying once this node has
      * seen a leader or a majority of its group.
      */
-    boolean isForceLeadershipApplicable() {
-        return !forced.hasEnded();
+    boolean isForceLeadershipSettingInEffect() {
+        return !forced.hasForcedLeadershipEnded();
     }
 
-    void endPermanently() {
+    void resignPermanently() {
         lease.endPermanently();
     }
 
@@ -258,7 +258,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
         // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
-            if (commitLeaderLogEntry(announcement)) {
+            if (commitLeadershipLogEntry(announcement)) {
                 LOG.warn("none of {} took over leadership; {} remains the leader", successors, members.ownName());
                 lease.resume();
                 return;
@@ -276,7 +276,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
                 .newThread(() -> {
                     for (RaftPeerId successor : quorum.responsiveFollowers(RECENT_REPLY_WINDOW)) {
                         if (isElectedLeader()) {
-                            var _ = awaitSuccess(
+                            var _ = awaitSuccessfulReply(
                                     () -> node.transferLeadership(successor, ELECTION_LIMIT),
                                     ELECTION_LIMIT.plusMillis(50));
                         }
@@ -289,7 +289,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     private boolean handOverTo(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
-        boolean isReleaseCommitted = commitLeaderLogEntry(new LeaderLogEntry.LeaseRelease(members.ownName()));
+        boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
         LOG.debug(
                 "{} to be succeeded by one of {}, release in the log: {}",
                 members.ownName(),
@@ -303,7 +303,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
                 break;
             }
             Duration limit = Duration.ofNanos(Math.clamp(left, 1_000_000, ELECTION_LIMIT.toNanos()));
-            if (!awaitSuccess(() -> node.transferLeadership(successor, limit), limit.plusMillis(50))) {
+            if (!awaitSuccessfulReply(() -> node.transferLeadership(successor, limit), limit.plusMillis(50))) {
                 LOG.info("{} did not take over leadership from {} in time", successor, members.ownName());
             }
         }
@@ -320,11 +320,11 @@ final class RaftLeadership implements QuorumTracker.Listener {
         return leader != null && !leader.equals(members.ownName());
     }
 
-    private boolean commitLeaderLogEntry(LeaderLogEntry note) {
-        return awaitSuccess(() -> node.appendEntry(LeaderLogEntry.encode(note)), NOTE_LIMIT);
+    private boolean commitLeadershipLogEntry(LeadershipLogEntry note) {
+        return awaitSuccessfulReply(() -> node.appendEntry(LeadershipLogEntry.encode(note)), NOTE_LIMIT);
     }
 
-    private static boolean awaitSuccess(Supplier<CompletableFuture<RaftClientReply>> request, Duration limit) {
+    private static boolean awaitSuccessfulReply(Supplier<CompletableFuture<RaftClientReply>> request, Duration limit) {
         try {
             return request.get().get(limit.toMillis(), TimeUnit.MILLISECONDS).isSuccess();
         } catch (InterruptedException e) {

@@ -5,14 +5,14 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.PeerInfo;
-import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.raft.disk.LeadershipLogEntry;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
+import dev.freno.server.group.raft.disk.RaftDecodingException;
 import dev.freno.server.group.raft.disk.RaftLogFiles;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
 import dev.freno.server.group.raft.disk.SnapshotStore;
-import dev.freno.server.group.raft.disk.UnreadableException;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ public class RulesStateMachine extends BaseStateMachine {
      */
     private volatile @Nullable Rules uncommittedRules;
 
-    private volatile LeaderLogEntry.@Nullable LeaderAnnouncement announced;
+    private volatile LeadershipLogEntry.@Nullable LeaderAnnouncement announced;
     private volatile boolean hasUnsavedCommands;
     private final AtomicBoolean isNotificationPending = new AtomicBoolean();
 
@@ -154,7 +154,7 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /** Returns the name and HTTP address that a leader last announced in the raft log, or null. */
-    LeaderLogEntry.@Nullable LeaderAnnouncement leaderAnnouncement() {
+    LeadershipLogEntry.@Nullable LeaderAnnouncement leaderAnnouncement() {
         return announced;
     }
 
@@ -183,7 +183,7 @@ public class RulesStateMachine extends BaseStateMachine {
         if (directory.isNodeRenameInProgress()) {
             // This single node is restarting under a new raft address. Seed its new group with the rules of the old
             // one.
-            store.write(RaftDataReader.replayRules(directory.preRenameDirectory()));
+            store.write(RaftDataReader.replayRules(directory.backupDirectoryForNodeRename()));
         }
         RulesSnapshot found = store.recoverSnapshot(RaftLogFiles.validateAndRepair(
                 raftStorage.getStorageDir().getCurrentDir().toPath()));
@@ -192,7 +192,7 @@ public class RulesStateMachine extends BaseStateMachine {
             loadSnapshot(found);
             registerSnapshot(found, store.snapshotPath(found));
         }
-        if (leadership.isForceLeadershipApplicable()) {
+        if (leadership.isForceLeadershipSettingInEffect()) {
             // Without a leader, Ratis does not apply the entries after the snapshot, so read them from the files.
             uncommittedRules =
                     RaftDataReader.replayRules(directory.groupDirectory()).rules();
@@ -267,8 +267,8 @@ public class RulesStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] bytes = request.getMessage().getContent().toByteArray();
-        if (LeaderLogEntry.isLeaderEntry(bytes)) {
-            LeaderLogEntry.decode(bytes);
+        if (LeadershipLogEntry.isLeadershipEntry(bytes)) {
+            LeadershipLogEntry.decode(bytes);
         } else {
             RuleCommandCodec.decode(bytes);
         }
@@ -283,15 +283,15 @@ public class RulesStateMachine extends BaseStateMachine {
         Rules.ApplyResult change = new Rules.ApplyResult(storedRules, null);
         try {
             byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-            if (!LeaderLogEntry.isLeaderEntry(bytes)) {
+            if (!LeadershipLogEntry.isLeadershipEntry(bytes)) {
                 change = RuleCommandCodec.decodeAndApply(storedRules, bytes);
-            } else if (LeaderLogEntry.decode(bytes) instanceof LeaderLogEntry.LeaderAnnouncement by) {
+            } else if (LeadershipLogEntry.decode(bytes) instanceof LeadershipLogEntry.LeaderAnnouncement by) {
                 announced = by;
                 releasedTerm = NO_TERM;
             } else {
                 releasedTerm = entry.getTerm();
             }
-        } catch (UnreadableException | RuntimeException e) {
+        } catch (RaftDecodingException | RuntimeException e) {
             // Stop this node, because skipping the log entry would make its rules diverge from those of the other
             // nodes.
             String why = "cannot apply entry " + entry.getIndex() + " of the log: " + e.getMessage();
@@ -325,7 +325,8 @@ public class RulesStateMachine extends BaseStateMachine {
                     case RaftPeerClient.FORMAT ->
                         Message.valueOf(RuleCommandCodec.VERSION + " " + RulesSnapshot.VERSION);
                     case RaftPeerClient.ABOUT ->
-                        Message.valueOf(PeerInfo.formatReply(moments.now().epochMillis(), leadership.isForced()));
+                        Message.valueOf(
+                                PeerInfo.formatReply(moments.now().epochMillis(), leadership.isLeadershipForced()));
                     case RaftPeerClient.RULES ->
                         Message.valueOf(ByteString.copyFrom(currentSnapshot().encode()));
                     case String transfer

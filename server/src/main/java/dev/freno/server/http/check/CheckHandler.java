@@ -65,11 +65,11 @@ public final class CheckHandler {
         long untilNanos = checker.now().nanos() + wait.toNanos();
         if (wait.isZero()) {
             long startNanos = timer.startSample();
-            return answerCheck(check, checker.newFixedRandom(), untilNanos, false, context)
+            return answerCheck(check, checker.newConstantRandomGenerator(), untilNanos, false, context)
                     .onSuccess(done -> timer.finishSample(startNanos));
         }
         context.client().suspendIdleTimeout();
-        return answerCheck(check, checker.newFixedRandom(), untilNanos, false, context)
+        return answerCheck(check, checker.newConstantRandomGenerator(), untilNanos, false, context)
                 .onComplete(done -> context.client().resumeIdleTimeout());
     }
 
@@ -90,7 +90,7 @@ public final class CheckHandler {
                 end.run();
             } else {
                 request.response().closeHandler(gone -> end.run());
-                ForwardingProtocol.sendEarlyHints(request);
+                ForwardingProtocol.sendHttp103EarlyHints(request);
             }
         });
         CompletionStage<CheckVerdict> decided =
@@ -107,7 +107,7 @@ public final class CheckHandler {
             if (!(verdict instanceof CheckVerdict.NoLeader)
                     || !forwarder.mayForward(request)
                     || (wasForwarded && isLate)) {
-                return Future.succeededFuture(recordAndRespond(check, verdict, context));
+                return Future.succeededFuture(countCheckAndRespond(check, verdict, context));
             }
             return forwarder
                     .forward(AccessLevel.ASK, RequestTarget.pathAndQuery(request.uri()), remainingWait, context)
@@ -121,7 +121,7 @@ public final class CheckHandler {
                                 case ForwardingResult.NoLeader _,
                                         ForwardingResult.TooManyRequests _,
                                         ForwardingResult.OutcomeUnknown _ ->
-                                    Future.succeededFuture(recordAndRespond(check, verdict, context));
+                                    Future.succeededFuture(countCheckAndRespond(check, verdict, context));
                             });
         });
     }
@@ -130,18 +130,19 @@ public final class CheckHandler {
      * Counts a check in the metrics, records its app for {@code /recent-apps}, and builds the HTTP response.
      * {@link FastCheckHandler} has its own version of these steps.
      */
-    private HttpAnswer recordAndRespond(CheckRequest check, CheckVerdict verdict, RequestContext context) {
+    private HttpAnswer countCheckAndRespond(CheckRequest check, CheckVerdict verdict, RequestContext context) {
         HttpServerRequest request = context.request();
         boolean isHead = HttpMethod.HEAD.equals(request.method());
         boolean wantsLoad = CheckUrlParser.hasLoadParameter(request.uri());
         Moment now = checker.now();
         node.counters().checkCounters().count(check, verdict);
         if (!check.app().isEmpty()) {
-            String origin = context.client().forwardedForOrAddress(request.getHeader(ForwardingProtocol.FORWARDED_FOR));
+            String origin = context.client()
+                    .forwardedForHeaderOrRemoteAddress(request.getHeader(ForwardingProtocol.FORWARDED_FOR));
             node.counters().recentApps().recordCheck(check.app(), origin, now);
         }
         if (!isHead || wantsLoad) {
-            checker.recordLoadRequest(check, now);
+            checker.recordClientRequestForLoad(check, now);
         }
         boolean isLeader = !(verdict instanceof CheckVerdict.NoLeader);
         if (!isLeader) {
@@ -154,8 +155,8 @@ public final class CheckHandler {
         if (retryAfter > 0) {
             headers.put(HttpHeaderNames.RETRY_AFTER, Integer.toString(retryAfter));
         }
-        if (wantsLoad && verdict instanceof CheckVerdict.MetricsVerdict measured && measured.hasLoad()) {
-            headers.put(ForwardingProtocol.LOAD, Double.toString(measured.load()));
+        if (wantsLoad && verdict instanceof CheckVerdict.MetricsVerdict measured && measured.hasMeasuredValue()) {
+            headers.put(ForwardingProtocol.LOAD, Double.toString(measured.highestLoadRatio()));
         } else if (wantsLoad && verdict instanceof CheckVerdict.Exempt) {
             // Report a load of 0 to an app that is exempt from throttling, because clients slow down as the reported
             // load rises. The JSON body also reports 0.

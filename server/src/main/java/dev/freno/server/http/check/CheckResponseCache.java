@@ -90,7 +90,7 @@ public final class CheckResponseCache {
             return appendBody(head, VerdictFormatter.jsonBody(status.code(), verdict, check), buffers);
         }
         // A busy store gets many checks per millisecond, and the response is the same until AgeMillis changes.
-        MetricCheckResult finding = measured.decisive().withAge(VerdictFormatter.ageMillis(measured.decisive()));
+        MetricCheckResult finding = measured.decisive().withAge(VerdictFormatter.metricAgeMillis(measured.decisive()));
         CachedResponse cached = last;
         if (cached == null
                 || !cached.encodeHeaders.equals(kind)

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * that Vert.x would send.
  *
  * <p>The handler sees a connection from its first byte. It removes itself permanently as soon as the client sends
- * anything other than a complete {@link SimpleCheck} that can be answered at once. The invariant: <em>every received
+ * anything other than a complete {@link FastPathCheckRequest} that can be answered at once. The invariant: <em>every received
  * byte either belongs to a request that was answered here, completely and in order, or goes to Vert.x unchanged.</em>
  * No request is seen by both or by neither, and all responses from here are written before Vert.x writes any. This
  * class therefore need not understand all of HTTP: a request that it does not recognize is only slower.
@@ -61,7 +61,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * The previous check on this connection. If the client sends the same bytes again, they need not be parsed and
      * authorized again.
      */
-    private @Nullable SimpleCheck last;
+    private @Nullable FastPathCheckRequest last;
 
     private CheckCounters.@Nullable CountsByReason tally;
     private @Nullable ConfiguredLogins permittedBy;
@@ -84,7 +84,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             this.node = node;
             this.answers = answers;
             this.clients = clients;
-            this.scratch = new byte[Math.min(SimpleCheck.MAX_LENGTH, maxRequestBytes)];
+            this.scratch = new byte[Math.min(FastPathCheckRequest.MAX_LENGTH, maxRequestBytes)];
             this.timer = new CheckLatencySampler(node.counters().checkLatency(), node.checker()::now);
         }
     }
@@ -101,7 +101,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         startNanos = loop.timer.startSample();
         while (bytes.isReadable()) {
-            SimpleCheck plain = isClientReadingResponses(ctx) ? parseRequest(bytes) : null;
+            FastPathCheckRequest plain = isClientReadingResponses(ctx) ? parseRequest(bytes) : null;
             ByteBuf answer = plain == null ? null : tryAnswerCheck(plain, ctx.alloc());
             if (plain == null || answer == null) {
                 handOverToVertx(ctx, bytes);
@@ -126,12 +126,12 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         return ctx.channel().isWritable();
     }
 
-    private @Nullable SimpleCheck parseRequest(ByteBuf bytes) {
+    private @Nullable FastPathCheckRequest parseRequest(ByteBuf bytes) {
         byte[] scratch = loop.scratch;
         int length = Math.min(bytes.readableBytes(), scratch.length);
         bytes.getBytes(bytes.readerIndex(), scratch, 0, length);
-        if (last == null || !last.matchesStartOf(scratch, length)) {
-            last = SimpleCheck.parseRequest(scratch, length, last);
+        if (last == null || !last.isPrefixOfReceivedBytes(scratch, length)) {
+            last = FastPathCheckRequest.parseRequest(scratch, length, last);
             permittedBy = null;
             recordedSecond = Long.MIN_VALUE;
         }
@@ -142,7 +142,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Returns the response to a check, or null if Vert.x must handle the check. An exception also yields null, so that
      * Vert.x handles the request again and logs the error.
      */
-    private @Nullable ByteBuf tryAnswerCheck(SimpleCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf tryAnswerCheck(FastPathCheckRequest plain, ByteBufAllocator buffers) {
         try {
             return decideCheckAndEncodeResponse(plain, buffers);
         } catch (RuntimeException bug) {
@@ -154,7 +154,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      * Decides and counts a check as {@link CheckHandler} does, and returns the encoded response. Returns null if the check
      * must wait for fresh metric values, needs a full authentication, or must be forwarded to the leader.
      */
-    private @Nullable ByteBuf decideCheckAndEncodeResponse(SimpleCheck plain, ByteBufAllocator buffers) {
+    private @Nullable ByteBuf decideCheckAndEncodeResponse(FastPathCheckRequest plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
         CheckRequest check = checker.resolveFallbackStore(plain.check);
         if (checker.needsNewReadings(check) || !isClientAuthorized(plain)) {
@@ -172,16 +172,19 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             recordedSecond = second;
             tally = loop.node.counters().checkCounters().countersFor(check);
             if (!plain.isHead) {
-                checker.recordLoadRequest(check, now);
+                checker.recordClientRequestForLoad(check, now);
             }
             if (!check.app().isEmpty()) {
                 loop.node
                         .counters()
                         .recentApps()
-                        .recordCheck(check.app(), client.forwardedForOrAddress(plain.headers.forwardedFor()), now);
+                        .recordCheck(
+                                check.app(),
+                                client.forwardedForHeaderOrRemoteAddress(plain.headers.forwardedFor()),
+                                now);
             }
         }
-        tally.add(verdict);
+        tally.addChecks(verdict);
         loop.node
                 .counters()
                 .httpMeters()
@@ -192,10 +195,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns whether the client may send this check. A positive result is cached until the logins are reloaded. */
-    private boolean isClientAuthorized(SimpleCheck plain) {
-        ConfiguredLogins identities = loop.node.access().identities();
+    private boolean isClientAuthorized(FastPathCheckRequest plain) {
+        ConfiguredLogins identities = loop.node.access().configuredLogins();
         if (permittedBy != identities) {
-            String login = loop.node.access().authorizationToVerify(plain.headers.authorization());
+            String login = loop.node.access().authHeaderIfVerificationNeeded(plain.headers.authorization());
             Caller caller = login == null
                     ? identities.authenticateByCertificate(client::certificateName)
                     : loop.node.access().authenticateWithoutBlocking(login);
@@ -239,7 +242,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
      *
      * <p>Parsing is strict: any unusual request, even a valid one, is left to Vert.x. Immutable.
      */
-    static final class SimpleCheck {
+    static final class FastPathCheckRequest {
         /** The maximum length of a request on the fast path, in bytes. */
         static final int MAX_LENGTH = 2048;
 
@@ -312,7 +315,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
-        private SimpleCheck(byte[] bytes, boolean isHead, CheckRequest check, ParsedHeaders headers) {
+        private FastPathCheckRequest(byte[] bytes, boolean isHead, CheckRequest check, ParsedHeaders headers) {
             this.bytes = bytes;
             this.isHead = isHead;
             this.check = check;
@@ -325,7 +328,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
          *
          * @param before the client's previous check, whose parsed headers may be reused
          */
-        static @Nullable SimpleCheck parseRequest(byte[] from, int length, @Nullable SimpleCheck before) {
+        static @Nullable FastPathCheckRequest parseRequest(
+                byte[] from, int length, @Nullable FastPathCheckRequest before) {
             String request = new String(from, 0, length, StandardCharsets.ISO_8859_1);
             boolean head = request.startsWith(HEAD);
             int begin = (head ? HEAD : GET).length();
@@ -344,7 +348,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                 CheckRequest check = CheckUrlParser.parse(target);
                 return check == null || CheckUrlParser.hasWaitOrLoadParameter(target)
                         ? null
-                        : new SimpleCheck(
+                        : new FastPathCheckRequest(
                                 Arrays.copyOf(from, end + headers.text().length()), head, check, headers);
             } catch (RequestRejectedException wrong) {
                 return null;
@@ -355,7 +359,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
          * Returns whether the received bytes start with exactly this check's request, so that they need not be parsed
          * again.
          */
-        boolean matchesStartOf(byte[] from, int length) {
+        boolean isPrefixOfReceivedBytes(byte[] from, int length) {
             return length >= bytes.length && Arrays.equals(from, 0, bytes.length, bytes, 0, bytes.length);
         }
     }

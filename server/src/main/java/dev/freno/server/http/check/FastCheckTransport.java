@@ -39,7 +39,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
     }
 
     /** Wraps the native transport of this machine if it is available, and otherwise NIO. */
-    public static FastCheckTransport createNativeOrNio() {
+    public static FastCheckTransport wrapNativeOrNioTransport() {
         io.vertx.core.transport.Transport transport = io.vertx.core.transport.Transport.nativeTransport();
         return new FastCheckTransport(transport != null && transport.available() ? transport : NIO);
     }

@@ -96,13 +96,13 @@ public final class VerdictFormatter {
         VerdictFormatter body = new VerdictFormatter();
         String store = check.storeType() + '/' + check.storeName();
         CheckVerdict.RequiredStoreVerdict blocker =
-                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blocker() : null;
+                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blockingRequiredStore() : null;
         String blocking = blocker == null ? store : blocker.store().toString();
-        body.putVerdictFields(status, verdict, store, status == 200 ? null : blocking);
+        body.putCheckResultFields(status, verdict, store, status == 200 ? null : blocking);
         return body.json.finish();
     }
 
-    private void putVerdictFields(int status, CheckVerdict verdict, String store, @Nullable String blocking) {
+    private void putCheckResultFields(int status, CheckVerdict verdict, String store, @Nullable String blocking) {
         CheckVerdict.MetricsVerdict found =
                 switch (verdict) {
                     case CheckVerdict.MetricsVerdict measured -> measured;
@@ -118,9 +118,9 @@ public final class VerdictFormatter {
                     case CheckVerdict.AppDenied denied -> denied.threshold();
                     case CheckVerdict.LowPriorityDenied denied -> denied.threshold();
                     case CheckVerdict.UnknownStore unknown -> unknown.threshold();
-                    case CheckVerdict.NoApp _, CheckVerdict.NoLeader _ -> 0;
+                    case CheckVerdict.MissingAppName _, CheckVerdict.NoLeader _ -> 0;
                 };
-        boolean namesStore = !(verdict instanceof CheckVerdict.NoApp
+        boolean namesStore = !(verdict instanceof CheckVerdict.MissingAppName
                 || verdict instanceof CheckVerdict.NoLeader
                 || (verdict instanceof CheckVerdict.UnknownStore unknown && !unknown.typeKnown()));
         json.put("StatusCode", status)
@@ -134,9 +134,9 @@ public final class VerdictFormatter {
             json.openArray("Dependencies");
             for (CheckVerdict.RequiredStoreVerdict other : verdict.requiredStoreVerdicts()) {
                 CheckVerdict shown =
-                        expandedStores.add(other.store()) ? other.verdict() : withoutDependencies(other.verdict());
+                        expandedStores.add(other.store()) ? other.verdict() : withoutDependencyResults(other.verdict());
                 json.openObject();
-                putVerdictFields(
+                putCheckResultFields(
                         httpStatus(other.verdict()).code(), shown, other.store().toString(), null);
                 json.closeObject();
             }
@@ -164,17 +164,18 @@ public final class VerdictFormatter {
             }
         }
         switch (verdict) {
-            case CheckVerdict.MetricsVerdict measured when measured.hasLoad() -> json.put("Load", measured.load());
+            case CheckVerdict.MetricsVerdict measured
+            when measured.hasMeasuredValue() -> json.put("Load", measured.highestLoadRatio());
             case CheckVerdict.Exempt(Exemption rule, CheckVerdict.MetricsVerdict _) ->
                 // Report a load of 0 to an app that is exempt from throttling. Clients pause longer as the reported
                 // load rises, and an exempt app should not pause.
                 json.put("Load", 0)
-                        .put("Rule", rule.name())
+                        .put("Rule", rule.displayName())
                         .putIfNotNull("RuleReason", rule.origin().reason())
                         .putIfNotNull("RuleBy", rule.origin().who())
                         .put("RuleUntil", Instant.ofEpochMilli(rule.expiry().epochMillis()));
             case CheckVerdict.AppDenied denied ->
-                json.put("Rule", denied.rule().name())
+                json.put("Rule", denied.rule().displayName())
                         .putIfNotNull("RuleReason", denied.rule().origin().reason());
             default -> {}
         }
@@ -196,7 +197,7 @@ public final class VerdictFormatter {
         if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
             return messageFor(verdict.reason());
         }
-        CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
         return blocker == null ? messageFor(verdict.reason(), measured.decisive()) : message(blocker.verdict());
     }
 
@@ -204,7 +205,7 @@ public final class VerdictFormatter {
      * Returns a copy of a check's result without the results of the other stores on which the checked store depends.
      * The reason code is unchanged, even if one of those stores caused the refusal.
      */
-    private static CheckVerdict withoutDependencies(CheckVerdict verdict) {
+    private static CheckVerdict withoutDependencyResults(CheckVerdict verdict) {
         return switch (verdict) {
             case CheckVerdict.MetricsVerdict all -> all.withoutRequiredStores();
             case CheckVerdict.Exempt(Exemption rule, CheckVerdict.MetricsVerdict all) ->
@@ -216,12 +217,12 @@ public final class VerdictFormatter {
     private void putHostAndMetric(MetricCheckResult finding) {
         json.putIfNotNull("Host", finding.host()).put("Metric", finding.metric());
         if (finding.ageNanos() != MetricCheckResult.NO_AGE) {
-            json.put("AgeMillis", ageMillis(finding));
+            json.put("AgeMillis", metricAgeMillis(finding));
         }
     }
 
     /** Returns the age of a metric's measured value in milliseconds, or {@link MetricCheckResult#NO_AGE} if it has none. */
-    static long ageMillis(MetricCheckResult finding) {
+    static long metricAgeMillis(MetricCheckResult finding) {
         long nanos = finding.ageNanos();
         return nanos == MetricCheckResult.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
     }

@@ -10,7 +10,7 @@ import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.NodeMessageSigner;
 import dev.freno.server.group.NodeTls;
-import dev.freno.server.group.ReplayGuard;
+import dev.freno.server.group.ReplayAttackGuard;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.net.HttpExchange;
 import dev.freno.server.net.LogRateLimiter;
@@ -81,7 +81,7 @@ public final class ForwardingProtocol {
     private final @Nullable NodeMessageSigner proofs;
     private final HttpClientOptions tls;
     private final TimeSource moments;
-    private final ReplayGuard usedStamps;
+    private final ReplayAttackGuard usedStamps;
     private final LogRateLimiter logBudget = new LogRateLimiter(1, Duration.ofMinutes(1));
 
     /**
@@ -103,7 +103,7 @@ public final class ForwardingProtocol {
         this.proofs = secrets.isEmpty() ? null : new NodeMessageSigner(secrets);
         this.tls = NodeTls.authenticatedClientOptions(tls, !secrets.isEmpty());
         this.moments = moments;
-        this.usedStamps = new ReplayGuard(moments.now());
+        this.usedStamps = new ReplayAttackGuard(moments.now());
     }
 
     // Methods for the node that forwards a request
@@ -126,7 +126,7 @@ public final class ForwardingProtocol {
     }
 
     /** Builds a request to the node named {@code to} at the address {@code http}, signed if the group has a secret. */
-    SignedRequest buildRequest(ForwardRequest request, String to, InstanceKey http) {
+    SignedRequest buildRequest(ForwardedRequest request, String to, InstanceKey http) {
         String forwarderName = toHeaderValue(group.status().serviceId());
         RequestOptions options = new RequestOptions()
                 .setMethod(request.method())
@@ -205,28 +205,28 @@ public final class ForwardingProtocol {
         if (proofs == null || proof == null) {
             return null;
         }
-        NodeMessageSigner.RequestFields signedFields = toSignedFields(request);
+        NodeMessageSigner.RequestFields signedFields = requestFieldsToSign(request);
         NodeMessageSigner.TimestampAndNonce stamp = proofs.verifyRequest(signedFields, proof);
         boolean isCommand = needed.compareTo(AccessLevel.OPERATE) >= 0;
-        return stamp == null || (isCommand && !acceptSignatureOnce(stamp, signedFields.by()))
+        return stamp == null || (isCommand && !acceptSignatureUnlessReplayed(stamp, signedFields.by()))
                 ? null
                 : readOriginalCaller(signedFields.caller());
     }
 
-    private boolean acceptSignatureOnce(NodeMessageSigner.TimestampAndNonce stamp, String forwarderName)
+    private boolean acceptSignatureUnlessReplayed(NodeMessageSigner.TimestampAndNonce stamp, String forwarderName)
             throws RequestRejectedException {
         Moment now = moments.now();
-        ReplayGuard.ReplayCheckResult verdict = usedStamps.acceptOnce(stamp, now);
+        ReplayAttackGuard.ReplayCheckResult verdict = usedStamps.acceptNonceOnce(stamp, now);
         logBudget.advanceWindow(now.nanos());
-        if (verdict == ReplayGuard.ReplayCheckResult.OTHER_TIME && logBudget.tryAcquire()) {
+        if (verdict == ReplayAttackGuard.ReplayCheckResult.OTHER_TIME && logBudget.tryAcquire()) {
             LOG.warn(
                     "a command that {} passes on was signed at another time, {} ms from now by this"
                             + " node's clock: the command is refused. The clocks of the nodes must agree within {} s",
                     forwarderName,
                     stamp.epochMillis() - now.epochMillis(),
-                    ReplayGuard.MAX_AGE.toSeconds());
+                    ReplayAttackGuard.MAX_AGE.toSeconds());
         }
-        if (verdict == ReplayGuard.ReplayCheckResult.OTHER_TIME) {
+        if (verdict == ReplayAttackGuard.ReplayCheckResult.OTHER_TIME) {
             throw RequestRejectedException.withStatus(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "Nothing has changed: the clock of " + forwarderName
@@ -236,10 +236,10 @@ public final class ForwardingProtocol {
                             + " s. Set them right, or ask the"
                             + " leader itself");
         }
-        return verdict == ReplayGuard.ReplayCheckResult.TAKEN;
+        return verdict == ReplayAttackGuard.ReplayCheckResult.TAKEN;
     }
 
-    private NodeMessageSigner.RequestFields toSignedFields(HttpServerRequest request) {
+    private NodeMessageSigner.RequestFields requestFieldsToSign(HttpServerRequest request) {
         return new NodeMessageSigner.RequestFields(
                 toHeaderValue(group.status().serviceId()),
                 Objects.requireNonNullElse(request.getHeader(FORWARDED_BY), ""),
@@ -264,7 +264,7 @@ public final class ForwardingProtocol {
      * Sends status 103 (Early Hints) for a forwarded check that has to wait. Without it, the forwarding node could not
      * distinguish the waiting leader from a frozen one.
      */
-    public static void sendEarlyHints(HttpServerRequest request) {
+    public static void sendHttp103EarlyHints(HttpServerRequest request) {
         if (isForwarded(request)) {
             var _ = request.response().writeEarlyHints(HttpHeaders.headers());
         }
@@ -294,7 +294,8 @@ public final class ForwardingProtocol {
                     leading,
                     body == null ? Buffer.buffer() : body);
             request.response()
-                    .putHeader(NodeMessageSigner.HEADER, proofs.signResponse(answer, toSignedFields(request), proof));
+                    .putHeader(
+                            NodeMessageSigner.HEADER, proofs.signResponse(answer, requestFieldsToSign(request), proof));
         }
     }
 

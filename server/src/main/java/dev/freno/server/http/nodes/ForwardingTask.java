@@ -22,7 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards one request to the leader. {@link #sendOrMonitorRequest} is called repeatedly to find the leader, send the request and watch
+ * Forwards one request to the leader. {@link #sendRequestOrCheckProgress} is called repeatedly to find the leader, send the request and watch
  * the deadline, until a leader answers, this node becomes the leader, or the time runs out. Confined to the event loop
  * that received the request.
  */
@@ -50,7 +50,7 @@ final class ForwardingTask {
 
     private final SharedResources shared;
     private final LeaderTracker leaders;
-    private final ForwardRequest request;
+    private final ForwardedRequest request;
     private final HttpClient client;
     private final Promise<ForwardingResult> result = Promise.promise();
     private final long pollTimer;
@@ -93,8 +93,8 @@ final class ForwardingTask {
             this.leader = leader;
             this.signedRequest = shared.nodes()
                     .buildRequest(
-                            request.hasWaitTime()
-                                    ? request.withRemainingWait(Duration.ofNanos(remainingNanos))
+                            request.isLongPoll()
+                                    ? request.withRemainingWaitTime(Duration.ofNanos(remainingNanos))
                                     : request,
                             leader.id(),
                             leader.http());
@@ -121,7 +121,7 @@ final class ForwardingTask {
     }
 
     /** Starts forwarding a request over the connections of the given client. */
-    ForwardingTask(SharedResources shared, ForwardRequest request, HttpClient client) {
+    ForwardingTask(SharedResources shared, ForwardedRequest request, HttpClient client) {
         this.shared = shared;
         this.leaders = shared.leaders();
         this.request = request;
@@ -129,14 +129,14 @@ final class ForwardingTask {
         this.waitsUntil = nowNanos() + request.waitTime().toNanos();
         this.pollTimer = shared.vertx()
                 .setPeriodic(
-                        (request.hasWaitTime() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(),
-                        id -> runStepOrFailRequest(this::sendOrMonitorRequest));
+                        (request.isLongPoll() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(),
+                        id -> runAndFailRequestOnError(this::sendRequestOrCheckProgress));
         if (Context.isOnEventLoopThread()) {
-            runStepOrFailRequest(this::sendOrMonitorRequest);
+            runAndFailRequestOnError(this::sendRequestOrCheckProgress);
         } else {
             // Start forwarding on the event loop. Commands arrive on a worker thread, which could race with the event
             // loop's timer and send a command twice.
-            shared.vertx().runOnContext(first -> runStepOrFailRequest(this::sendOrMonitorRequest));
+            shared.vertx().runOnContext(first -> runAndFailRequestOnError(this::sendRequestOrCheckProgress));
         }
     }
 
@@ -144,7 +144,7 @@ final class ForwardingTask {
      * Runs one step of forwarding, and fails the client's request if the step throws. Otherwise, a bug could make the
      * request hang or be sent twice.
      */
-    private void runStepOrFailRequest(Runnable step) {
+    private void runAndFailRequestOnError(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException bug) {
@@ -158,7 +158,7 @@ final class ForwardingTask {
      * Sends the request to the current leader or, if the request is already under way, cancels it when no response can
      * be expected. Called periodically until forwarding has a result.
      */
-    private void sendOrMonitorRequest() {
+    private void sendRequestOrCheckProgress() {
         if (attempt != null) {
             cancelIfNoResponseExpected(attempt);
             return;
@@ -192,7 +192,9 @@ final class ForwardingTask {
                 .options()
                 .setConnectTimeout(
                         Math.clamp((endsAt - nowNanos()) / 1_000_000, 1, LeaderForwarder.RESPONSE_TIMEOUT.toMillis()));
-        next.exchange.responseFuture().onComplete(answer -> runStepOrFailRequest(() -> onAttemptEnded(next, answer)));
+        next.exchange
+                .responseFuture()
+                .onComplete(answer -> runAndFailRequestOnError(() -> onAttemptEnded(next, answer)));
         next.exchange.start(client, next.signedRequest.options());
     }
 
@@ -264,7 +266,7 @@ final class ForwardingTask {
             complete(new ForwardingResult.OutcomeUnknown(
                     cancelReason == null ? "the connection to the leader was lost" : cancelReason));
         } else if (cancelReason != null || isRetryable) {
-            sendOrMonitorRequest();
+            sendRequestOrCheckProgress();
         }
     }
 

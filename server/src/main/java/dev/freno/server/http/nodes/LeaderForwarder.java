@@ -54,9 +54,9 @@ public final class LeaderForwarder {
     private final NodeConfig config;
     private final ForwardedRequestMeters meters;
     private final ForwardingProtocol nodes;
-    private final RequestPool checks;
-    private final RequestPool commands;
-    private final RequestPool waits;
+    private final ForwardingConnectionPool checks;
+    private final ForwardingConnectionPool commands;
+    private final ForwardingConnectionPool waits;
     private final LeaderTracker leaders;
     private final ForwardingTask.SharedResources shared;
     private final long leaderPollTimer;
@@ -101,7 +101,7 @@ public final class LeaderForwarder {
         record OutcomeUnknown(String why) implements ForwardingResult {}
 
         /** Returns the label under which this forwarding result is counted in freno's metrics. */
-        default ForwardOutcome outcome() {
+        default ForwardOutcome outcomeMetricLabel() {
             return switch (this) {
                 case LeaderAnswered answered -> ForwardOutcome.ANSWERED;
                 case BecameLeader here -> ForwardOutcome.DONE_HERE;
@@ -116,7 +116,7 @@ public final class LeaderForwarder {
      * The connection pool and concurrency limit for one kind of forwarded request. Checks, waiting checks and commands
      * have separate pools, so that slow commands do not delay checks.
      */
-    private record RequestPool(HttpClient client, Semaphore permits) {}
+    private record ForwardingConnectionPool(HttpClient client, Semaphore permits) {}
 
     public LeaderForwarder(
             Vertx vertx,
@@ -131,18 +131,18 @@ public final class LeaderForwarder {
         this.config = config;
         this.meters = meters;
         this.nodes = nodes;
-        this.checks = createPool(limits.connections(), limits.checks());
-        this.commands = createPool(limits.connections(), limits.commands());
-        this.waits = createPool(limits.waits(), limits.waits());
+        this.checks = createConnectionPool(limits.connections(), limits.checks());
+        this.commands = createConnectionPool(limits.connections(), limits.commands());
+        this.waits = createConnectionPool(limits.waits(), limits.waits());
         this.leaders = new LeaderTracker(group, config.httpAdvertise(), moments);
         this.shared = new ForwardingTask.SharedResources(vertx, leaders, nodes, new ByteBudget(MAX_BODIES));
         this.leaderPollTimer = vertx.setPeriodic(LEADER_POLL_INTERVAL.toMillis(), id -> leaders.findLeader());
     }
 
-    private RequestPool createPool(int connections, int permits) {
+    private ForwardingConnectionPool createConnectionPool(int connections, int permits) {
         // Cancelled requests stay in the HTTP client's wait queue for a while, so the queue must be larger than the
         // limit on concurrent requests.
-        return new RequestPool(
+        return new ForwardingConnectionPool(
                 nodes.createHttpClient(vertx, connections, 4 * permits, RESPONSE_TIMEOUT), new Semaphore(permits));
     }
 
@@ -164,7 +164,7 @@ public final class LeaderForwarder {
      * @param wait how long the client waits for a check to be allowed, even if the leader changes meanwhile
      */
     public Future<ForwardingResult> forward(AccessLevel level, String target, Duration wait, RequestContext context) {
-        ForwardRequest request = ForwardRequest.of(context, level, target, wait);
+        ForwardedRequest request = ForwardedRequest.of(context, level, target, wait);
         return request.exceedsSizeLimits()
                 ? Future.failedFuture(RequestRejectedException.withStatus(
                         HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
@@ -173,20 +173,20 @@ public final class LeaderForwarder {
     }
 
     /** Forwards a request to the leader. Call it on an event loop, on which the future also completes. */
-    public Future<ForwardingResult> forward(ForwardRequest request) {
+    public Future<ForwardingResult> forward(ForwardedRequest request) {
         if (leaders.isClosed() || !isForwardingEnabled()) {
             return refuseForwarding(request, new ForwardingResult.NoLeader());
         }
-        boolean waitsOnLeader = request.hasWaitTime()
+        boolean waitsOnLeader = request.isLongPoll()
                 && !leaders.isShuttingDown()
                 && waits.permits().tryAcquire();
-        RequestPool pool = waitsOnLeader ? waits : request.isStateChanging() ? commands : checks;
+        ForwardingConnectionPool pool = waitsOnLeader ? waits : request.isStateChanging() ? commands : checks;
         if (!waitsOnLeader && !pool.permits().tryAcquire()) {
             return refuseForwarding(request, new ForwardingResult.TooManyRequests());
         }
         meters.incrementPending();
-        ForwardRequest forwarded =
-                request.hasWaitTime() && !waitsOnLeader ? request.withRemainingWait(Duration.ZERO) : request;
+        ForwardedRequest forwarded =
+                request.isLongPoll() && !waitsOnLeader ? request.withRemainingWaitTime(Duration.ZERO) : request;
         return new ForwardingTask(shared, forwarded, pool.client()).result().onComplete((result, bug) -> {
             if (result instanceof ForwardingResult.NoLeader) {
                 leaders.logForwardingFailure();
@@ -194,13 +194,13 @@ public final class LeaderForwarder {
             meters.decrementPending();
             pool.permits().release();
             if (result != null && !forwarded.isAbandonedByClient()) {
-                meters.count(forwarded.kind(), result.outcome());
+                meters.countRequest(forwarded.kind(), result.outcomeMetricLabel());
             }
         });
     }
 
-    private Future<ForwardingResult> refuseForwarding(ForwardRequest request, ForwardingResult result) {
-        meters.count(request.kind(), result.outcome());
+    private Future<ForwardingResult> refuseForwarding(ForwardedRequest request, ForwardingResult result) {
+        meters.countRequest(request.kind(), result.outcomeMetricLabel());
         return Future.succeededFuture(result);
     }
 

@@ -86,21 +86,21 @@ public final class PeerQueryClient {
      * {@code OBSERVE}.
      *
      * @param target the path and query
-     * @return as {@link #queryNodes(ForwardRequest, Predicate)}; empty if the client is a node, which queries the others
+     * @return as {@link #queryNodes(ForwardedRequest, Predicate)}; empty if the client is a node, which queries the others
      *     itself
      */
     public Future<List<PeerReply>> queryNodes(RequestContext context, String target, Predicate<MemberStatus> selected) {
         if (ForwardingProtocol.isForwarded(context.request())) {
             return Future.succeededFuture(List.of());
         }
-        return queryNodes(ForwardRequest.of(context, AccessLevel.OBSERVE, target, Duration.ZERO), selected);
+        return queryNodes(ForwardedRequest.of(context, AccessLevel.OBSERVE, target, Duration.ZERO), selected);
     }
 
     /**
      * Sends a request to the selected other nodes. The future completes within {@link #RESPONSE_TIMEOUT} and never fails. The
      * replies are in the order of the group's members.
      */
-    public Future<List<PeerReply>> queryNodes(ForwardRequest request, Predicate<MemberStatus> selected) {
+    public Future<List<PeerReply>> queryNodes(ForwardedRequest request, Predicate<MemberStatus> selected) {
         List<HttpExchange> exchanges = new ArrayList<>();
         List<Future<PeerReply>> answers = group.members().stream()
                 .filter(member -> !member.self() && selected.test(member))
@@ -115,7 +115,7 @@ public final class PeerQueryClient {
         });
     }
 
-    private Future<PeerReply> queryNodes(MemberStatus member, ForwardRequest request, List<HttpExchange> exchanges) {
+    private Future<PeerReply> queryNodes(MemberStatus member, ForwardedRequest request, List<HttpExchange> exchanges) {
         if (member.http() == null) {
             return failedReply(member, "has not reported its HTTP address yet");
         }

@@ -14,10 +14,10 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.server.events.EventText;
-import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
-import dev.freno.server.responses.ExplainResponse;
-import dev.freno.server.responses.ExplainResponse.DecisionStep;
+import dev.freno.server.responses.ExplainCheckResponse;
+import dev.freno.server.responses.ExplainCheckResponse.DecisionStep;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.Checker.CheckExplanation;
@@ -46,8 +46,8 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
      * Returns the JSON body of {@code /explain}: the check's status code, a summary that can be pasted into a chat, and
      * the steps of the decision in order.
      */
-    ExplainResponse toResponse() {
-        String share = explained.isPartlyThrottled() && explained.rule() != null
+    ExplainCheckResponse toResponse() {
+        String share = explained.hasPartialThrottleRatio() && explained.rule() != null
                 ? " This is for the checks that a rule lets through: " + EventText.describe(explained.rule()) + "."
                 : "";
         String notes = report == null
@@ -57,7 +57,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                         .filter(Objects::nonNull)
                         .map(note -> " " + note + ".")
                         .collect(Collectors.joining());
-        RefusalAdvice advice = RefusalAdvice.of(explained.verdict(), report);
+        RefusalCauseAndRemedy advice = RefusalCauseAndRemedy.of(explained.verdict(), report);
         List<DecisionStep> steps = new ArrayList<>();
         steps.add(new DecisionStep(
                 "leader",
@@ -77,9 +77,9 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                     "There is no store " + explained.request().storeType() + "/"
                             + explained.request().storeName() + "."));
         } else {
-            addStoreSteps(steps, report);
+            explainMetricsAndHosts(steps, report);
         }
-        return new ExplainResponse(
+        return new ExplainCheckResponse(
                 VerdictFormatter.httpStatus(explained.verdict()).code(),
                 explained.verdict().reason().toString(),
                 summarySentence() + describeIdleStore() + share + notes,
@@ -104,7 +104,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 app + " must wait on " + store
                         + ": it asks with low priority, and other checks were refused within the last second.";
             case CheckVerdict.UnknownStore unknown -> app + " cannot write to " + store + ": there is no such store.";
-            case CheckVerdict.NoApp none -> "The request for " + store + " names no app.";
+            case CheckVerdict.MissingAppName none -> "The request for " + store + " names no app.";
             case CheckVerdict.NoLeader none ->
                 app + " must wait on " + store
                         + (leader.isEmpty()
@@ -127,7 +127,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
     }
 
     private String describeCause(CheckVerdict.MetricsVerdict measured) {
-        CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
         if (blocker != null) {
             return "it requires " + blocker.store().name() + ", where a check is answered '"
                     + VerdictFormatter.messageFor(blocker.verdict().reason()) + "'";
@@ -143,7 +143,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                         ", then ", AppName.selfAndAncestors(explained.request().app())) + ": "
                 + (explained.rule() == null ? "none." : EventText.describe(explained.rule()) + ".")
                 + (explained.exemption() == null ? "" : " " + EventText.describe(explained.exemption()) + ".")
-                + (explained.isPartlyThrottled()
+                + (explained.hasPartialThrottleRatio()
                         ? " The throttle refuses a random share of the checks; this explains one that it lets through."
                         : "");
     }
@@ -152,7 +152,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
      * Adds the steps of the {@code /explain} response that concern the store: each metric, the value of each host,
      * and the inventory from which the hosts were discovered.
      */
-    private void addStoreSteps(List<DecisionStep> steps, StoreReport store) {
+    private void explainMetricsAndHosts(List<DecisionStep> steps, StoreReport store) {
         List<MetricSpec> metrics = store.state().spec().metrics();
         List<MetricCheckResult> findings =
                 Checker.evaluateStore(store.state(), explained.evidence().now()).findings();
@@ -225,7 +225,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                                 + formatAge(nowNanos() - failure.atNanos());
                     case null -> " has not been read yet";
                 };
-        NewHostExclusionReason joining = host.joiningReason(metric, nowNanos());
+        NewHostExclusionReason joining = host.newHostExclusionReason(metric, nowNanos());
         String why =
                 switch (host.status(metric.freshnessNanos(), nowNanos())) {
                     case COUNTED -> "";

@@ -44,7 +44,7 @@ public final class CommandRunner {
     }
 
     /** Returns who sent a command, from which address, when, and with what reason. */
-    public RuleOrigin ruleOrigin(RouteRequest call) throws RequestRejectedException {
+    public RuleOrigin readAuthorAndReason(RouteRequest call) throws RequestRejectedException {
         RequestContext context = call.context();
         return new RuleOrigin(
                 context.caller().name(),
@@ -85,8 +85,9 @@ public final class CommandRunner {
         if (rules.size() >= RuleRateLimit.MIN_RULES_TO_LIMIT) {
             // Enforce the limit on the number of rules before the command enters the raft log. Nodes of an older
             // version reserve no room for throttles with ratio 1, and would apply a command that this node refuses.
-            String refusal =
-                    rules.applyCommand(rules.expandCommand(command).getFirst()).refusal();
+            String refusal = rules.applyCommand(
+                            rules.expandToStoredNameVariants(command).getFirst())
+                    .refusal();
             if (refusal != null) {
                 return new CommandResult.Refused(refusal);
             }
@@ -101,7 +102,7 @@ public final class CommandRunner {
             return new CommandResult.Failed(
                     "it cannot be written into the audit file, which Audit.Required demands (" + e.getMessage() + ")");
         }
-        return submitInOrder(node.group().rules().expandCommand(command));
+        return submitInOrder(node.group().rules().expandToStoredNameVariants(command));
     }
 
     /** Refuses a command that adds a rule if its client has recently added too many. Returns null if it may proceed. */
@@ -109,7 +110,8 @@ public final class CommandRunner {
         Rules rules = node.group().rules();
         boolean isNode = node.config().group().secrets().isEmpty() && ForwardingProtocol.isForwarded(context.request());
         return rules.size() < RuleRateLimit.MIN_RULES_TO_LIMIT
-                        || !rules.wouldAddRule(rules.expandCommand(command).getFirst())
+                        || !rules.wouldAddRule(
+                                rules.expandToStoredNameVariants(command).getFirst())
                         || rateLimit.tryAcquire(context.sender(), isNode)
                 ? null
                 : new CommandResult.Busy("there are " + rules.size() + " rules, and one client can add "
@@ -128,7 +130,7 @@ public final class CommandRunner {
         for (RuleCommand command : commands) {
             long startNanos = node.moments().now().nanos();
             CommandResult result =
-                    node.group().submit(command).toCompletableFuture().join();
+                    node.group().submitCommand(command).toCompletableFuture().join();
             if (!(result instanceof CommandResult.Committed)) {
                 return hasChanged
                         ? new CommandResult.OutcomeUnknown(
@@ -146,7 +148,8 @@ public final class CommandRunner {
         return switch (forwardResult) {
             // Answer an alert with HTTP 503 rather than 400, because Alertmanager retries only after a server error.
             case ForwardingResult.LeaderAnswered _
-            when isFromAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
+            when isTriggeredByAlert(command) ->
+                new CommandResult.Failed("the leader runs an older freno: upgrade it first");
             case ForwardingResult.LeaderAnswered _ ->
                 new CommandResult.Refused(
                         "the leader runs an older freno, which does not know exemptions: upgrade it first");
@@ -161,10 +164,10 @@ public final class CommandRunner {
         return leaderAnswer.status() == HttpResponseStatus.NOT_FOUND.code()
                 && (command instanceof RuleCommand.ExemptApp
                         || command instanceof RuleCommand.UnexemptApp
-                        || isFromAlert(command));
+                        || isTriggeredByAlert(command));
     }
 
-    private static boolean isFromAlert(RuleCommand command) {
+    private static boolean isTriggeredByAlert(RuleCommand command) {
         return command instanceof RuleCommand.AppCommand of && of.alert() != null;
     }
 
@@ -177,19 +180,20 @@ public final class CommandRunner {
         HttpServerRequest request = context.request();
         boolean isLeader = !(result instanceof CommandResult.NoLeader);
         ForwardingProtocol.putLeadershipHeader(request, isLeader, node.group());
-        RuleCommand command = result instanceof CommandResult.Committed ? withEffectiveRatioAndExpiry(given) : given;
+        RuleCommand command = result instanceof CommandResult.Committed ? fillInOmittedRatioAndExpiry(given) : given;
         CommandOutcome outcome =
                 switch (result) {
                     case CommandResult.Committed committed -> CommandOutcome.DONE;
-                    case CommandResult.Refused refused -> new CommandOutcome.NotDone(refused.reason());
-                    case CommandResult.Busy busy -> new CommandOutcome.NotDone(busy.reason());
-                    case CommandResult.Failed failed -> new CommandOutcome.NotDone(failed.reason());
-                    case CommandResult.NoLeader none -> new CommandOutcome.NotDone("no leader");
-                    case CommandResult.OutcomeUnknown unknown -> new CommandOutcome.Unknown(unknown.reason());
+                    case CommandResult.Refused refused -> new CommandOutcome.CommandNotApplied(refused.reason());
+                    case CommandResult.Busy busy -> new CommandOutcome.CommandNotApplied(busy.reason());
+                    case CommandResult.Failed failed -> new CommandOutcome.CommandNotApplied(failed.reason());
+                    case CommandResult.NoLeader none -> new CommandOutcome.CommandNotApplied("no leader");
+                    case CommandResult.OutcomeUnknown unknown ->
+                        new CommandOutcome.CommandOutcomeUnknown(unknown.reason());
                 };
-        boolean shouldPublish = node.events().wantsNoOpCommands()
+        boolean shouldPublish = node.events().needsEventsForNoOpCommands()
                 || !before.isRedundantAlertCommand(given)
-                || !(outcome instanceof CommandOutcome.Done);
+                || !(outcome instanceof CommandOutcome.CommandApplied);
         if ((isLeader || !ForwardingProtocol.isForwarded(request)) && shouldPublish) {
             node.events().publish(new Event.RuleCommandHandled(command, context.sender(), outcome));
         }
@@ -226,7 +230,7 @@ public final class CommandRunner {
     private HttpAnswer successResponse(RuleCommand command, HttpMethod method, Rules before) {
         Rules after =
                 node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
-        CommandEffect effect = new CommandEffect(
+        CommandEffectDescriber effect = new CommandEffectDescriber(
                 node, command, before.withoutExpiredRules(command.origin().atMillis()), after);
         String warning = effect.findLikelyMistake();
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
@@ -237,7 +241,7 @@ public final class CommandRunner {
     }
 
     /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */
-    private RuleCommand withEffectiveRatioAndExpiry(RuleCommand command) {
+    private RuleCommand fillInOmittedRatioAndExpiry(RuleCommand command) {
         if (!(command instanceof RuleCommand.ThrottleApp throttle)
                 || (throttle.ratio() != null && throttle.expiry() != null)) {
             return command;

@@ -73,7 +73,7 @@ final class ControlRoutes {
                             ? defaultExpiry
                             : ttl == null ? null : expiryAfter(RequestParameters.parseTtlMinutes(ttl)),
                     defaultExpiry,
-                    runner.ruleOrigin(request));
+                    runner.readAuthorAndReason(request));
         });
     }
 
@@ -84,7 +84,7 @@ final class ControlRoutes {
                 request -> new RuleCommand.UnthrottleApp(
                         RequestParameters.parseAppName(request.pathParameter("app")),
                         parseStoreName(request),
-                        runner.ruleOrigin(request)));
+                        runner.readAuthorAndReason(request)));
     }
 
     HttpAnswer exemptApp(RouteRequest call) throws RequestRejectedException {
@@ -94,7 +94,7 @@ final class ControlRoutes {
                     RequestParameters.parseNonInternalAppName(request.pathParameter("app"), "exempt"),
                     parseStoreName(request),
                     expiryAfter(ttl == null ? Exemption.DEFAULT_MINUTES : RequestParameters.parseExemptionMinutes(ttl)),
-                    runner.ruleOrigin(request));
+                    runner.readAuthorAndReason(request));
         });
     }
 
@@ -105,7 +105,7 @@ final class ControlRoutes {
                 request -> new RuleCommand.UnexemptApp(
                         RequestParameters.parseAppName(request.pathParameter("app")),
                         parseStoreName(request),
-                        runner.ruleOrigin(request)));
+                        runner.readAuthorAndReason(request)));
     }
 
     /**
@@ -119,7 +119,7 @@ final class ControlRoutes {
             return new RuleCommand.SkipHost(
                     RequestParameters.parseHost(request.pathParameter("hostName")),
                     expiryAfter(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
-                    runner.ruleOrigin(request));
+                    runner.readAuthorAndReason(request));
         });
     }
 
@@ -128,7 +128,8 @@ final class ControlRoutes {
                 call,
                 Set.of(REASON),
                 request -> new RuleCommand.RecoverHost(
-                        RequestParameters.parseHost(request.pathParameter("hostName")), runner.ruleOrigin(request)));
+                        RequestParameters.parseHost(request.pathParameter("hostName")),
+                        runner.readAuthorAndReason(request)));
     }
 
     /**
@@ -147,7 +148,7 @@ final class ControlRoutes {
             Set<String> allowedKeys = new TreeSet<>(keys);
             allowedKeys.removeAll(call.parameters().keySet());
             if (call.body().length() > 0) {
-                appendToQuery(target, call.body(), allowedKeys);
+                appendQueryParameters(target, call.body(), allowedKeys);
             }
         }
         String store = call.queryParameter(STORE);
@@ -156,14 +157,14 @@ final class ControlRoutes {
                     "to skip or recover a host in one store only, name it as HOST@STORE");
         }
         if (store != null) {
-            appendToQuery(target, STORE, store);
+            appendQueryParameters(target, STORE, store);
         }
         RouteRequest withQuery = call.withPathAndQuery(target.toString());
         return runner.execute(withQuery, parser.parse(withQuery));
     }
 
     /** Appends the fields of a JSON request body to the request's URL as query parameters. */
-    private static void appendToQuery(StringBuilder target, Buffer body, Set<String> allowedKeys)
+    private static void appendQueryParameters(StringBuilder target, Buffer body, Set<String> allowedKeys)
             throws RequestRejectedException {
         for (Map.Entry<String, @Nullable Object> field :
                 RequestBody.parseJsonObject(body.getBytes()).entrySet()) {
@@ -178,12 +179,12 @@ final class ControlRoutes {
                         + " has a value that is neither a text nor a number");
             }
             if (value != null) {
-                appendToQuery(target, key, value);
+                appendQueryParameters(target, key, value);
             }
         }
     }
 
-    private static void appendToQuery(StringBuilder target, String key, Object value) {
+    private static void appendQueryParameters(StringBuilder target, String key, Object value) {
         target.append(target.indexOf("?") < 0 ? '?' : '&')
                 .append(key.equals(STORE) ? STORE_NAME : key)
                 .append('=')

@@ -63,17 +63,16 @@ final class CrossSiteGuard {
                 || NetUtil.isValidIpV4Address(name)
                 || NetUtil.isValidIpV6Address(name)
                 || name.equalsIgnoreCase(node.hostName())
-                || isHostOf(node.config().httpAdvertise(), name)
-                || isHostOf(status.leaderHttp(), name)
+                || matchesHostName(node.config().httpAdvertise(), name)
+                || matchesHostName(status.leaderHttp(), name)
                 || status.serviceId().toLowerCase(Locale.ROOT).startsWith(name + ":");
         if (!isKnown) {
-            throw forbiddenException(
-                    "the key Hosts in the configuration does not"
-                            + " list " + RequestRejectedException.quoteAndTruncate(name));
+            throw forbiddenException("the key Hosts in the configuration does not list "
+                    + RequestRejectedException.quoteAndTruncate(name));
         }
     }
 
-    private static boolean isHostOf(@Nullable InstanceKey address, String name) {
+    private static boolean matchesHostName(@Nullable InstanceKey address, String name) {
         return address != null && name.equalsIgnoreCase(address.host());
     }
 

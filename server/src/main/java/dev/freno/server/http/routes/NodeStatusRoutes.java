@@ -3,9 +3,9 @@ package dev.freno.server.http.routes;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.counters.HealthMonitor;
-import dev.freno.server.group.DomainStatus;
+import dev.freno.server.counters.StoreHealthMonitor;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.RaftGroupReport;
@@ -21,10 +21,10 @@ import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.ConsensusStatusResponse;
-import dev.freno.server.responses.GroupResponse;
-import dev.freno.server.responses.GroupResponse.MemberEntry;
-import dev.freno.server.responses.GroupResponse.RaftPeerEntry;
-import dev.freno.server.responses.GroupResponse.RaftState;
+import dev.freno.server.responses.GroupMembersResponse;
+import dev.freno.server.responses.GroupMembersResponse.MemberEntry;
+import dev.freno.server.responses.GroupMembersResponse.RaftPeerEntry;
+import dev.freno.server.responses.GroupMembersResponse.RaftState;
 import dev.freno.server.responses.LastAppCheck;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
@@ -56,7 +56,7 @@ public final class NodeStatusRoutes {
         this.node = node;
     }
 
-    HttpAnswer leaderCheck() {
+    HttpAnswer answerLeaderCheck() {
         return node.group().isLeader() ? leaderResponse : followerResponse;
     }
 
@@ -71,7 +71,7 @@ public final class NodeStatusRoutes {
     HttpAnswer listMembers(RouteRequest call) throws RequestRejectedException {
         RaftGroupReport report =
                 "true".equals(call.queryParameter("look")) ? node.group().queryNodeStates() : null;
-        return HttpAnswer.json(new GroupResponse(
+        return HttpAnswer.json(new GroupMembersResponse(
                 node.group().status().leader(),
                 node.group().members().stream()
                         .map(NodeStatusRoutes::toMemberEntry)
@@ -137,7 +137,7 @@ public final class NodeStatusRoutes {
 
     HttpAnswer consensusStatus() {
         GroupStatus status = node.group().status();
-        DomainStatus services = status.services();
+        HealthyNodesAndDomainLeaders services = status.services();
         Map<String, String> leaders = services == null ? null : new TreeMap<>(services.leadersByDomain());
         return HttpAnswer.json(new ConsensusStatusResponse(
                 status.serviceId(),
@@ -167,7 +167,7 @@ public final class NodeStatusRoutes {
             String name = store.key().toString();
             for (MetricCheckResult finding :
                     Checker.evaluateStore(store.state(), now).findings()) {
-                String text = finding.reason().hasValue()
+                String text = finding.reason().hasMeasuredValue()
                         ? new BigDecimal(finding.value())
                                 .setScale(decimals, RoundingMode.HALF_EVEN)
                                 .toPlainString()
@@ -180,7 +180,7 @@ public final class NodeStatusRoutes {
         return HttpAnswer.json(JsonWriter.serialize(values));
     }
 
-    HttpAnswer metricsHealth() {
+    HttpAnswer serveMetricsHealth() {
         Moment now = node.moments().now();
         JsonWriter json = JsonWriter.startObject();
         node.counters()
@@ -188,7 +188,7 @@ public final class NodeStatusRoutes {
                 .lastHealthyTimes()
                 .forEach((store, last) -> json.openObject(store.toString())
                         .put("LastHealthyAt", Instant.ofEpochMilli(last.epochMillis()))
-                        .put("SecondsSinceLastHealthy", HealthMonitor.secondsSince(last, now))
+                        .put("SecondsSinceLastHealthy", StoreHealthMonitor.secondsSinceLastHealthy(last, now))
                         .closeObject());
         return HttpAnswer.json(json);
     }

@@ -156,50 +156,50 @@ public final class RouteTable {
         RuleListRoutes rules = new RuleListRoutes(parts);
         StoreRoutes stores = new StoreRoutes(parts, forwarder);
 
-        addEventLoopRoute("/lb-check", OPEN, call -> HttpAnswer.OK);
-        addEventLoopRoute("/_ping", OPEN, call -> HttpAnswer.OK);
-        addEventLoopRoute("/status", OPEN, call -> HttpAnswer.OK);
-        addEventLoopRoute("/leader-check", OPEN, call -> nodeRoutes.leaderCheck());
-        addEventLoopRoute("/raft/leader", OBSERVE, call -> nodeRoutes.consensusLeader());
-        addEventLoopRoute("/raft/state", OBSERVE, call -> nodeRoutes.consensusState());
-        addEventLoopRoute("/consensus/leader", OBSERVE, call -> nodeRoutes.consensusLeader());
-        addEventLoopRoute("/consensus/state", OBSERVE, call -> nodeRoutes.consensusState());
-        addEventLoopRoute("/consensus/status", OBSERVE, call -> nodeRoutes.consensusStatus());
-        addEventLoopRoute("/hostname", OBSERVE, call -> nodeRoutes.hostName());
+        addNonBlockingRoute("/lb-check", OPEN, call -> HttpAnswer.OK);
+        addNonBlockingRoute("/_ping", OPEN, call -> HttpAnswer.OK);
+        addNonBlockingRoute("/status", OPEN, call -> HttpAnswer.OK);
+        addNonBlockingRoute("/leader-check", OPEN, call -> nodeRoutes.answerLeaderCheck());
+        addNonBlockingRoute("/raft/leader", OBSERVE, call -> nodeRoutes.consensusLeader());
+        addNonBlockingRoute("/raft/state", OBSERVE, call -> nodeRoutes.consensusState());
+        addNonBlockingRoute("/consensus/leader", OBSERVE, call -> nodeRoutes.consensusLeader());
+        addNonBlockingRoute("/consensus/state", OBSERVE, call -> nodeRoutes.consensusState());
+        addNonBlockingRoute("/consensus/status", OBSERVE, call -> nodeRoutes.consensusStatus());
+        addNonBlockingRoute("/hostname", OBSERVE, call -> nodeRoutes.hostName());
         // Valid /check requests are answered before the route table is consulted, so only a malformed check reaches
         // these handlers. The entries exist to define the access level of checks and to list them in /help.
-        addEventLoopRoute("/check/:app/:storeType/:storeName", ASK, call -> HttpAnswer.NOT_FOUND);
-        addEventLoopRoute("/check-if-exists/:app/:storeType/:storeName", ASK, call -> HttpAnswer.NOT_FOUND);
-        addEventLoopRoute("/check-read/:app/:storeType/:storeName/:threshold", ASK, call -> HttpAnswer.NOT_FOUND);
-        addEventLoopRoute(
+        addNonBlockingRoute("/check/:app/:storeType/:storeName", ASK, call -> HttpAnswer.NOT_FOUND);
+        addNonBlockingRoute("/check-if-exists/:app/:storeType/:storeName", ASK, call -> HttpAnswer.NOT_FOUND);
+        addNonBlockingRoute("/check-read/:app/:storeType/:storeName/:threshold", ASK, call -> HttpAnswer.NOT_FOUND);
+        addNonBlockingRoute(
                 "/check-read-if-exists/:app/:storeType/:storeName/:threshold", ASK, call -> HttpAnswer.NOT_FOUND);
-        addReportRoute("/aggregated-metrics", OBSERVE, nodeRoutes::aggregatedMetrics);
-        addReportRoute("/metrics-health", ASK, call -> nodeRoutes.metricsHealth());
+        addLargeResponseRoute("/aggregated-metrics", OBSERVE, nodeRoutes::aggregatedMetrics);
+        addLargeResponseRoute("/metrics-health", ASK, call -> nodeRoutes.serveMetricsHealth());
         routeCommand("/throttle-app/:app", control::throttleApp, control::unthrottleApp);
         routeCommand("/throttle-app/:app/ratio/:ratio", control::throttleApp, null);
         routeCommand("/throttle-app/:app/ttl/:ttlMinutes", control::throttleApp, null);
         routeCommand("/throttle-app/:app/ttl/:ttlMinutes/ratio/:ratio", control::throttleApp, null);
         routeCommand("/unthrottle-app/:app", control::unthrottleApp, null);
-        addReportRoute("/throttled-apps", OBSERVE, call -> rules.listAppRules(Rules::throttles));
+        addLargeResponseRoute("/throttled-apps", OBSERVE, call -> rules.listAppRules(Rules::throttles));
         SyncHandler recentApps = call -> {
             List<PeerQueryClient.PeerReply> answers = queryOtherNodes(call, call.target(), member -> true);
-            return runOnReportThread(() -> nodeRoutes.recentApps(call, answers));
+            return runOnLargeResponseThread(() -> nodeRoutes.recentApps(call, answers));
         };
         addBlockingRoute("/recent-apps", OBSERVE, recentApps);
         addBlockingRoute("/recent-apps/:lastMinutes", OBSERVE, recentApps);
         routeCommand("/skip-host/:hostName", control::skipHost, control::recoverHost);
         routeCommand("/skip-host/:hostName/ttl/:ttlMinutes", control::skipHost, null);
-        addReportRoute("/skipped-hosts", OBSERVE, call -> rules.listSkippedHosts());
+        addLargeResponseRoute("/skipped-hosts", OBSERVE, call -> rules.listSkippedHosts());
         routeCommand("/recover-host/:hostName", control::recoverHost, null);
-        addEventLoopRoute("/help", OBSERVE, this::listRoutes);
-        addReportRoute("/stores", OBSERVE, call -> stores.listStores());
-        addReportRoute("/stores/:storeType/:storeName", OBSERVE, stores::showStore);
+        addNonBlockingRoute("/help", OBSERVE, this::listRoutes);
+        addLargeResponseRoute("/stores", OBSERVE, call -> stores.listStores());
+        addLargeResponseRoute("/stores/:storeType/:storeName", OBSERVE, stores::showStore);
         addBlockingRoute("/explain/:app/:storeType/:storeName", OBSERVE, stores::explainCheck);
-        addReportRoute("/rules", OBSERVE, call -> rules.listAllRules());
+        addLargeResponseRoute("/rules", OBSERVE, call -> rules.listAllRules());
         routeCommand("/exempt-app/:app", control::exemptApp, control::unexemptApp);
         routeCommand("/exempt-app/:app/ttl/:ttlMinutes", control::exemptApp, null);
         routeCommand("/unexempt-app/:app", control::unexemptApp, null);
-        addReportRoute("/exempted-apps", OBSERVE, call -> rules.listAppRules(Rules::exemptions));
+        addLargeResponseRoute("/exempted-apps", OBSERVE, call -> rules.listAppRules(Rules::exemptions));
         addBlockingRoute("/group", OBSERVE, nodeRoutes::listMembers);
     }
 
@@ -209,7 +209,7 @@ public final class RouteTable {
     }
 
     /** Adds a route whose response is cheap enough to be computed on the event loop. */
-    public void addEventLoopRoute(String pattern, AccessLevel access, SyncHandler reply) {
+    public void addNonBlockingRoute(String pattern, AccessLevel access, SyncHandler reply) {
         addRoute(pattern, access, call -> Future.succeededFuture(reply.respondTo(call)));
     }
 
@@ -217,7 +217,7 @@ public final class RouteTable {
      * Adds a GET route whose response can be large, such as {@code /stores}. All such routes share one background
      * thread, so that they do not delay checks on the event loop.
      */
-    public void addReportRoute(String pattern, AccessLevel access, SyncHandler reply) {
+    public void addLargeResponseRoute(String pattern, AccessLevel access, SyncHandler reply) {
         addRoute(
                 pattern,
                 access,
@@ -241,23 +241,23 @@ public final class RouteTable {
     private void routeCommand(String pattern, SyncHandler reply, @Nullable SyncHandler undo) {
         Map<HttpMethod, AsyncHandler> handlers = new LinkedHashMap<>();
         if (mutatingGet) {
-            handlers.put(HttpMethod.GET, wrapForCommandThread(reply));
-            handlers.put(HttpMethod.HEAD, wrapForCommandThread(reply));
+            handlers.put(HttpMethod.GET, wrapToRunOnCommandThread(reply));
+            handlers.put(HttpMethod.HEAD, wrapToRunOnCommandThread(reply));
         }
-        handlers.put(HttpMethod.POST, wrapForCommandThread(reply));
+        handlers.put(HttpMethod.POST, wrapToRunOnCommandThread(reply));
         if (undo != null) {
-            handlers.put(HttpMethod.DELETE, wrapForCommandThread(undo));
+            handlers.put(HttpMethod.DELETE, wrapToRunOnCommandThread(undo));
         }
         addRoute(pattern, OPERATE, handlers);
     }
 
     /** Adds a command route that accepts only POST. */
     public void addPostRoute(String pattern, SyncHandler reply) {
-        addRoute(pattern, OPERATE, Map.of(HttpMethod.POST, wrapForCommandThread(reply)));
+        addRoute(pattern, OPERATE, Map.of(HttpMethod.POST, wrapToRunOnCommandThread(reply)));
     }
 
     /** Runs a handler on a command thread once the whole body has arrived, so that a slow client occupies no thread. */
-    private AsyncHandler wrapForCommandThread(SyncHandler reply) {
+    private AsyncHandler wrapToRunOnCommandThread(SyncHandler reply) {
         return call -> call.context()
                 .body()
                 .completeBody()
@@ -305,7 +305,7 @@ public final class RouteTable {
      * Builds a large response on the single report thread, because each one can use tens of megabytes. Blocks, so it
      * must not be called on an event loop.
      */
-    public <T> T runOnReportThread(Callable<T> report) throws RequestRejectedException {
+    public <T> T runOnLargeResponseThread(Callable<T> report) throws RequestRejectedException {
         return awaitResult(reportThread.executeBlocking(report, false));
     }
 
@@ -313,7 +313,7 @@ public final class RouteTable {
      * Builds a response from the recorded metric history on a dedicated thread, so that slow history queries do not
      * delay the reports that monitoring and other nodes request. Blocks, so it must not be called on an event loop.
      */
-    public <T> T runOnHistoryThread(Callable<T> report) throws RequestRejectedException {
+    public <T> T runOnHistoryQueryThread(Callable<T> report) throws RequestRejectedException {
         return awaitResult(historyThread.executeBlocking(report, false));
     }
 

@@ -30,12 +30,12 @@ final class RuleListRoutes {
     HttpAnswer listAppRules(Function<Rules, List<? extends AppRule>> selector) {
         JsonWriter json = JsonWriter.startObject();
         List<? extends AppRule> active = selector.apply(activeRules());
-        for (AppRule rule : AppRule.highestPrecedencePerName(active)) {
+        for (AppRule rule : AppRule.keepTopRulePerDisplayName(active)) {
             json.putRecord(
-                    rule.name(),
+                    rule.displayName(),
                     new AppRuleSummary(
                             formatExpiry(rule.expiry()),
-                            ratioOf(rule),
+                            throttleRatioOf(rule),
                             rule.origin().reason()));
         }
         return HttpAnswer.json(json);
@@ -68,7 +68,7 @@ final class RuleListRoutes {
                 rule instanceof Throttle throttle && throttle.alert() != null
                         ? throttle.alert().group()
                         : null,
-                ratioOf(rule),
+                throttleRatioOf(rule),
                 formatExpiry(rule.expiry()),
                 Instant.ofEpochMilli(origin.atMillis()).toString(),
                 origin.who(),
@@ -76,7 +76,7 @@ final class RuleListRoutes {
                 origin.reason());
     }
 
-    private static @Nullable Double ratioOf(Rule rule) {
+    private static @Nullable Double throttleRatioOf(Rule rule) {
         return rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null;
     }
 

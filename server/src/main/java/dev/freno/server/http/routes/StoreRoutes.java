@@ -125,7 +125,7 @@ final class StoreRoutes {
     private JsonWriter writeStoreJson(JsonWriter json, StoreReport report) {
         Moment now = node.moments().now();
         CheckVerdict.MetricsVerdict verdict = report.verdict(now);
-        CheckVerdict.RequiredStoreVerdict blocker = verdict.blocker();
+        CheckVerdict.RequiredStoreVerdict blocker = verdict.blockingRequiredStore();
         json.put("Reason", verdict.reason())
                 .put("Message", VerdictFormatter.message(verdict))
                 .putIfNotNull("BlockingMetricName", blocker == null ? null : blocker.store())
@@ -135,11 +135,11 @@ final class StoreRoutes {
         for (int i = 0; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
             MetricCheckResult finding = verdict.findings().get(i);
-            boolean hasValue = finding.reason().hasValue();
+            boolean hasValue = finding.reason().hasMeasuredValue();
             json.openObject(metric.name())
                     .putIfNotNull("Value", hasValue ? finding.value() : null)
                     .put("Threshold", finding.threshold())
-                    .putIfNotNull("Load", hasValue ? finding.roundedLoad() : null)
+                    .putIfNotNull("Load", hasValue ? finding.roundedLoadRatio() : null)
                     .put("Reason", finding.reason())
                     .put("Message", VerdictFormatter.messageFor(finding.reason(), finding))
                     .putIfNotNull("Host", finding.host())
@@ -169,7 +169,7 @@ final class StoreRoutes {
         json.openObject(host.host().toString())
                 .put("Counted", status == HostStatus.COUNTED)
                 .putIfNotNull("Why", status == HostStatus.COUNTED ? null : status)
-                .putIfNotNull("Awaits", host.joiningReason(metric, now.nanos()));
+                .putIfNotNull("Awaits", host.newHostExclusionReason(metric, now.nanos()));
         switch (host.reading()) {
             case MetricReading.Value value -> {
                 long age = now.nanos() - value.atNanos();

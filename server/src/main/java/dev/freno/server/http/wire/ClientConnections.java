@@ -152,7 +152,7 @@ public final class ClientConnections {
         }
 
         /** Returns the given {@code X-Forwarded-For} value, or the remote address if that value is missing. */
-        public String forwardedForOrAddress(@Nullable String forwardedFor) {
+        public String forwardedForHeaderOrRemoteAddress(@Nullable String forwardedFor) {
             return forwardedFor == null || forwardedFor.isEmpty() ? remoteAddress() : forwardedFor;
         }
     }
@@ -182,13 +182,13 @@ public final class ClientConnections {
         });
         if (clients.size() > limits.connections()) {
             // Among equally idle connections the oldest are closed first, so that a new one can send its request.
-            closeHighestRankedConnections(ClientConnection::elapsedFractionOfIdleTimeout);
+            closeWorstConnectionsByScore(ClientConnection::elapsedFractionOfIdleTimeout);
         }
         return client;
     }
 
     /** Starts tracking errors and HTTP/2 streams, once the protocol of a connection is known. */
-    public void trackErrorsAndStreams(HttpConnection connection) {
+    public void trackErrorsAndHttp2Streams(HttpConnection connection) {
         Channel channel = channelOf(connection);
         ClientConnection client = trackConnection(channel);
         connection.exceptionHandler(failure -> closeAfterError(client, failure));
@@ -249,7 +249,7 @@ public final class ClientConnections {
         client.forceClose();
     }
 
-    private void closeHighestRankedConnections(ToDoubleFunction<ClientConnection> score) {
+    private void closeWorstConnectionsByScore(ToDoubleFunction<ClientConnection> score) {
         List<ClientConnection> worst = clients.values().stream()
                 .sorted(Comparator.comparingDouble(score).reversed())
                 .limit(1 + clients.size() / CLOSE_ONE_IN)
@@ -286,7 +286,7 @@ public final class ClientConnections {
                 client.hasNewRequest = false;
                 bufferedBytes += client.bufferedBytes - before;
                 if (bufferedBytes > limits.bytes()) {
-                    closeHighestRankedConnections(other -> other.bufferedBytes);
+                    closeWorstConnectionsByScore(other -> other.bufferedBytes);
                 }
             }
         }

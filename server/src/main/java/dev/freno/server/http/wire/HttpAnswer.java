@@ -1,6 +1,6 @@
 package dev.freno.server.http.wire;
 
-import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.StatusResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -65,7 +65,7 @@ public record HttpAnswer(
                         .finish());
     }
 
-    public static HttpAnswer json(JsonRecord body) {
+    public static HttpAnswer json(JsonWritable body) {
         return json(JsonWriter.startObject(body));
     }
 

@@ -25,7 +25,7 @@ public final class ResponseMemoryBudget {
      * must be released exactly once, with {@link #release}.
      */
     public boolean tryReserve(int size) {
-        AtomicLong reserved = counterForBodySize(size);
+        AtomicLong reserved = reservedBytesCounterFor(size);
         long after = reserved.addAndGet(size);
         if (after > MAX_BYTES && after > size) {
             reserved.addAndGet(-size);
@@ -35,10 +35,10 @@ public final class ResponseMemoryBudget {
     }
 
     public void release(int size) {
-        counterForBodySize(size).addAndGet(-size);
+        reservedBytesCounterFor(size).addAndGet(-size);
     }
 
-    private AtomicLong counterForBodySize(int size) {
+    private AtomicLong reservedBytesCounterFor(int size) {
         return size > MAX_SMALL_BODY_BYTES ? large : small;
     }
 

@@ -66,7 +66,7 @@ public final class Checker {
      * Looks up the store of a waiting check again. A configuration reload may have added the store that the check asked
      * for, so that the fallback store for unknown names no longer applies.
      */
-    CheckRequest resolveStoreAgain(CheckRequest check) {
+    CheckRequest resolveStoreAfterReload(CheckRequest check) {
         return resolveFallbackStore(check.forFallbackStore(check.requestedStoreName()));
     }
 
@@ -109,7 +109,7 @@ public final class Checker {
 
     /**
      * Returns a stage that completes when the check's stores have new readings, or after a limit near
-     * {@link DormancySettings#WAKE_LIMIT}. It never fails, and may complete on any thread.
+     * {@link IdleStoreSettings#WAKE_LIMIT}. It never fails, and may complete on any thread.
      */
     public CompletionStage<Void> awaitNewReadings(CheckRequest request) {
         LiveStore store = findStore(request);
@@ -127,12 +127,12 @@ public final class Checker {
      * Records that a client has requested the store's load (how close its metrics are to their thresholds), which makes
      * probes more frequent for a while. One call per second is enough.
      */
-    public void recordLoadRequest(CheckRequest request, Moment now) {
+    public void recordClientRequestForLoad(CheckRequest request, Moment now) {
         LiveStore store = findStore(request);
         if (store != null) {
-            store.onDemandProbing().recordLoadRequest(now.nanos());
+            store.onDemandProbing().recordClientRequestForLoad(now.nanos());
             stores.requiredStores(store)
-                    .forEach((key, other) -> other.onDemandProbing().recordLoadRequest(now.nanos()));
+                    .forEach((key, other) -> other.onDemandProbing().recordClientRequestForLoad(now.nanos()));
         }
     }
 
@@ -145,8 +145,8 @@ public final class Checker {
      * Returns whether a refused check may be allowed later, so that waiting is useful. For example, waiting is useful
      * for a store that a reload has just added and whose hosts are still being probed.
      */
-    public boolean isWorthWaiting(CheckRequest request, CheckVerdict verdict) {
-        return Decision.isWorthWaiting(verdict)
+    public boolean mayPassAfterWaiting(CheckRequest request, CheckVerdict verdict) {
+        return Decision.mayPassAfterWaiting(verdict)
                 && (request.allowsUnknownStore()
                         || stores.latestState(request.storeType(), request.storeName()) != null);
     }
@@ -173,7 +173,7 @@ public final class Checker {
      * Returns a random generator that always repeats one number. A waiting check uses it so that a partial throttle,
      * such as a ratio of 0.5, gives the same result each time the check is decided again.
      */
-    public RandomGenerator newFixedRandom() {
+    public RandomGenerator newConstantRandomGenerator() {
         long drawn = random.nextLong();
         return () -> drawn;
     }
@@ -194,7 +194,7 @@ public final class Checker {
 
     /**
      * Decides a check, using the given random generator for partial throttles. A waiting check gets its generator from
-     * {@link #newFixedRandom}.
+     * {@link #newConstantRandomGenerator}.
      */
     public CheckVerdict check(CheckRequest request, Moment now, RandomGenerator draw) {
         LiveStore store = findStore(request);
@@ -248,7 +248,7 @@ public final class Checker {
                 new CheckInputs(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
         // Evaluate the store as if a client had sent the check. A check marked as internal would ignore the store's
         // health as reported by other freno deployments with the same ShareDomain.
-        CheckRequest check = CheckRequest.writeCheck(AppName.SELF_CHECK, key.type(), key.name());
+        CheckRequest check = CheckRequest.forWriteCheck(AppName.SELF_CHECK, key.type(), key.name());
         CheckVerdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
         if (verdict instanceof CheckVerdict.MetricsVerdict measured) {
             return measured;
@@ -302,11 +302,11 @@ public final class Checker {
             return 0;
         }
         CheckVerdict.RequiredStoreVerdict blocker =
-                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blocker() : null;
+                verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blockingRequiredStore() : null;
         LiveStore store = blocker == null ? findStore(request) : stores.findStore(blocker.store());
         return RetryAfter.delaySeconds(
                 blocker == null ? verdict : blocker.verdict(),
-                store == null ? 0 : store.refusalDurationNanos(now.nanos()),
+                store == null ? 0 : store.writeRefusalDurationNanos(now.nanos()),
                 now.epochMillis());
     }
 
@@ -373,7 +373,7 @@ public final class Checker {
          * Returns whether the app's throttle has a ratio between 0 and 1, so that it refuses only a random share of the
          * checks.
          */
-        public boolean isPartlyThrottled() {
+        public boolean hasPartialThrottleRatio() {
             return rule != null && rule.ratio() > 0 && rule.ratio() < 1;
         }
     }

@@ -39,7 +39,7 @@ public final class LiveStore {
     private @Nullable InstanceKey readOnlyPrimary;
     private volatile StoreState state;
     private volatile long lowPriorityUntilNanos = -1;
-    private volatile RefusalPeriod refusal = RefusalPeriod.NONE;
+    private volatile WriteRefusalPeriod refusal = WriteRefusalPeriod.NONE;
     private final Set<Runnable> stateListeners = new CopyOnWriteArraySet<>();
     private final OnDemandProbing readings;
     private final @Nullable OverloadRecovery recovery;
@@ -60,7 +60,7 @@ public final class LiveStore {
         for (MetricSpec metric : spec.metrics()) {
             metrics.add(new MetricState(metric, spec));
         }
-        this.state = StoreState.notCollected(spec);
+        this.state = StoreState.withoutReadings(spec);
     }
 
     public StoreKey key() {
@@ -110,31 +110,31 @@ public final class LiveStore {
     /**
      * Sets the time since which the store's own metrics have caused checks to be refused. Requires the store's lock.
      */
-    public void setRefusalPeriod(RefusalPeriod latest) {
+    public void setWriteRefusalPeriod(WriteRefusalPeriod latest) {
         refusal = latest;
     }
 
     /** Returns since when the store has refused writes. Thread-safe. */
-    public RefusalPeriod refusalPeriod() {
+    public WriteRefusalPeriod writeRefusalPeriod() {
         return refusal;
     }
 
     /** Returns for how long the store has refused writes without a break; 0 if it allows them. Thread-safe. */
-    public long refusalDurationNanos(long nowNanos) {
+    public long writeRefusalDurationNanos(long nowNanos) {
         long since = refusal.unbrokenSinceNanos();
-        return since == RefusalPeriod.NEVER ? 0 : Math.max(0, nowNanos - since);
+        return since == WriteRefusalPeriod.NEVER ? 0 : Math.max(0, nowNanos - since);
     }
 
     /**
      * Copies state from the old store after a configuration reload: the start of an ongoing refusal, the timer for
      * recovery from an overload, and the time that new hosts have left to catch up. Requires the locks of both stores.
      */
-    public void inheritFrom(LiveStore before) {
+    public void inheritStateOnReload(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
         refusal = before.refusal;
-        metrics.forEach(metric -> metric.inheritFrom(before.metrics));
+        metrics.forEach(metric -> metric.inheritStateOnReload(before.metrics));
         if (recovery != null) {
-            recovery.inheritFrom(before.recovery);
+            recovery.inheritStateOnReload(before.recovery);
         }
         updateStateSnapshot();
     }
@@ -175,7 +175,7 @@ public final class LiveStore {
     }
 
     /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */
-    public void applyAsBatch(Runnable changes, Moment now) {
+    public void applyChangesAtomically(Runnable changes, Moment now) {
         isInBatch = true;
         try {
             changes.run();
@@ -310,7 +310,7 @@ public final class LiveStore {
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary);
         state = recovery == null
                 ? latest
-                : latest.withRecovering(
+                : latest.withRecoveringFromOverload(
                         recovery.recordState(latest, isDormant() || readings.mayBeStaleFromSlowProbing()));
         stateListeners.forEach(Runnable::run);
     }

@@ -7,7 +7,7 @@ import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricAggregator;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -45,7 +45,7 @@ final class MetricState {
     private static final int LARGE_STORE_HOSTS = 100;
 
     private final MetricSpec metric;
-    private final IgnoreRules ignore;
+    private final HostIgnoreRules ignore;
     private final NewHostGracePeriods grace;
     private final Map<InstanceKey, HostReading> hosts = new HashMap<>();
     /** When the metric's value was last computed from the readings of all hosts. */
@@ -79,7 +79,7 @@ final class MetricState {
     }
 
     List<HostReading> hostReadings() {
-        return (usesFallbackHosts ? hostsIncludingFallbacks() : hosts.values())
+        return (usesFallbackHosts ? hostsIncludingLastResort() : hosts.values())
                 .stream().sorted(Comparator.comparing(HostReading::host)).toList();
     }
 
@@ -88,7 +88,7 @@ final class MetricState {
      * a primary without replicas, whose lag is 0, and the only series of a Prometheus metric, even if {@code skip-host}
      * or {@code IgnoreHosts} excludes that host.
      */
-    private boolean isFallbackHost(HostReading host) {
+    private boolean isLastResortHost(HostReading host) {
         return switch (host.status()) {
             case PRIMARY -> metric.probeTarget() == ProbeTarget.ALL;
             case IGNORED, SKIPPED -> metric.probeTarget() == ProbeTarget.ELSEWHERE;
@@ -96,9 +96,9 @@ final class MetricState {
         };
     }
 
-    private List<HostReading> hostsIncludingFallbacks() {
+    private List<HostReading> hostsIncludingLastResort() {
         return hosts.values().stream()
-                .map(host -> isFallbackHost(host) ? host.withStatus(HostStatus.COUNTED) : host)
+                .map(host -> isLastResortHost(host) ? host.withStatus(HostStatus.COUNTED) : host)
                 .toList();
     }
 
@@ -107,7 +107,7 @@ final class MetricState {
         inventoryKnown = true;
         boolean areFirst = hosts.isEmpty();
         Set<InstanceKey> kept = Set.copyOf(latest);
-        hosts.values().removeIf(existing -> recordDepartureIfRemoved(existing, kept, nowNanos));
+        hosts.values().removeIf(existing -> recordHostIfRemoved(existing, kept, nowNanos));
         hasFirstReadings &= !hosts.isEmpty();
         for (InstanceKey host : latest) {
             hosts.computeIfAbsent(
@@ -118,10 +118,10 @@ final class MetricState {
         aggregate(nowNanos);
     }
 
-    private boolean recordDepartureIfRemoved(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
+    private boolean recordHostIfRemoved(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
         boolean leaves = !kept.contains(existing.host());
         if (leaves) {
-            grace.recordDeparture(existing, nowNanos);
+            grace.recordRemovedHost(existing, nowNanos);
         }
         return leaves;
     }
@@ -195,7 +195,7 @@ final class MetricState {
      */
     boolean hasReadingsSince(long nanos) {
         return hosts.values().stream()
-                .filter(host -> host.status() == HostStatus.COUNTED || isFallbackHost(host))
+                .filter(host -> host.status() == HostStatus.COUNTED || isLastResortHost(host))
                 .allMatch(host -> switch (host.reading()) {
                     case MetricReading.Value value -> value.atNanos() >= nanos;
                     case MetricReading.Failure failure -> failure.atNanos() >= nanos;
@@ -208,7 +208,7 @@ final class MetricState {
         return inventoryKnown
                 && hosts.values().stream().allMatch(host -> switch (host.status()) {
                     case IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED ->
-                        !isFallbackHost(host) || host.reading() != null;
+                        !isLastResortHost(host) || host.reading() != null;
                     case JOINING -> false;
                     case COUNTED -> host.reading() != null;
                 });
@@ -250,11 +250,11 @@ final class MetricState {
      *
      * @param before all metrics of the store before the reload
      */
-    void inheritFrom(List<MetricState> before) {
+    void inheritStateOnReload(List<MetricState> before) {
         List<MetricState> same = before.stream()
                 .filter(other -> other.metric.name().equals(metric.name()))
                 .toList();
-        (same.isEmpty() ? before : same).forEach(other -> grace.inheritFrom(other.grace));
+        (same.isEmpty() ? before : same).forEach(other -> grace.inheritStateOnReload(other.grace));
         boolean hadHosts = before.stream().anyMatch(other -> !other.hosts.isEmpty());
         hosts.replaceAll((host, reading) -> {
             HostReading existing = findEarlierReading(host, before);
@@ -293,10 +293,10 @@ final class MetricState {
             aggregation = MetricAggregator.aggregate(hosts.values(), ignore, metric.freshnessNanos(), nowNanos);
             boolean hasNone = aggregation.aggregate() instanceof MetricAggregate.NoHosts
                     || aggregation.aggregate() instanceof MetricAggregate.NotCollected;
-            usesFallbackHosts = hasNone && hosts.values().stream().anyMatch(this::isFallbackHost);
+            usesFallbackHosts = hasNone && hosts.values().stream().anyMatch(this::isLastResortHost);
             if (usesFallbackHosts) {
                 aggregation = MetricAggregator.aggregate(
-                        hostsIncludingFallbacks(), ignore, metric.freshnessNanos(), nowNanos);
+                        hostsIncludingLastResort(), ignore, metric.freshnessNanos(), nowNanos);
             }
             if (!hasFirstReadings && !hosts.isEmpty()) {
                 hasFirstReadings = hosts.values().stream().noneMatch(host -> isFirstReadingPending(host, nowNanos));
@@ -329,11 +329,11 @@ final class MetricState {
         private final long graceNanos;
         private final double threshold;
         /** The hosts that have left the store, oldest departure first. */
-        private final Map<InstanceKey, Departure> departures = new LinkedHashMap<>();
+        private final Map<InstanceKey, RemovedHost> departures = new LinkedHashMap<>();
 
         private boolean wasHealthy;
 
-        private record Departure(long graceUntilNanos, long atNanos) {}
+        private record RemovedHost(long graceUntilNanos, long atNanos) {}
 
         public NewHostGracePeriods(long graceNanos, double threshold) {
             this.graceNanos = graceNanos;
@@ -355,18 +355,18 @@ final class MetricState {
          */
         public HostReading applyGracePeriod(HostReading joining, boolean isNew) {
             long now = joining.sinceNanos();
-            Departure before = departures.remove(joining.host());
+            RemovedHost before = departures.remove(joining.host());
             if (before != null && now - before.atNanos <= MIN_ABSENCE.toNanos()) {
-                return joining.withGraceUntil(before.graceUntilNanos);
+                return joining.withGracePeriodEnd(before.graceUntilNanos);
             }
-            return isNew && wasHealthy && graceNanos > 0 ? joining.withGraceUntil(now + graceNanos) : joining;
+            return isNew && wasHealthy && graceNanos > 0 ? joining.withGracePeriodEnd(now + graceNanos) : joining;
         }
 
         /**
          * Inherits, from before a reload, the hosts that recently left the store, and whether the metric has ever been
          * within its threshold.
          */
-        void inheritFrom(NewHostGracePeriods before) {
+        void inheritStateOnReload(NewHostGracePeriods before) {
             wasHealthy |= before.wasHealthy;
             before.departures.forEach(departures::putIfAbsent);
         }
@@ -376,22 +376,22 @@ final class MetricState {
          * newly configured grace period.
          */
         HostReading resumeGracePeriod(HostReading host, HostReading before) {
-            return host.withGraceUntil(
+            return host.withGracePeriodEnd(
                     graceNanos == 0
                             ? HostReading.NO_GRACE
                             : Math.min(before.graceUntilNanos(), host.sinceNanos() + graceNanos));
         }
 
         /** Remembers the grace period of a host that leaves the store, in case the host returns soon. */
-        public void recordDeparture(HostReading leaving, long nowNanos) {
+        public void recordRemovedHost(HostReading leaving, long nowNanos) {
             if (graceNanos > 0) {
-                departures.put(leaving.host(), new Departure(leaving.graceUntilNanos(), nowNanos));
-                forgetOldDepartures(nowNanos);
+                departures.put(leaving.host(), new RemovedHost(leaving.graceUntilNanos(), nowNanos));
+                expireRemovedHosts(nowNanos);
             }
         }
 
-        private void forgetOldDepartures(long nowNanos) {
-            Iterator<Departure> eldest = departures.values().iterator();
+        private void expireRemovedHosts(long nowNanos) {
+            Iterator<RemovedHost> eldest = departures.values().iterator();
             while (eldest.hasNext()
                     && (eldest.next().atNanos + MIN_ABSENCE.toNanos() < nowNanos
                             || departures.size() > MAX_REMEMBERED)) {
@@ -399,7 +399,7 @@ final class MetricState {
             }
         }
 
-        public int departureCount() {
+        public int removedHostCount() {
             return departures.size();
         }
     }

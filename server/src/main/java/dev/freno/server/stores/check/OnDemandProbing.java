@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checks call this class on any thread, at the cost of a few volatile reads. Some methods require the store's lock.
  */
-public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
+public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests {
     /** For how long a store is probed more often after a check has used a custom threshold below the configured one. */
     static final Duration THRESHOLD_RETENTION = Duration.ofMinutes(1);
 
@@ -55,7 +55,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
      * Which checks must wait for an extra probe of all hosts: only checks that pass their own lag threshold, only
      * checks that the existing readings are too old to allow, or all checks.
      */
-    private enum WaitingScope {
+    private enum ChecksThatMustWait {
         THOSE_WITH_A_THRESHOLD,
         THOSE_WITHOUT_PROOF,
         ALL
@@ -67,8 +67,12 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
      * @param sinceNanos only readings from this instant on count; {@link #NOT_YET} if the round has not begun
      */
     private record ProbeRound(
-            WaitingScope scope, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
-        ProbeRound(WaitingScope scope, long sinceNanos, Duration limit) {
+            ChecksThatMustWait scope,
+            long sinceNanos,
+            long limitNanos,
+            CompletableFuture<Void> done,
+            AtomicInteger waiting) {
+        ProbeRound(ChecksThatMustWait scope, long sinceNanos, Duration limit) {
             this(scope, sinceNanos, limit.toNanos(), new CompletableFuture<>(), new AtomicInteger());
         }
 
@@ -77,7 +81,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
         }
 
         boolean isDormant() {
-            return scope == WaitingScope.ALL && sinceNanos == NOT_YET;
+            return scope == ChecksThatMustWait.ALL && sinceNanos == NOT_YET;
         }
     }
 
@@ -104,22 +108,22 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
          * Returns whether clients began to request this lag threshold less than 100 ms ago, so that the probe rate has
          * not been raised for it yet.
          */
-        boolean isNew(long nowNanos) {
+        boolean isThresholdNewlyRequested(long nowNanos) {
             return nowNanos - sinceNanos < READ_CHECK_WAIT_LIMIT.toNanos();
         }
 
-        boolean isInEffect(long nowNanos) {
+        boolean isThresholdStillRequested(long nowNanos) {
             return nowNanos - atNanos < THRESHOLD_RETENTION.toNanos();
         }
 
-        boolean needsTimestampRefresh(long nowNanos) {
+        boolean isRequestTimeOutdated(long nowNanos) {
             return nowNanos - atNanos > THRESHOLD_RETENTION.toNanos() / 10;
         }
     }
 
     /** Creates the tracker of recent checks for a store that never becomes dormant. */
     public OnDemandProbing() {
-        this(null, DormancySettings.WAKE_LIMIT, 0);
+        this(null, IdleStoreSettings.WAKE_LIMIT, 0);
     }
 
     /**
@@ -137,7 +141,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
     /**
      * Sets the callback that triggers a probe of all hosts. It runs on the check's thread. Call before the first check.
      */
-    public void setProbeAllCallback(Runnable callback) {
+    public void setProbeAllHostsCallback(Runnable callback) {
         probeAllCallback = callback;
     }
 
@@ -155,7 +159,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
      * @param threshold the check's custom threshold; null for the store's thresholds
      */
     boolean needsNewReadings(@Nullable Double threshold, StoreState state, long nowNanos) {
-        if (nowNanos - lastCheckNanos >= lastCheckUpdateIntervalNanos()) {
+        if (nowNanos - lastCheckNanos >= lastCheckTimeResolutionNanos()) {
             lastCheckNanos = nowNanos;
         }
         if (threshold != null) {
@@ -163,12 +167,12 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
         }
         ProbeRound last = latestRound.get();
         if (last != null && last.isDormant()) {
-            if (beginProbeRound(last, WaitingScope.ALL, wakeLimit, nowNanos)) {
+            if (beginProbeRound(last, ChecksThatMustWait.ALL, wakeLimit, nowNanos)) {
                 probeAllCallback.run();
             }
             return true;
         }
-        if (last != null && last.scope() == WaitingScope.ALL && last.isProbeRoundRunning()) {
+        if (last != null && last.scope() == ChecksThatMustWait.ALL && last.isProbeRoundRunning()) {
             return true;
         }
         if (mayBeStaleFromSlowProbing()) {
@@ -181,7 +185,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
                 // the last probe, so a new probe can prove a lower lag; other metrics have no such bound.
                 && first.oldest() != null
                 && first.oldest().maxPossibleLag(nowNanos) > threshold
-                && (first.value() <= threshold || lowest.isNew(nowNanos))
+                && (first.value() <= threshold || lowest.isThresholdNewlyRequested(nowNanos))
                 && requestNewerReadings(last, nowNanos);
     }
 
@@ -193,7 +197,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
         if (last != null && nowNanos - last.sinceNanos() < READ_CHECK_WAIT_LIMIT.toNanos()) {
             return last.isProbeRoundRunning();
         }
-        if (beginProbeRound(last, WaitingScope.THOSE_WITH_A_THRESHOLD, READ_CHECK_WAIT_LIMIT, nowNanos)) {
+        if (beginProbeRound(last, ChecksThatMustWait.THOSE_WITH_A_THRESHOLD, READ_CHECK_WAIT_LIMIT, nowNanos)) {
             probeAllCallback.run();
         }
         return true;
@@ -201,15 +205,16 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
 
     private void recordRequestedThreshold(double threshold, long nowNanos) {
         RequestedThreshold current = lowest;
-        if (!current.isInEffect(nowNanos) || threshold < current.threshold()) {
+        if (!current.isThresholdStillRequested(nowNanos) || threshold < current.threshold()) {
             lowest = new RequestedThreshold(threshold, nowNanos, nowNanos);
-        } else if (threshold == current.threshold() && current.needsTimestampRefresh(nowNanos)) {
+        } else if (threshold == current.threshold() && current.isRequestTimeOutdated(nowNanos)) {
             lowest = new RequestedThreshold(threshold, current.sinceNanos(), nowNanos);
         }
     }
 
     /** Starts an extra round of probes for waiting checks, and returns false if another thread started one first. */
-    private boolean beginProbeRound(@Nullable ProbeRound last, WaitingScope scope, Duration limit, long nowNanos) {
+    private boolean beginProbeRound(
+            @Nullable ProbeRound last, ChecksThatMustWait scope, Duration limit, long nowNanos) {
         ProbeRound begun = new ProbeRound(scope, nowNanos, limit);
         if (!latestRound.compareAndSet(last, begun)) {
             return false;
@@ -261,7 +266,10 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
             ProbeRound last = latestRound.get();
             boolean wasDormant = last != null && last.isDormant();
             begun = beginProbeRound(
-                    last, wasDormant ? WaitingScope.ALL : WaitingScope.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
+                    last,
+                    wasDormant ? ChecksThatMustWait.ALL : ChecksThatMustWait.THOSE_WITHOUT_PROOF,
+                    wakeLimit,
+                    nowNanos);
         }
     }
 
@@ -273,7 +281,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
     public void onBecameFollower() {
         ProbeRound last = latestRound.get();
         if (last == null || !last.isDormant()) {
-            latestRound.set(new ProbeRound(WaitingScope.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
+            latestRound.set(new ProbeRound(ChecksThatMustWait.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
             if (last != null) {
                 last.done().complete(null);
             }
@@ -287,13 +295,13 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
         // The time of the last check is recorded only about once a second. Add that margin, so that a busy store never
         // becomes dormant.
         if (dormantAfter == null
-                || nowNanos - lastCheckNanos < dormantAfter.toNanos() + lastCheckUpdateIntervalNanos()) {
+                || nowNanos - lastCheckNanos < dormantAfter.toNanos() + lastCheckTimeResolutionNanos()) {
             return false;
         }
         ProbeRound last = latestRound.get();
         boolean isAwake =
                 last == null || !last.isProbeRoundRunning() || (last.sinceNanos() == NOT_YET && !last.isDormant());
-        if (!isAwake || !latestRound.compareAndSet(last, new ProbeRound(WaitingScope.ALL, NOT_YET, wakeLimit))) {
+        if (!isAwake || !latestRound.compareAndSet(last, new ProbeRound(ChecksThatMustWait.ALL, NOT_YET, wakeLimit))) {
             return false;
         }
         if (last != null) {
@@ -302,7 +310,7 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
         return true;
     }
 
-    private long lastCheckUpdateIntervalNanos() {
+    private long lastCheckTimeResolutionNanos() {
         return dormantAfter == null
                 ? CHECK_TIME_RESOLUTION_NANOS
                 : Math.min(CHECK_TIME_RESOLUTION_NANOS, dormantAfter.toNanos() / 4);
@@ -326,19 +334,19 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
      */
     public boolean mayBeStaleFromSlowProbing() {
         ProbeRound last = latestRound.get();
-        return last != null && last.scope() != WaitingScope.THOSE_WITH_A_THRESHOLD && last.isProbeRoundRunning();
+        return last != null && last.scope() != ChecksThatMustWait.THOSE_WITH_A_THRESHOLD && last.isProbeRoundRunning();
     }
 
     /**
      * Records that a client has requested the store's load, which makes probes more frequent for ten seconds. Call this
      * about once a second for as long as the client needs the load.
      */
-    public void recordLoadRequest(long nowNanos) {
+    public void recordClientRequestForLoad(long nowNanos) {
         lastLoadRequestNanos = nowNanos;
     }
 
     @Override
-    public boolean isLoadRequested(long nowNanos) {
+    public boolean hasClientRequestedLoad(long nowNanos) {
         return lastLoadRequestNanos != Long.MIN_VALUE
                 && nowNanos - lastLoadRequestNanos < LOAD_REQUEST_RETENTION.toNanos();
     }
@@ -346,6 +354,6 @@ public final class OnDemandProbing implements ProbeSchedule.ClientDemand {
     @Override
     public double lowestThreshold(long nowNanos) {
         RequestedThreshold current = lowest;
-        return current.isInEffect(nowNanos) ? current.threshold() : Double.POSITIVE_INFINITY;
+        return current.isThresholdStillRequested(nowNanos) ? current.threshold() : Double.POSITIVE_INFINITY;
     }
 }

@@ -56,7 +56,7 @@ final class OverloadRecovery {
             }
             switch (aggregates.get(i)) {
                 case MetricAggregate.HighestValue found ->
-                    exceedsThreshold |= lowestPossibleValue(metric, found, isProbedSlowly) > metric.threshold();
+                    exceedsThreshold |= lowerBoundOfMetricValue(metric, found, isProbedSlowly) > metric.threshold();
                 case MetricAggregate.Failed failed
                 when isProbedSlowly && failed.failure().kind() == ProbeFailureKind.STALE -> {
                     return isRecovering;
@@ -80,8 +80,9 @@ final class OverloadRecovery {
      * Returns the lowest value that a metric can really have, given its reading. While the primary is probed slowly,
      * the measured lag can be too high by up to one probe interval.
      */
-    private double lowestPossibleValue(MetricSpec metric, MetricAggregate.HighestValue found, boolean isProbedSlowly) {
-        return isProbedSlowly && metric.measuresAgeOfLastWrite() ? found.value() - slowIntervalSeconds : found.value();
+    private double lowerBoundOfMetricValue(
+            MetricSpec metric, MetricAggregate.HighestValue found, boolean isProbedSlowly) {
+        return isProbedSlowly && metric.isTimeLagMetric() ? found.value() - slowIntervalSeconds : found.value();
     }
 
     private void recordState(MetricAggregate.HighestValue first) {
@@ -99,7 +100,7 @@ final class OverloadRecovery {
      * before it started answering checks are ignored. The time already spent below the recovery threshold counts only
      * if the old threshold was at least as strict as the new one.
      */
-    void inheritFrom(@Nullable OverloadRecovery before) {
+    void inheritStateOnReload(@Nullable OverloadRecovery before) {
         isRecovering = false;
         if (before != null) {
             hasBeenHealthy |= before.hasBeenHealthy;

@@ -23,24 +23,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreRegistry {
     private final Set<String> types;
-    private volatile Index index;
-    private volatile SharedHealth shared = (store, nowNanos) -> true;
+    private volatile StoreLookupIndex index;
+    private volatile ShareDomainHealth shared = (store, nowNanos) -> true;
 
     /**
      * The health of stores as reported by the leaders of other freno deployments in the same {@code ShareDomain}. Every
      * check calls it, so it must be quick and thread-safe.
      */
     @FunctionalInterface
-    public interface SharedHealth {
+    public interface ShareDomainHealth {
         boolean isHealthy(StoreKey store, long nowNanos);
     }
 
-    private record Index(
+    private record StoreLookupIndex(
             Map<String, Map<String, LiveStore>> byType,
             Map<String, String> fallbacks,
             List<LiveStore> all,
             List<StoreState> pendingStates) {
-        static Index of(Collection<LiveStore> stores, Collection<StoreSpec> pending) {
+        static StoreLookupIndex of(Collection<LiveStore> stores, Collection<StoreSpec> pending) {
             Map<String, Map<String, LiveStore>> byType = new HashMap<>();
             stores.forEach(store -> byType.computeIfAbsent(store.key().type(), type -> new HashMap<>())
                     .put(store.key().name(), store));
@@ -50,11 +50,11 @@ public final class StoreRegistry {
                     .filter(store -> store.state().spec().policy().fallback())
                     .forEach(store ->
                             fallbacks.put(store.key().type(), store.key().name()));
-            return new Index(
+            return new StoreLookupIndex(
                     Map.copyOf(byType),
                     Map.copyOf(fallbacks),
                     stores.stream().sorted(Comparator.comparing(LiveStore::key)).toList(),
-                    pending.stream().map(StoreState::notCollected).toList());
+                    pending.stream().map(StoreState::withoutReadings).toList());
         }
     }
 
@@ -67,7 +67,7 @@ public final class StoreRegistry {
         this.types = Stream.concat(
                         types.stream(), stores.stream().map(store -> store.key().type()))
                 .collect(Collectors.toUnmodifiableSet());
-        this.index = Index.of(stores, List.of());
+        this.index = StoreLookupIndex.of(stores, List.of());
     }
 
     /** Replaces all stores atomically. */
@@ -81,14 +81,14 @@ public final class StoreRegistry {
      * @param pending the stores that are configured, and will be served once their hosts have been probed
      */
     public void replaceStores(Collection<LiveStore> stores, Collection<StoreSpec> pending) {
-        index = Index.of(stores, pending);
+        index = StoreLookupIndex.of(stores, pending);
     }
 
     /**
      * Sets the source of health reports from other freno deployments with the same {@code ShareDomain}. A store allows
      * writes only while those deployments also report the store as healthy.
      */
-    public void setSharedHealth(SharedHealth others) {
+    public void setShareDomainHealth(ShareDomainHealth others) {
         shared = others;
     }
 
@@ -154,10 +154,10 @@ public final class StoreRegistry {
     }
 
     /** Returns since when a store, or any store that it requires, has refused writes. */
-    public RefusalPeriod refusalPeriod(LiveStore store) {
+    public WriteRefusalPeriod writeRefusalPeriod(LiveStore store) {
         return requiredStores(store).values().stream()
-                .map(LiveStore::refusalPeriod)
-                .reduce(store.refusalPeriod(), RefusalPeriod::earliestOf);
+                .map(LiveStore::writeRefusalPeriod)
+                .reduce(store.writeRefusalPeriod(), WriteRefusalPeriod::earliestOf);
     }
 
     /** Returns the latest states of the stores that a store requires. */

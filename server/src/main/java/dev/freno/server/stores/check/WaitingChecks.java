@@ -118,7 +118,7 @@ public final class WaitingChecks implements AutoCloseable {
      * Answers a check: waits for new readings if the present ones are too old, decides, and if refused waits until the
      * check is allowed or the deadline passes.
      *
-     * @param draw the check's fixed random number, from {@link Checker#newFixedRandom}
+     * @param draw the check's fixed random number, from {@link Checker#newConstantRandomGenerator}
      * @param client the client whose limit of waiting checks applies
      * @param untilNanos the deadline; the present instant if the client does not wait
      * @param cancelActionReceiver receives a thread-safe action that cancels the wait, if the check starts waiting to be allowed
@@ -133,7 +133,7 @@ public final class WaitingChecks implements AutoCloseable {
         Supplier<CompletionStage<CheckVerdict>> decided = () -> {
             Moment now = checker.now();
             CheckVerdict verdict = checker.check(check, now, draw);
-            if (untilNanos <= now.nanos() || !checker.isWorthWaiting(check, verdict)) {
+            if (untilNanos <= now.nanos() || !checker.mayPassAfterWaiting(check, verdict)) {
                 return CompletableFuture.completedStage(verdict);
             }
             WaitingCheck waiter =
@@ -152,7 +152,7 @@ public final class WaitingChecks implements AutoCloseable {
      * Makes a refused check wait. The wait ends when the check is allowed or can never be allowed, when the time is up,
      * or when the node stops, with the verdict of that moment.
      *
-     * @param draw the check's fixed random number, from {@link Checker#newFixedRandom}
+     * @param draw the check's fixed random number, from {@link Checker#newConstantRandomGenerator}
      * @param client the client whose limit of waiting checks applies
      * @param refusal the present verdict, which is returned if too many checks are waiting
      */
@@ -181,7 +181,8 @@ public final class WaitingChecks implements AutoCloseable {
     }
 
     private void answerWithCurrentVerdict(WaitingCheck waiter) {
-        completeWait(waiter, checker.check(checker.resolveStoreAgain(waiter.request), checker.now(), waiter.draw));
+        completeWait(
+                waiter, checker.check(checker.resolveStoreAfterReload(waiter.request), checker.now(), waiter.draw));
     }
 
     private void completeWait(WaitingCheck waiter, CheckVerdict verdict) {
@@ -308,14 +309,14 @@ public final class WaitingChecks implements AutoCloseable {
             while (remainingReleases > 0 && !turns.isEmpty()) {
                 CheckRequest request = turns.removeFirst();
                 WaitingCheck first = Objects.requireNonNull(groups.get(request)).getFirst();
-                CheckRequest latest = checker.resolveStoreAgain(request);
+                CheckRequest latest = checker.resolveStoreAfterReload(request);
                 boolean needsNewReadings = checker.needsNewReadings(latest);
                 CheckVerdict verdict = checker.check(latest, now, first.draw);
                 // A check for an unknown store waits on the fallback store. If a reload has since added the requested
                 // store, end the wait and return the answer of the requested store.
-                if (latest.equals(request) && (needsNewReadings || checker.isWorthWaiting(request, verdict))) {
+                if (latest.equals(request) && (needsNewReadings || checker.mayPassAfterWaiting(request, verdict))) {
                     refused.add(request);
-                    highestThreshold = Math.max(highestThreshold, thresholdForRelease(verdict));
+                    highestThreshold = Math.max(highestThreshold, thresholdThatUnblocksCheck(verdict));
                 } else {
                     turns.addLast(request);
                     remainingReleases -= verdict.isAllowed() ? 1 : 0;
@@ -340,11 +341,11 @@ public final class WaitingChecks implements AutoCloseable {
          * Returns the threshold below which the store's first metric must fall to allow a refused check; negative if no
          * new reading can allow the check.
          */
-        private static double thresholdForRelease(CheckVerdict refusal) {
+        private static double thresholdThatUnblocksCheck(CheckVerdict refusal) {
             if (!(refusal instanceof CheckVerdict.MetricsVerdict measured)) {
                 return -1;
             }
-            CheckVerdict.RequiredStoreVerdict blocker = measured.blocker();
+            CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
             CheckVerdict refuses = blocker == null ? measured : blocker.verdict();
             return refuses instanceof CheckVerdict.MetricsVerdict found
                             && !REASONS_INDEPENDENT_OF_VALUE.contains(

@@ -1,7 +1,7 @@
 package dev.freno.server.stores.lag;
 
 import dev.freno.core.position.CatchUpEstimator;
-import dev.freno.core.position.PositionHistory;
+import dev.freno.core.position.PrimaryPositionHistory;
 import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the lag of replicas from timestamped positions of their primaries. If a replica has applied a position that
- * its primary reported, its lag is at most the age of that probe: see {@link PositionHistory}.
+ * its primary reported, its lag is at most the age of that probe: see {@link PrimaryPositionHistory}.
  *
  * <p>Guarded by the store's lock.
  */
@@ -35,7 +35,7 @@ public final class ReplicaLagCalculator {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Map<InstanceKey, PositionHistory> clocks = new HashMap<>();
+    private final Map<InstanceKey, PrimaryPositionHistory> clocks = new HashMap<>();
     private final Map<InstanceKey, CatchUpEstimator> backlogs = new HashMap<>();
     /** The state of the binlog reset detection for each pair of replica and primary. */
     private final Map<List<InstanceKey>, BinlogResetCheck> resetChecks = new HashMap<>();
@@ -85,16 +85,17 @@ public final class ReplicaLagCalculator {
             if (before == null || !before.applied.contains(written) || !applied.contains(before.applied)) {
                 return new BinlogResetCheck(applied, nowNanos, primaryPosition, 0);
             }
-            boolean hasAdvanced = applied.needsChangesBetween(selectWritten.apply(before.primaryPosition), written);
+            boolean hasAdvanced =
+                    applied.needsTransactionsBetween(selectWritten.apply(before.primaryPosition), written);
             return new BinlogResetCheck(
                     before.applied, before.sinceNanos, primaryPosition, before.primaryAdvances + (hasAdvanced ? 1 : 0));
         }
 
-        boolean showsBinlogReset(PositionHistory primary) {
+        boolean showsBinlogReset(PrimaryPositionHistory primary) {
             // A newly promoted primary may only be applying transactions that its replica already has. That is no
             // binlog reset, because the primary then reaches the replica's position.
             return primaryAdvances > TOLERATED_ADVANCES
-                    && primary.newestNanos() - sinceNanos > TOLERANCE_NANOS
+                    && primary.newestSampleNanos() - sinceNanos > TOLERANCE_NANOS
                     && !primary.newestPosition().contains(applied);
         }
     }
@@ -113,7 +114,7 @@ public final class ReplicaLagCalculator {
             Set<InstanceKey> primaries,
             long askedNanos,
             boolean estimatesReplayTime) {
-        Failure failure(ProbeFailureKind kind, String detail) {
+        Failure failedReading(ProbeFailureKind kind, String detail) {
             return new Failure(kind, detail, askedNanos);
         }
     }
@@ -130,13 +131,13 @@ public final class ReplicaLagCalculator {
     /** Records a primary's write position with the time of the probe. */
     public void recordPrimaryPosition(
             InstanceKey primary, ReplicationPosition position, long askedNanos, long completeNanos) {
-        clocks.computeIfAbsent(primary, first -> new PositionHistory())
+        clocks.computeIfAbsent(primary, first -> new PrimaryPositionHistory())
                 .recordPosition(position, askedNanos, completeNanos);
     }
 
     /** Returns the last position that a primary reported; null if it has reported none. */
     public @Nullable ReplicationPosition latestPrimaryPosition(InstanceKey primary) {
-        PositionHistory clock = clocks.get(primary);
+        PrimaryPositionHistory clock = clocks.get(primary);
         return clock == null ? null : clock.newestPosition();
     }
 
@@ -145,15 +146,15 @@ public final class ReplicaLagCalculator {
      * all servers.
      */
     public boolean isPrimaryPositionPending(InstanceKey primary, long lastProbeAllNanos) {
-        PositionHistory clock = clocks.get(primary);
-        return clock == null || clock.newestNanos() < lastProbeAllNanos;
+        PrimaryPositionHistory clock = clocks.get(primary);
+        return clock == null || clock.newestSampleNanos() < lastProbeAllNanos;
     }
 
     /**
      * Copies the state of the binlog reset detection from before a configuration reload, so that a primary's
      * {@code RESET MASTER} is not forgotten.
      */
-    public void inheritFrom(ReplicaLagCalculator before) {
+    public void inheritStateOnReload(ReplicaLagCalculator before) {
         resetChecks.putAll(before.resetChecks);
     }
 
@@ -179,35 +180,36 @@ public final class ReplicaLagCalculator {
             Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
         Value worst = null;
         for (InstanceKey primary : replica.primaries()) {
-            PositionHistory clock = clocks.get(primary);
+            PrimaryPositionHistory clock = clocks.get(primary);
             if (clock == null) {
                 return explainMissingPosition.apply(primary);
             }
             ReplicationPosition applied = replica.state().applied();
             if (applied != null && detectsBinlogReset(replica, primary, applied, clock, context.nowNanos())) {
-                return replica.failure(
+                return replica.failedReading(
                         ProbeFailureKind.REPLICATION_BROKEN,
-                        "its primary " + primary + " counts anew, and the server does not get what it writes:"
-                                + " was that one reset, or restored from a backup?");
+                        "its primary " + primary + " reuses positions that this replica has applied already, so the"
+                                + " replica does not get its writes: was the primary reset, or restored from a backup?");
             }
-            long aheadNanos =
-                    applied == null ? 0 : nanosAheadOfPrimary(replica, primary, applied, clock, context.nowNanos());
+            long aheadNanos = applied == null
+                    ? 0
+                    : replicaAheadOfPrimaryForNanos(replica, primary, applied, clock, context.nowNanos());
             if (aheadNanos > 0) {
                 return aheadNanos < BinlogResetCheck.TOLERANCE_NANOS
                         ? null
-                        : replica.failure(
+                        : replica.failedReading(
                                 ProbeFailureKind.REPLICATION_BROKEN,
                                 "freno reaches a server at " + primary
                                         + " that lacks what its replica has got from there:"
                                         + " another one, or one that was restored from a backup");
             }
             if (applied == null || !applied.isComparableWith(clock.newestPosition())) {
-                return replica.failure(
+                return replica.failedReading(
                         ProbeFailureKind.PRIMARY_UNKNOWN,
                         "its position cannot be compared with that of its primary " + primary);
             }
             if (sharesGtidDomainWithOtherPrimary(primary, clock, replica.primaries())) {
-                return replica.failure(
+                return replica.failedReading(
                         ProbeFailureKind.PRIMARY_UNKNOWN, "its primaries number their transactions alike");
             }
             if (isPrimaryPositionPending(primary, context.lastProbeAllNanos())
@@ -217,7 +219,7 @@ public final class ReplicaLagCalculator {
                 return null;
             }
             Failure primaryFailure =
-                    context.nowNanos() - clock.newestNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos()
+                    context.nowNanos() - clock.newestSampleNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos()
                             ? unresponsivePrimaryFailure(primary, replica, explainMissingPosition)
                             : null;
             MetricReading lag = replica.estimatesReplayTime()
@@ -235,7 +237,7 @@ public final class ReplicaLagCalculator {
             MeasuredReplica replica,
             InstanceKey primary,
             ReplicationPosition applied,
-            PositionHistory clock,
+            PrimaryPositionHistory clock,
             long nowNanos) {
         ReplicationRoles roles = replica.roles();
         // If the store has one primary, use that primary's whole GTID set and not only the GTIDs with its server_uuid:
@@ -257,11 +259,11 @@ public final class ReplicaLagCalculator {
      * Returns for how long a replica has had transactions from its primary that the primary itself lacks, as after the
      * primary was restored from a backup; 0 if the replica has none.
      */
-    private long nanosAheadOfPrimary(
+    private long replicaAheadOfPrimaryForNanos(
             MeasuredReplica replica,
             InstanceKey primary,
             ReplicationPosition applied,
-            PositionHistory clock,
+            PrimaryPositionHistory clock,
             long nowNanos) {
         String id = replica.roles().primaries().getOrDefault(primary, "");
         List<InstanceKey> pair = List.of(replica.server(), primary);
@@ -276,17 +278,17 @@ public final class ReplicaLagCalculator {
                 ? before
                 : new PositionAheadOfPrimary(applied, nowNanos, before != null);
         aheadOfSource.put(pair, ahead);
-        return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestNanos() - ahead.sinceNanos);
+        return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestSampleNanos() - ahead.sinceNanos);
     }
 
     private boolean sharesGtidDomainWithOtherPrimary(
-            InstanceKey primary, PositionHistory clock, Set<InstanceKey> primaries) {
+            InstanceKey primary, PrimaryPositionHistory clock, Set<InstanceKey> primaries) {
         return primaries.size() > 1
                 && primaries.stream()
                         .filter(other -> !other.equals(primary))
                         .map(clocks::get)
                         .anyMatch(other ->
-                                other != null && clock.newestPosition().sharesSequenceWith(other.newestPosition()));
+                                other != null && clock.newestPosition().sharesGtidDomainWith(other.newestPosition()));
     }
 
     /** Returns the failure for a primary that has reported positions before, but not recently. */
@@ -296,7 +298,7 @@ public final class ReplicaLagCalculator {
             Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
         Failure reported = explainMissingPosition.apply(primary);
         return reported == null
-                ? replica.failure(
+                ? replica.failedReading(
                         ProbeFailureKind.TIMEOUT,
                         "its primary " + primary + " does not answer"
                                 + (replica.primaries().size() > 1 ? ", which is one of several" : ""))
@@ -305,7 +307,7 @@ public final class ReplicaLagCalculator {
 
     private MetricReading estimateReplayTime(
             InstanceKey primary,
-            PositionHistory clock,
+            PrimaryPositionHistory clock,
             ReplicationPosition applied,
             MeasuredReplica replica,
             @Nullable Failure primaryFailure) {
@@ -314,13 +316,13 @@ public final class ReplicaLagCalculator {
         }
         double bytes = applied.missingBytes(clock.newestPosition());
         if (Double.isNaN(bytes)) {
-            String gap = applied.describeGap(clock.newestPosition());
+            String gap = applied.describeTransactionGap(clock.newestPosition());
             return gap == null
-                    ? replica.failure(
+                    ? replica.failedReading(
                             ProbeFailureKind.PRIMARY_UNKNOWN, "its primary " + primary + " does not count bytes")
                     : new Failure(
                             ProbeFailureKind.REPLICATION_BROKEN,
-                            new ReadingExplanation(gap, applied.gapCause()),
+                            new ReadingExplanation(gap, applied.transactionGapCause()),
                             replica.askedNanos());
         }
         double seconds = backlogs.computeIfAbsent(replica.server(), first -> new CatchUpEstimator())
@@ -336,23 +338,23 @@ public final class ReplicaLagCalculator {
     }
 
     private static @Nullable Value computeLag(
-            PositionHistory clock,
+            PrimaryPositionHistory clock,
             ReplicationPosition applied,
             MeasuredReplica replica,
             MeasurementContext context,
             @Nullable Failure primaryFailure) {
         long nowNanos = context.nowNanos();
-        OptionalLong completeUntil = clock.appliedUntilNanos(applied);
-        double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS_PER_SECOND;
+        OptionalLong completeUntil = clock.replicaCaughtUpToNanos(applied);
+        double seconds = (nowNanos - completeUntil.orElse(clock.oldestSampleNanos())) / NANOS_PER_SECOND;
         if (completeUntil.isEmpty() && seconds <= context.threshold()) {
             // The replica has not reached the oldest position that freno has of its primary, and that position is
             // younger than the threshold. The lag could be above or below the threshold, so return no reading yet.
             return null;
         }
         ReadingExplanation note = primaryFailure == null ? replica.state().note() : primaryFailure.why();
-        String gap = note == null && seconds > context.threshold() ? clock.describeGap(applied) : null;
+        String gap = note == null && seconds > context.threshold() ? clock.describeTransactionGap(applied) : null;
         if (gap != null) {
-            note = new ReadingExplanation(gap, applied.gapCause());
+            note = new ReadingExplanation(gap, applied.transactionGapCause());
         }
         if (completeUntil.isEmpty()) {
             note = ReadingExplanation.join(

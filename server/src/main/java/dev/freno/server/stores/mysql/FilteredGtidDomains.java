@@ -93,6 +93,7 @@ final class FilteredGtidDomains {
     private static GtidDomains domainsFilteredBy(RelayState server, MariaDbPosition applied, long nowNanos) {
         return nowNanos - server.atNanos > STALE_NANOS
                 ? GtidDomains.NONE
-                : server.filteredOut.intersect(new GtidDomains(applied.domainsBehind(server.binlogPosition), true));
+                : server.filteredOut.intersect(
+                        new GtidDomains(applied.gtidDomainsLaggingBehind(server.binlogPosition), true));
     }
 }

@@ -24,7 +24,7 @@ record GaleraPosition(String cluster, long lastCommitted) implements Replication
     }
 
     @Override
-    public boolean isClusterInternal() {
+    public boolean isComparableOnlyWithinCluster() {
         return true;
     }
 
@@ -33,7 +33,7 @@ record GaleraPosition(String cluster, long lastCommitted) implements Replication
      * write sets that the other nodes already have.
      */
     @Override
-    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
+    public boolean needsTransactionsBetween(ReplicationPosition from, ReplicationPosition to) {
         return false;
     }
 }

@@ -25,13 +25,13 @@ record GaleraReplicaPosition(GaleraPosition clusterPosition, ReplicationPosition
     }
 
     @Override
-    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
+    public boolean needsTransactionsBetween(ReplicationPosition from, ReplicationPosition to) {
         return (clusterPosition.isComparableWith(to) ? clusterPosition : externalPosition)
-                .needsChangesBetween(from, to);
+                .needsTransactionsBetween(from, to);
     }
 
     @Override
-    public @Nullable String describeGap(ReplicationPosition other) {
-        return externalPosition.describeGap(other);
+    public @Nullable String describeTransactionGap(ReplicationPosition other) {
+        return externalPosition.describeTransactionGap(other);
     }
 }

@@ -79,7 +79,7 @@ public record GtidSet(
         return ranges.isEmpty();
     }
 
-    GtidSet withCoordinates(@Nullable BinlogCoordinates coordinates) {
+    GtidSet withBinlogCoordinates(@Nullable BinlogCoordinates coordinates) {
         return new GtidSet(ranges, isByFile, coordinates);
     }
 
@@ -156,7 +156,7 @@ public record GtidSet(
      * Returns an equal GTID set that shares unchanged intervals with an earlier one. That saves memory, because
      * thousands of sets are kept.
      */
-    GtidSet reusingObjectsOf(GtidSet earlier) {
+    GtidSet shareIntervalArraysWith(GtidSet earlier) {
         Map<String, long[]> shared = new HashMap<>(earlier.ranges);
         shared.keySet().retainAll(ranges.keySet());
         ranges.forEach((origin, latest) ->
@@ -168,9 +168,9 @@ public record GtidSet(
     public boolean contains(ReplicationPosition other) {
         if (other instanceof GtidSet set && hasComparableGtids(set)) {
             return set.ranges.entrySet().stream()
-                    .allMatch(origin -> covers(ranges.get(origin.getKey()), origin.getValue()));
+                    .allMatch(origin -> containsIntervals(ranges.get(origin.getKey()), origin.getValue()));
         }
-        BinlogCoordinates otherLog = coordinatesOf(other);
+        BinlogCoordinates otherLog = binlogCoordinatesOf(other);
         return log != null && otherLog != null && log.contains(otherLog);
     }
 
@@ -183,14 +183,16 @@ public record GtidSet(
     }
 
     @Override
-    public boolean hasTransactionsOf(String server) {
+    public boolean hasTransactionsFromServer(String server) {
         return !transactionsWrittenBy(server).isEmpty();
     }
 
     @Override
     public boolean isAheadOf(ReplicationPosition other, String server) {
         long[] intervals = ranges.get(server);
-        return other instanceof GtidSet set && intervals != null && !covers(set.ranges.get(server), intervals);
+        return other instanceof GtidSet set
+                && intervals != null
+                && !containsIntervals(set.ranges.get(server), intervals);
     }
 
     /**
@@ -201,10 +203,10 @@ public record GtidSet(
     public boolean sharesHistoryWith(ReplicationPosition other, Set<String> origins) {
         return other instanceof GtidSet set
                 && !set.isEmpty()
-                && (contains(set) || origins.stream().anyMatch(this::hasTransactionsOf));
+                && (contains(set) || origins.stream().anyMatch(this::hasTransactionsFromServer));
     }
 
-    private static boolean covers(long @Nullable [] ownIntervals, long[] otherIntervals) {
+    private static boolean containsIntervals(long @Nullable [] ownIntervals, long[] otherIntervals) {
         int at = 0;
         for (int i = 0; i < otherIntervals.length; i += 2) {
             while (ownIntervals != null && at < ownIntervals.length && ownIntervals[at + 1] < otherIntervals[i + 1]) {
@@ -219,12 +221,12 @@ public record GtidSet(
 
     @Override
     public boolean isComparableWith(ReplicationPosition primary) {
-        BinlogCoordinates otherLog = coordinatesOf(primary);
+        BinlogCoordinates otherLog = binlogCoordinatesOf(primary);
         return (primary instanceof GtidSet set && hasComparableGtids(set))
                 || (isByFile && log != null && otherLog != null && log.isComparableWith(otherLog));
     }
 
-    private static @Nullable BinlogCoordinates coordinatesOf(ReplicationPosition position) {
+    private static @Nullable BinlogCoordinates binlogCoordinatesOf(ReplicationPosition position) {
         return position instanceof GtidSet set
                 ? set.log
                 : position instanceof BinlogCoordinates coordinates ? coordinates : null;
@@ -237,11 +239,11 @@ public record GtidSet(
     private boolean hasComparableGtids(GtidSet other) {
         return !isByFile
                 || other.ranges.entrySet().stream()
-                        .allMatch(origin -> startsAtOrBefore(origin.getKey(), origin.getValue()[0]));
+                        .allMatch(origin -> hasSequenceNumberAtOrBelow(origin.getKey(), origin.getValue()[0]));
     }
 
     @Override
-    public @Nullable String describeGap(ReplicationPosition other) {
+    public @Nullable String describeTransactionGap(ReplicationPosition other) {
         GtidSet missing = other instanceof GtidSet set ? set.intersect(gaps()) : NONE;
         return missing.isEmpty() ? null : "it lacks " + missing.toDisplayText() + " and has later transactions";
     }
@@ -264,7 +266,7 @@ public record GtidSet(
         return text.toString();
     }
 
-    private boolean startsAtOrBefore(String server, long first) {
+    private boolean hasSequenceNumberAtOrBelow(String server, long first) {
         long[] ownIntervals = ranges.get(server);
         return ownIntervals != null && ownIntervals[0] <= first;
     }

@@ -134,7 +134,7 @@ final class HeartbeatLagReader {
             }
             HeartbeatWriter writer = writers.computeIfAbsent(String.valueOf(row[0]), HeartbeatWriter::new);
             if (!present.contains(writer)) {
-                writer.recordRow(row, writers.values(), round, atNanos);
+                writer.recordHeartbeatRow(row, writers.values(), round, atNanos);
                 present.add(writer);
             }
         }
@@ -167,11 +167,11 @@ final class HeartbeatLagReader {
             List<HeartbeatWriter> nonRelayWriters = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.relayServerId.equals(writer.id)))
                     .toList();
-            counted.removeIf(writer -> nonRelayWriters.stream().anyMatch(writer::wasReplacedBy));
+            counted.removeIf(writer -> nonRelayWriters.stream().anyMatch(writer::wasReplacedAsWriterBy));
         }
         if (counted.isEmpty()) {
-            return QueryResultReader.parseFailure("the only heartbeats are those that this server writes"
-                    + " itself", atNanos);
+            return QueryResultReader.parseFailure(
+                    "the only heartbeats are those that this server writes itself", atNanos);
         }
 
         HeartbeatWriter worst = counted.stream()
@@ -211,7 +211,7 @@ final class HeartbeatLagReader {
 
     private List<ReadingExplanation> explainLag(
             HeartbeatWriter worst, boolean isPrimary, @Nullable ReplicationStatus replication, long atNanos) {
-        ReadingExplanation statusNote = replication == null ? null : replication.delayNote();
+        ReadingExplanation statusNote = replication == null ? null : replication.explainReplicationDelay();
         if (statusNote != null) {
             return List.of(statusNote);
         }
@@ -258,7 +258,7 @@ final class HeartbeatLagReader {
             this.id = id;
         }
 
-        void recordRow(@Nullable Object[] row, Collection<HeartbeatWriter> all, long round, long atNanos) {
+        void recordHeartbeatRow(@Nullable Object[] row, Collection<HeartbeatWriter> all, long round, long atNanos) {
             isOwn = "1".equals(String.valueOf(row[1]));
             String latest = String.valueOf(row[2]);
             if (time.isEmpty()) {
@@ -268,7 +268,7 @@ final class HeartbeatLagReader {
                 changedNanos = atNanos;
             } else if (!latest.equals(time)) {
                 boolean wasSilent = (atNanos - changedNanos) / NANOS_PER_SECOND >= STOPPED_HEARTBEAT_SECONDS;
-                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::wasReplacedBy))) {
+                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::wasReplacedAsWriterBy))) {
                     beganRound = round;
                 }
                 changedRound = round;
@@ -297,7 +297,7 @@ final class HeartbeatLagReader {
          * is the case if the other server's heartbeat started after this server's stopped. It is also the case if the
          * other server's row is recent, while this server's row is very old and was never seen to change.
          */
-        boolean wasReplacedBy(HeartbeatWriter other) {
+        boolean wasReplacedAsWriterBy(HeartbeatWriter other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)
                     || (changedRound == 0 && age >= STALE_ROW_SECONDS && other.age < STALE_ROW_SECONDS);
         }

@@ -46,7 +46,7 @@ public record MariaDbPosition(
      * Parses the position of a multi-source replica with domain filters. Its {@code gtid_slave_pos} includes filtered
      * transactions that another source may still have to send, so the numbers in the binary log take precedence.
      */
-    static MariaDbPosition parsePreferringBinlog(String text, boolean isByFile) {
+    static MariaDbPosition parsePreferringBinlogGtids(String text, boolean isByFile) {
         return parse(text, isByFile, (noted, logged) -> logged);
     }
 
@@ -104,12 +104,12 @@ public record MariaDbPosition(
     }
 
     @Override
-    public boolean omitsTransactions() {
+    public boolean hasFilteredTransactions() {
         return binlog != null;
     }
 
     @Override
-    public ReplicationPosition withTransactionsOmittedBy(ReplicationPosition relay) {
+    public ReplicationPosition withTransactionsFilteredByRelay(ReplicationPosition relay) {
         if (!(relay instanceof MariaDbPosition relayed) || relayed.binlog == null || !contains(relayed.binlog)) {
             return this;
         }
@@ -123,7 +123,7 @@ public record MariaDbPosition(
     }
 
     /** Returns a copy of this position for a primary that also replicates, with that primary's {@code server_id}. */
-    MariaDbPosition withWriterId(String server) {
+    MariaDbPosition withPrimaryServerId(String server) {
         return new MariaDbPosition(
                 lastWriterByDomain, sequenceNumbers, isByFile, filteredDomains, server, isFiltered, binlog);
     }
@@ -137,11 +137,11 @@ public record MariaDbPosition(
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }
-        return domainsBehind(position).isEmpty();
+        return gtidDomainsLaggingBehind(position).isEmpty();
     }
 
     /** Returns the domains in which this position lacks transactions of the other position. */
-    Set<String> domainsBehind(MariaDbPosition other) {
+    Set<String> gtidDomainsLaggingBehind(MariaDbPosition other) {
         Set<String> behind = new TreeSet<>();
         other.lastWriterByDomain.forEach((domain, server) -> {
             String writer = domain + "-" + other.writer;
@@ -160,18 +160,18 @@ public record MariaDbPosition(
     }
 
     @Override
-    public boolean needsChangesBetween(ReplicationPosition from, ReplicationPosition to) {
+    public boolean needsTransactionsBetween(ReplicationPosition from, ReplicationPosition to) {
         return from instanceof MariaDbPosition before
                 ? !before.withFilteredDomains(filteredDomains).contains(to)
                 : !from.equals(to);
     }
 
     @Override
-    public @Nullable String describeGap(ReplicationPosition other) {
+    public @Nullable String describeTransactionGap(ReplicationPosition other) {
         if (!(other instanceof MariaDbPosition position)) {
             return null;
         }
-        Set<String> behind = domainsBehind(position);
+        Set<String> behind = gtidDomainsLaggingBehind(position);
         boolean hasOthers = position.lastWriterByDomain.keySet().stream()
                 .anyMatch(domain -> !behind.contains(domain) && !filteredDomains.contains(domain));
         return behind.isEmpty() || !hasOthers
@@ -194,7 +194,7 @@ public record MariaDbPosition(
     }
 
     @Override
-    public boolean hasTransactionsOf(String server) {
+    public boolean hasTransactionsFromServer(String server) {
         return !transactionsWrittenBy(server).lastWriterByDomain.isEmpty();
     }
 
@@ -236,12 +236,12 @@ public record MariaDbPosition(
      * {@code gtid_domain_id}. That is the case if each lacks transactions of the other in that domain.
      */
     @Override
-    public boolean sharesSequenceWith(ReplicationPosition other) {
+    public boolean sharesGtidDomainWith(ReplicationPosition other) {
         if (!(other instanceof MariaDbPosition position)) {
             return false;
         }
-        Set<String> common = new TreeSet<>(domainsBehind(position));
-        common.retainAll(position.domainsBehind(this));
+        Set<String> common = new TreeSet<>(gtidDomainsLaggingBehind(position));
+        common.retainAll(position.gtidDomainsLaggingBehind(this));
         common.retainAll(lastWriterByDomain.keySet());
         return !common.isEmpty();
     }

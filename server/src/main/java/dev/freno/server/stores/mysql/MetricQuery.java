@@ -26,7 +26,7 @@ public sealed interface MetricQuery {
      * Returns whether this is a built-in query for server load, such as {@code Threads_running}, rather than for
      * replication lag.
      */
-    default boolean measuresLoad() {
+    default boolean measuresServerLoad() {
         return this instanceof BuiltInQuery && valueKind() == MetricUnitKind.NUMBER;
     }
 
@@ -51,7 +51,7 @@ public sealed interface MetricQuery {
         THREADS_RUNNING("threads-running"),
         /**
          * The average number of executing sessions on the primary: see
-         * {@link dev.freno.server.stores.probe.BusySessionAverage}.
+         * {@link dev.freno.server.stores.probe.ActiveSessionAverage}.
          */
         BUSY("busy"),
         /** InnoDB's history list length: the number of transactions whose undo logs have not been purged yet. */

@@ -4,7 +4,7 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.BusySessionAverage;
+import dev.freno.server.stores.probe.ActiveSessionAverage;
 import dev.freno.server.stores.probe.QueryResultReader;
 import java.sql.SQLException;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class MySqlMetricReader {
     private final ReplicationReader replication;
     private final Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats;
     private final AuroraLagReader auroraLag = new AuroraLagReader();
-    private final BusySessionAverage busy = new BusySessionAverage();
+    private final ActiveSessionAverage busy = new ActiveSessionAverage();
     private boolean hasHistoryStatusVariable = true;
 
     /** @param heartbeats this server's heartbeat readers, which are kept across connections */
@@ -72,13 +72,13 @@ final class MySqlMetricReader {
                         if (status.isEmpty() && replication.clusterKind() == ClusterKind.AURORA) {
                             yield auroraLag.queryLag(connection, at);
                         }
-                        yield status.isEmpty() || replication.hasReportedSources(status.sources())
+                        yield status.isEmpty() || replication.areSourcesUnchanged(status.sources())
                                 ? status.secondsBehindSource(at)
                                 : null;
                     }
                     case REPLICATION_LAG -> dialect.readReplicationStatus().secondsBehindSource(at);
                     case COARSE_LAG ->
-                        withCoarseLagNote(dialect.readReplicationStatus().secondsBehindSource(at));
+                        withImpreciseLagWarning(dialect.readReplicationStatus().secondsBehindSource(at));
                     case PERFORMANCE_SCHEMA_LAG -> PerformanceSchemaLag.queryLag(connection, at);
                     case THREADS_RUNNING -> QueryResultReader.readShowResult(connection.query(THREADS), at);
                     case BUSY -> busy.addSample(connection.query(BUSY), at);
@@ -93,7 +93,7 @@ final class MySqlMetricReader {
         };
     }
 
-    private static MetricReading withCoarseLagNote(MetricReading lag) {
+    private static MetricReading withImpreciseLagWarning(MetricReading lag) {
         return lag instanceof MetricReading.Value value
                 ? new MetricReading.Value(
                         value.value(),

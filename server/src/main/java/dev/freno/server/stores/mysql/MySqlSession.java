@@ -86,24 +86,24 @@ final class MySqlSession extends SqlSession {
     @Override
     public ServerStatus readReplicationState() throws ServerException {
         ServerStatus state = runQuery(
-                () -> dialect.runInEitherDialect(replication::readStatus),
-                failure -> failure.toRefusedStatus(dialect.serverId()));
+                () -> dialect.runWithDialectFallback(replication::readStatus),
+                failure -> failure.toErrorServerStatus(dialect.serverId()));
         return state.withHostName(dialect.hostAndPort());
     }
 
     @Override
-    public WritePosition readLatestWrite() throws ServerException {
+    public WritePosition readPrimaryWritePosition() throws ServerException {
         return runQuery(
-                () -> dialect.runInEitherDialect(replication::readWritePosition),
+                () -> dialect.runWithDialectFallback(replication::readPrimaryWritePosition),
                 failure -> WritePosition.failed(failure.reason()));
     }
 
     @Override
     public AccountStatistics readAccountStatistics() throws ServerException {
         return runQuery(
-                () -> dialect.runInEitherDialect(
-                        () -> AccountWritesReader.readStatistics(connection, dialect.isMariaDb())),
-                failure -> new StatisticsUnavailable(AccountWritesReader.adviceForFailure(failure)));
+                () -> dialect.runWithDialectFallback(
+                        () -> AccountWriteStatsReader.readStatistics(connection, dialect.isMariaDb())),
+                failure -> new StatisticsUnavailable(AccountWriteStatsReader.adviceForFailure(failure)));
     }
 
     @Override

@@ -10,7 +10,7 @@ import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ServerLoginProvider;
-import dev.freno.server.stores.probe.BusySessionAverage;
+import dev.freno.server.stores.probe.ActiveSessionAverage;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -76,15 +76,15 @@ public record MySqlSettings(
     }
 
     @Override
-    public List<Path> files() {
-        return tls.files();
+    public List<Path> referencedFiles() {
+        return tls.certificateFiles();
     }
 
     @Override
     public MetricDefaults metricDefaults(int metricIndex) {
         MetricQuery query = queries.get(metricIndex);
         if (query == MetricQuery.BuiltInQuery.BUSY) {
-            return BusySessionAverage.METRIC;
+            return ActiveSessionAverage.METRIC;
         }
         return new MetricDefaults(
                 query.valueKind(),
@@ -94,7 +94,7 @@ public record MySqlSettings(
                         : ProbeTarget.REPLICAS,
                 Double.NaN,
                 Duration.ZERO,
-                MetricDefaults.RefusalPolicy.ALWAYS,
+                MetricDefaults.MetricBlockingPolicy.ALWAYS,
                 query == MetricQuery.BuiltInQuery.COARSE_LAG ? LOW_THRESHOLD_WARNING : null);
     }
 
@@ -180,7 +180,7 @@ public record MySqlSettings(
         }
 
         @Override
-        public void inheritFrom(DatabaseConnector before) {
+        public void inheritStateOnReload(DatabaseConnector before) {
             if (before instanceof StoreConnector existing) {
                 heartbeats.putAll(existing.heartbeats);
             }

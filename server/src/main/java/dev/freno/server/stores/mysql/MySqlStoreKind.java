@@ -48,7 +48,7 @@ public final class MySqlStoreKind implements StoreKind {
     public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
         List<MetricQuery> queries = new ArrayList<>();
         metrics.forEach((name, metric) -> queries.add(readMetricQuery(metric, metric == store ? null : name)));
-        if (!metrics.containsValue(store) && queries.stream().allMatch(MetricQuery::measuresLoad)) {
+        if (!metrics.containsValue(store) && queries.stream().allMatch(MetricQuery::measuresServerLoad)) {
             store.reportWarning(
                     "Metrics",
                     "without a lag, writes are allowed however far replicas are behind: add \"lag\": {}. A cluster of one"
@@ -77,14 +77,14 @@ public final class MySqlStoreKind implements StoreKind {
         if (name == null || metric.hasOwnValue("MetricQuery")) {
             return query;
         }
-        if (name.equals(MetricQuery.BuiltInQuery.LAG.text()) && query.measuresLoad()) {
+        if (name.equals(MetricQuery.BuiltInQuery.LAG.text()) && query.measuresServerLoad()) {
             metric.reportWarning(
-                    "ThrottleThreshold", "give the metric lag its own threshold, in seconds: the inherited one"
-                            + " is for " + query.text());
+                    "ThrottleThreshold",
+                    "give the metric lag its own threshold, in seconds: the inherited one is for " + query.text());
             return MetricQuery.BuiltInQuery.USUAL_LAG;
         }
         return MetricQuery.BuiltInQuery.tryParse(name)
-                .filter(MetricQuery::measuresLoad)
+                .filter(MetricQuery::measuresServerLoad)
                 .orElse(query);
     }
 

@@ -22,7 +22,7 @@ final class ParsedPositionCache {
         if (cached == null || !latestText.equals(text) || isByFile != this.isByFile) {
             ReplicationPosition latest = parser.apply(latestText, isByFile);
             cached = latest instanceof GtidSet set && cached instanceof GtidSet before
-                    ? set.reusingObjectsOf(before)
+                    ? set.shareIntervalArraysWith(before)
                     : latest;
             position = cached;
             text = latestText;

@@ -125,7 +125,7 @@ final class PerformanceSchemaLag {
 
     private DoubleStream unappliedTransactionAge() {
         if (numberColumn("applying") > 0) {
-            return DoubleStream.of(greaterKnownAge(ageInSeconds("scheduling_age"), ageInSeconds("applying_age")));
+            return DoubleStream.of(maxIgnoringNaN(ageInSeconds("scheduling_age"), ageInSeconds("applying_age")));
         }
         double remaining = numberColumn("remaining_delay");
         if (!Double.isNaN(remaining)) {
@@ -147,7 +147,7 @@ final class PerformanceSchemaLag {
         return Double.isNaN(applied) ? atMost : Math.min(atMost, applied);
     }
 
-    private static double greaterKnownAge(double age, double other) {
+    private static double maxIgnoringNaN(double age, double other) {
         return DoubleStream.of(age, other)
                 .filter(known -> !Double.isNaN(known))
                 .max()

@@ -57,7 +57,7 @@ final class PermanentGtidGaps {
      */
     private record ChannelProgress(
             BinlogCoordinates applied, @Nullable BinlogEnd next, GtidSet passed) {
-        static ChannelProgress advance(
+        static ChannelProgress updateChannelProgress(
                 @Nullable ChannelProgress before, BinlogCoordinates applied, @Nullable BinlogEnd latest) {
             // Start over if the replica was repositioned to an earlier binlog offset, because it may now receive the
             // transactions that it lacked.
@@ -118,7 +118,8 @@ final class PermanentGtidGaps {
             GtidSet neverSent = isFresh ? source.permanentGaps : GtidSet.NONE;
             if (channel.applied != null) {
                 String key = channel.name + "/" + channel.source;
-                ChannelProgress latest = ChannelProgress.advance(state.channels.get(key), channel.applied, source.end);
+                ChannelProgress latest =
+                        ChannelProgress.updateChannelProgress(state.channels.get(key), channel.applied, source.end);
                 progress.put(key, latest);
                 neverSent = neverSent.union(latest.passed);
             }
@@ -143,7 +144,7 @@ final class PermanentGtidGaps {
         ServerGapState source = stateOfServer(channel.source);
         source.neededNanos = nowNanos;
         String key = channel.name + "/" + channel.source;
-        ChannelProgress latest = ChannelProgress.advance(state.channels.get(key), applied, source.end);
+        ChannelProgress latest = ChannelProgress.updateChannelProgress(state.channels.get(key), applied, source.end);
         state.channels = Map.of(key, latest);
         state.permanentGaps = latest.passed.subtract(executed);
         state.updatedNanos = nowNanos;

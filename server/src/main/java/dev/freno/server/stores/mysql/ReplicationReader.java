@@ -120,7 +120,7 @@ final class ReplicationReader {
      * Returns whether the last replication status that freno read had these replication sources. If not, the next probe
      * reads the full status.
      */
-    boolean hasReportedSources(List<ServerStatus.SourceChannel> sources) {
+    boolean areSourcesUnchanged(List<ServerStatus.SourceChannel> sources) {
         if (state == null || lastSources.equals(sourceAddresses(sources))) {
             return true;
         }
@@ -202,7 +202,7 @@ final class ReplicationReader {
                     status.sources(),
                     null,
                     false,
-                    status.delayNote(),
+                    status.explainReplicationDelay(),
                     ProbeFailureKind.REPLICATION_BROKEN,
                     null,
                     null,
@@ -213,10 +213,10 @@ final class ReplicationReader {
         String sql = filtersDomains ? MARIADB_LOGGED : MARIADB_APPLIED;
         String text = connection.query(sql).firstRowText(0);
         if (text.isEmpty()) {
-            return new ServerStatus(id, status.sources(), null, false, status.delayNote());
+            return new ServerStatus(id, status.sources(), null, false, status.explainReplicationDelay());
         }
         BiFunction<String, Boolean, ReplicationPosition> parser =
-                filtersDomains ? MariaDbPosition::parsePreferringBinlog : MariaDbPosition::parse;
+                filtersDomains ? MariaDbPosition::parsePreferringBinlogGtids : MariaDbPosition::parse;
         MariaDbPosition applied = (MariaDbPosition) positions.parseCached(text, isByFile, parser);
         GtidDomains lacking = filteredDomains.recordReplica(
                 address,
@@ -236,7 +236,7 @@ final class ReplicationReader {
             return isFilteredRelay ? position.withBinlogState(gtids.substring(gtids.indexOf(';') + 1)) : position;
         };
         positionOnlyQuery = () -> toPosition.apply(connection.query(sql).firstRowText(0));
-        return new ServerStatus(id, status.sources(), toPosition.apply(text), false, status.delayNote());
+        return new ServerStatus(id, status.sources(), toPosition.apply(text), false, status.explainReplicationDelay());
     }
 
     private ServerStatus readMySqlReplicaStatus(String id, ReplicationStatus status) throws SQLException {
@@ -246,7 +246,7 @@ final class ReplicationReader {
                 channels.size() == 1 ? channels.getFirst().applied() : null;
         GtidSet executed = ((GtidSet)
                         positions.parseCached(status.columnText("Executed_Gtid_Set"), isByFile, GtidSet::parse))
-                .withCoordinates(coordinates);
+                .withBinlogCoordinates(coordinates);
         recordBinlogEndIfNeeded(id, false);
         // A replica that replicates by binlog file and position may have been loaded from a dump, and so lack the GTIDs
         // of the dumped data.
@@ -256,7 +256,7 @@ final class ReplicationReader {
         if (lacking.isEmpty() && coordinates == null) {
             positionOnlyQuery =
                     () -> positions.parseCached(connection.query(EXECUTED).firstRowText(0), isByFile, GtidSet::parse);
-            return new ServerStatus(id, status.sources(), executed, false, status.delayNote());
+            return new ServerStatus(id, status.sources(), executed, false, status.explainReplicationDelay());
         }
         // This replica has permanent GTID gaps or replicates by file and position, so read the full replication status
         // in every probe. Only that status has the binlog coordinates, and shows at once if an operator repositions the
@@ -269,7 +269,7 @@ final class ReplicationReader {
                 status.sources(),
                 executed.union(lacking),
                 false,
-                ReadingExplanation.join(status.delayNote(), note));
+                ReadingExplanation.join(status.explainReplicationDelay(), note));
     }
 
     /** Records the end of a MySQL server's binary log, if a replica needs it to find permanent GTID gaps. */
@@ -302,7 +302,7 @@ final class ReplicationReader {
     }
 
     /** Reads a primary's write position and its {@code read_only} setting. */
-    WritePosition readWritePosition() throws SQLException {
+    WritePosition readPrimaryWritePosition() throws SQLException {
         if (clusterKind() == ClusterKind.GALERA) {
             ReplicationPosition galera = GaleraNodeReader.readPosition(connection);
             String readOnly = connection.query("select @@global.read_only").firstRowText(0);
@@ -324,7 +324,7 @@ final class ReplicationReader {
         if (isMariaDb) {
             MariaDbPosition logged = (MariaDbPosition) positions.parseCached(gtids, false, MariaDbPosition::parse);
             return new WritePosition(
-                    lastSources.isEmpty() ? logged : logged.withWriterId(dialect.serverId()), isReadOnly);
+                    lastSources.isEmpty() ? logged : logged.withPrimaryServerId(dialect.serverId()), isReadOnly);
         }
         dialect.readServerId();
         if (!String.valueOf(variables[3]).startsWith("ON")) {
@@ -333,6 +333,7 @@ final class ReplicationReader {
         GtidSet executed = (GtidSet) positions.parseCached(gtids, false, GtidSet::parse);
         boolean isFollowedByFile =
                 gaps.needsBinlogCoordinates(dialect.serverId(), moments.now().nanos());
-        return new WritePosition(isFollowedByFile ? executed.withCoordinates(readBinlogEnd()) : executed, isReadOnly);
+        return new WritePosition(
+                isFollowedByFile ? executed.withBinlogCoordinates(readBinlogEnd()) : executed, isReadOnly);
     }
 }

@@ -7,7 +7,7 @@ import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ServerVersion;
@@ -101,7 +101,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
                 .filter(row -> !new ChannelRow(answer, row).channelName().startsWith(GROUP_CHANNEL_PREFIX))
                 .toList();
         List<@Nullable Object[]> used = all.stream()
-                .filter(row -> new ChannelRow(answer, row).wasStarted())
+                .filter(row -> new ChannelRow(answer, row).wasChannelEverStarted())
                 .toList();
         List<@Nullable Object[]> rows = used.isEmpty() ? all : used;
         return new ReplicationStatus(
@@ -132,7 +132,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
             // Failover tools detach a replica by prefixing the source's host name with slashes. Remove the slashes,
             // because the replica still lags behind that source.
             String named = channel.columnText("Source_Host", "Master_Host").replaceFirst("^/+", "");
-            String address = host != null && GroupSettings.isLoopbackAddress(named) ? host : named;
+            String address = host != null && NodeGroupSettings.isLoopbackAddress(named) ? host : named;
             String port = channel.columnText("Source_Port", "Master_Port");
             String uuid = channel.columnText("Source_UUID", "Master_UUID");
             String number = channel.columnText("Source_Server_Id", "Master_Server_Id");
@@ -141,7 +141,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
                 sources.add(new SourceChannel(
                         new InstanceKey(address, Integer.parseInt(port)),
                         channel.hasConnected() ? id : "",
-                        channel.wasStarted(),
+                        channel.wasChannelEverStarted(),
                         channel.receiverState().equalsIgnoreCase("Yes")));
             } catch (IllegalArgumentException noHost) {
                 // Skip a channel that has no valid source address, such as the internal channels of Group Replication.
@@ -202,8 +202,9 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
     /**
      * Returns what delays replication, such as a stopped thread, {@code SQL_Delay} or a lock wait; null for nothing.
      */
-    @Nullable ReadingExplanation delayNote() {
-        return ReadingExplanation.join(channels().map(ChannelRow::delayNote).toArray(ReadingExplanation[]::new));
+    @Nullable ReadingExplanation explainReplicationDelay() {
+        return ReadingExplanation.join(
+                channels().map(ChannelRow::explainReplicationDelay).toArray(ReadingExplanation[]::new));
     }
 
     /** Returns the non-empty {@code Replicate_*} filter options as text; empty if there are none. */
@@ -296,7 +297,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
         }
 
         /** Returns whether the channel has ever been started. Only then do missing transactions count as lag. */
-        boolean wasStarted() {
+        boolean wasChannelEverStarted() {
             return hasConnected()
                     || applierState().equalsIgnoreCase("Yes")
                     || !columnText("Last_IO_Error").isEmpty();
@@ -349,7 +350,7 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
                     error.isEmpty() ? columnText("Last_IO_Error") : error);
         }
 
-        @Nullable ReadingExplanation delayNote() {
+        @Nullable ReadingExplanation explainReplicationDelay() {
             String delay = columnText("SQL_Delay");
             if (!areThreadsRunning()) {
                 return describeBrokenChannel();

@@ -68,7 +68,7 @@ final class ServerDialect {
      * Runs a query, and retries it with MariaDB's statements instead of MySQL's, or the reverse, if the server does not
      * recognise it. The dialect that works is kept for later queries.
      */
-    <T> T runInEitherDialect(Query<T> query) throws SQLException {
+    <T> T runWithDialectFallback(Query<T> query) throws SQLException {
         try {
             return query.run();
         } catch (SQLException refused) {

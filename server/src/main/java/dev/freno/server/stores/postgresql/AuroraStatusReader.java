@@ -43,7 +43,7 @@ final class AuroraStatusReader {
                 List.of(),
                 null,
                 true,
-                readOnlyState.toNote(),
+                readOnlyState.toExplanation(),
                 null,
                 new Timeline(isWriter, 0, "aurora"),
                 isWriter ? new WritePosition(null, readOnlyState.isReadOnly()) : null,

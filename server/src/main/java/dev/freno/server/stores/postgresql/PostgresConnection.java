@@ -1,8 +1,8 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -33,7 +33,7 @@ final class PostgresConnection extends SqlConnection {
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private final long pid;
 
-    PostgresConnection(Connection driver, LimitedDatabaseSocket socket, InetAddress address) throws SQLException {
+    PostgresConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address) throws SQLException {
         super(driver, socket, address);
         this.pid = Long.parseLong(String.valueOf(
                 executeWithoutBackoff("select pg_backend_pid()", 1).rows().getFirst()[0]));
@@ -80,7 +80,7 @@ final class PostgresConnection extends SqlConnection {
      * lead to another server by now.
      */
     @Override
-    public boolean killEarlierSession(SqlConnection earlier) throws SQLException {
+    public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
         long earlierPid = earlier instanceof PostgresConnection other ? other.pid : 0;
         String terminate = "select pg_terminate_backend(pid) from pg_stat_activity"
                 + " where usename = session_user and application_name = 'freno' and pid = " + earlierPid;

@@ -6,15 +6,15 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.net.DriverSockets;
+import dev.freno.server.net.ConnectedSocketFactory;
 import dev.freno.server.net.HostNameResolver;
-import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.PostgresTls;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLogin;
 import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -84,7 +84,8 @@ final class PostgresLogin {
     private SqlConnection connect(
             InstanceKey server, @Nullable ServerLogin login, TlsSettings.Mode tls, boolean limitsStatements)
             throws ServerException {
-        LimitedDatabaseSocket socket = new ProtocolCheckingSocket(moments, timeout, tls != TlsSettings.Mode.DISABLED);
+        TimeLimitedDatabaseSocket socket =
+                new ProtocolCheckingSocket(moments, timeout, tls != TlsSettings.Mode.DISABLED);
         try {
             socket.connect(
                     login == null
@@ -96,7 +97,7 @@ final class PostgresLogin {
             String url = "jdbc:postgresql://" + server + "/"
                     + URLEncoder.encode(settings.database(), StandardCharsets.UTF_8);
             Properties options = driverOptions(limitsStatements);
-            ScopedValue.Carrier forDriver = ScopedValue.where(DriverSockets.NEXT, socket);
+            ScopedValue.Carrier forDriver = ScopedValue.where(ConnectedSocketFactory.NEXT, socket);
             if (login == null) {
                 addConfiguredLogin(options);
             } else {
@@ -133,7 +134,7 @@ final class PostgresLogin {
      * A socket that checks the first byte from the server, to detect that the port belongs to a program other than
      * PostgreSQL.
      */
-    private static final class ProtocolCheckingSocket extends LimitedDatabaseSocket {
+    private static final class ProtocolCheckingSocket extends TimeLimitedDatabaseSocket {
         private final String expectedFirstBytes;
         private boolean hasCheckedFirstByte;
 
@@ -153,7 +154,7 @@ final class PostgresLogin {
         }
     }
 
-    private static void closeQuietly(LimitedDatabaseSocket socket) {
+    private static void closeQuietly(TimeLimitedDatabaseSocket socket) {
         try {
             socket.close();
         } catch (IOException alreadyOver) {
@@ -164,13 +165,13 @@ final class PostgresLogin {
     private Properties driverOptions(boolean limitsStatements) {
         Properties options = new Properties();
         options.setProperty("ApplicationName", "freno");
-        options.setProperty("socketFactory", DriverSockets.class.getName());
+        options.setProperty("socketFactory", ConnectedSocketFactory.class.getName());
         // freno's own socket enforces the timeout and ignores this value. But without any socketTimeout, the driver
         // would retry timed-out reads forever.
         options.setProperty("socketTimeout", "1");
         if (limitsStatements) {
             options.setProperty(
-                    "options", "-c statement_timeout=" + LimitedDatabaseSocket.statementTimeoutMillis(timeout));
+                    "options", "-c statement_timeout=" + TimeLimitedDatabaseSocket.statementTimeoutMillis(timeout));
         }
         options.setProperty("gssEncMode", "disable");
         // The simple query protocol works through PgBouncer, where prepared statements may land on another connection.

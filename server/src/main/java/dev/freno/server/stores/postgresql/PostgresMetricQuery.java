@@ -4,8 +4,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreKind.MetricDefaults;
-import dev.freno.server.config.StoreKind.MetricDefaults.RefusalPolicy;
-import dev.freno.server.stores.probe.BusySessionAverage;
+import dev.freno.server.config.StoreKind.MetricDefaults.MetricBlockingPolicy;
+import dev.freno.server.stores.probe.ActiveSessionAverage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +18,7 @@ sealed interface PostgresMetricQuery {
     MetricDefaults metricDefinition(double lag);
 
     /** Returns the query to run on the given server, which is usually this query itself. */
-    default PostgresMetricQuery forServer(InstanceKey server) {
+    default PostgresMetricQuery queryForServer(InstanceKey server) {
         return this;
     }
 
@@ -34,7 +34,7 @@ sealed interface PostgresMetricQuery {
         }
 
         @Override
-        public PostgresMetricQuery forServer(InstanceKey server) {
+        public PostgresMetricQuery queryForServer(InstanceKey server) {
             return server.equals(host) ? BuiltInMetric.STANDBYS : this;
         }
     }
@@ -42,33 +42,35 @@ sealed interface PostgresMetricQuery {
     /** The built-in metrics of a PostgreSQL store, with their default thresholds. */
     enum BuiltInMetric implements PostgresMetricQuery {
         /** The lag in seconds, computed from the WAL positions of standby and primary; 0 for the primary itself. */
-        LAG(MetricUnitKind.AGE, ProbeTarget.ALL, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
+        LAG(MetricUnitKind.AGE, ProbeTarget.ALL, 1, Duration.ZERO, MetricBlockingPolicy.ALWAYS),
         /**
          * The estimated seconds that a standby needs to replay its backlog, which rises before the lag does under heavy
          * writes. The default threshold is half the lag threshold.
          */
-        UNREPLAYED(MetricUnitKind.SECONDS, ProbeTarget.ALL, 0.5, Duration.ofMillis(500), RefusalPolicy.ALWAYS),
+        UNREPLAYED(MetricUnitKind.SECONDS, ProbeTarget.ALL, 0.5, Duration.ofMillis(500), MetricBlockingPolicy.ALWAYS),
         /** The WAL that each replication slot retains, as a share of the slot's limit. */
-        SLOTS(MetricUnitKind.SHARE, ProbeTarget.FOLLOWERS, 0.5, Duration.ofMillis(500), RefusalPolicy.ALWAYS),
+        SLOTS(MetricUnitKind.SHARE, ProbeTarget.FOLLOWERS, 0.5, Duration.ofMillis(500), MetricBlockingPolicy.ALWAYS),
         /** The bytes of WAL that are waiting to be archived. */
-        ARCHIVER(MetricUnitKind.BYTES, ProbeTarget.FOLLOWERS, 1e9, Duration.ofSeconds(5), RefusalPolicy.ALWAYS),
+        ARCHIVER(MetricUnitKind.BYTES, ProbeTarget.FOLLOWERS, 1e9, Duration.ofSeconds(5), MetricBlockingPolicy.ALWAYS),
         /**
          * The seconds for which the oldest snapshot has held back vacuum. By default this metric is only monitored,
          * because the snapshot seldom belongs to the throttled job, and its owner may need it for hours.
          */
-        SNAPSHOT(MetricUnitKind.SECONDS, ProbeTarget.FOLLOWERS, 600, Duration.ofSeconds(10), RefusalPolicy.NEVER),
+        SNAPSHOT(
+                MetricUnitKind.SECONDS, ProbeTarget.FOLLOWERS, 600, Duration.ofSeconds(10), MetricBlockingPolicy.NEVER),
         /**
          * Each standby's lag in seconds from {@code pg_stat_replication}, for standbys that freno cannot log in to. The
          * default threshold is the lag threshold.
          */
-        STANDBYS(MetricUnitKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
+        STANDBYS(MetricUnitKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, MetricBlockingPolicy.ALWAYS),
         /**
          * Each standby's lag, like {@link #STANDBYS}, but a disconnected standby blocks writes until it reconnects or
          * an operator excludes it with the skip-host command.
          */
-        STANDBYS_UNTIL_SKIPPED(MetricUnitKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, RefusalPolicy.ALWAYS),
-        /** The average number of executing sessions on the primary: see {@link BusySessionAverage}. */
-        BUSY(BusySessionAverage.METRIC);
+        STANDBYS_UNTIL_SKIPPED(
+                MetricUnitKind.AGE, ProbeTarget.FOLLOWERS, 1, Duration.ZERO, MetricBlockingPolicy.ALWAYS),
+        /** The average number of executing sessions on the primary: see {@link ActiveSessionAverage}. */
+        BUSY(ActiveSessionAverage.METRIC);
 
         /** The default metrics of a PostgreSQL store, in order. */
         static final List<BuiltInMetric> DEFAULT_METRICS = List.of(LAG, UNREPLAYED, SLOTS, ARCHIVER, SNAPSHOT);
@@ -77,9 +79,14 @@ sealed interface PostgresMetricQuery {
         private final MetricUnitKind measure;
         private final ProbeTarget ask;
         private final Duration pause;
-        private final RefusalPolicy counts;
+        private final MetricBlockingPolicy counts;
 
-        BuiltInMetric(MetricUnitKind measure, ProbeTarget ask, double threshold, Duration pause, RefusalPolicy counts) {
+        BuiltInMetric(
+                MetricUnitKind measure,
+                ProbeTarget ask,
+                double threshold,
+                Duration pause,
+                MetricBlockingPolicy counts) {
             this.measure = measure;
             this.ask = ask;
             this.threshold = threshold;

@@ -8,7 +8,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
-import dev.freno.server.stores.probe.BusySessionAverage;
+import dev.freno.server.stores.probe.ActiveSessionAverage;
 import dev.freno.server.stores.probe.QueryResultReader;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
@@ -49,8 +49,8 @@ final class PostgresSession extends SqlSession {
     private final List<PostgresMetricQuery> queries;
     private final Function<String, WalConsumerMonitor> consumersOfCluster;
     private final WalStatusReader walStatus;
-    private final RoleWritesReader roles = new RoleWritesReader();
-    private final BusySessionAverage busy = new BusySessionAverage();
+    private final RoleWalStatsReader roles = new RoleWalStatsReader();
+    private final ActiveSessionAverage busy = new ActiveSessionAverage();
 
     /**
      * @param consumersOfCluster returns the state of the slots and standbys of the cluster with a given system identifier.
@@ -105,7 +105,8 @@ final class PostgresSession extends SqlSession {
     }
 
     @Override
-    public Map<InstanceKey, ConsumerReading> readConsumerMetrics(int metric, long askedNanos) throws ServerException {
+    public Map<InstanceKey, StandbyOrSlotReading> readStandbyOrSlotMetrics(int metric, long askedNanos)
+            throws ServerException {
         if (!(queries.get(metric) instanceof BuiltInMetric named)) {
             return Map.of(); // The only configured host is a standby, so no other standby is measured.
         }
@@ -132,12 +133,12 @@ final class PostgresSession extends SqlSession {
                 },
                 failure -> Map.of(
                         new InstanceKey(named.configName(), InstanceKey.NO_PORT),
-                        new ConsumerReading(failure.toFailedReading(askedNanos), false)));
+                        new StandbyOrSlotReading(failure.toFailedReading(askedNanos), false)));
     }
 
     @Override
     public ServerStatus readReplicationState() throws ServerException {
-        return runQuery(walStatus::readStatus, failure -> failure.toRefusedStatus(walStatus.serverId()));
+        return runQuery(walStatus::readStatus, failure -> failure.toErrorServerStatus(walStatus.serverId()));
     }
 
     /**
@@ -145,7 +146,7 @@ final class PostgresSession extends SqlSession {
      * position.
      */
     @Override
-    public WritePosition readLatestWrite() throws ServerException {
+    public WritePosition readPrimaryWritePosition() throws ServerException {
         return runQuery(
                 () -> Objects.requireNonNullElse(walStatus.readStatus().written(), new WritePosition(null, true)),
                 failure -> WritePosition.failed(failure.reason()));

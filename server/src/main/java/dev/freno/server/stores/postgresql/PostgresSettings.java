@@ -56,8 +56,8 @@ record PostgresSettings(
     }
 
     @Override
-    public List<Path> files() {
-        return tls.files();
+    public List<Path> referencedFiles() {
+        return tls.certificateFiles();
     }
 
     @Override
@@ -101,13 +101,13 @@ record PostgresSettings(
         public DatabaseSession connect(InstanceKey server) throws ServerException {
             return new PostgresSession(
                     login.connect(server),
-                    queries.stream().map(query -> query.forServer(server)).toList(),
+                    queries.stream().map(query -> query.queryForServer(server)).toList(),
                     this::walConsumersOfCluster,
                     moments);
         }
 
         @Override
-        public void inheritFrom(DatabaseConnector before) {
+        public void inheritStateOnReload(DatabaseConnector before) {
             if (before instanceof StoreConnector previous) {
                 previous.consumersByCluster.forEach(
                         (cluster, state) -> walConsumersOfCluster(cluster).inheritStateFrom(state));

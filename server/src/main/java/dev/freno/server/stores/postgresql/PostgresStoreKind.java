@@ -53,25 +53,25 @@ public final class PostgresStoreKind implements StoreKind {
     }
 
     @Override
-    public Map<String, ConfigSection> metricSections(ConfigSection store, Map<String, ConfigSection> named) {
+    public Map<String, ConfigSection> metricConfigSections(ConfigSection store, Map<String, ConfigSection> named) {
         Map<String, ConfigSection> metrics = new LinkedHashMap<>();
         for (BuiltInMetric builtIn : BuiltInMetric.DEFAULT_METRICS) {
             ConfigSection own = named.get(builtIn.configName());
             metrics.put(
                     builtIn.configName(),
-                    own == null ? store.implicitSubsection("Metrics", builtIn.configName()) : own);
+                    own == null ? store.emptyInheritingSubsection("Metrics", builtIn.configName()) : own);
         }
         metrics.putAll(named);
-        if (findOnlyHost(store) != null && needsStandbysMetric(metrics)) {
+        if (findSingleStaticHost(store) != null && shouldAddStandbyLagMetric(metrics)) {
             metrics.put(
                     BuiltInMetric.STANDBYS.configName(),
-                    store.implicitSubsection("Metrics", BuiltInMetric.STANDBYS.configName()));
+                    store.emptyInheritingSubsection("Metrics", BuiltInMetric.STANDBYS.configName()));
         }
         return metrics;
     }
 
     /** Returns the store's host if its static host list has exactly one entry; otherwise null. */
-    private @Nullable InstanceKey findOnlyHost(ConfigSection store) {
+    private @Nullable InstanceKey findSingleStaticHost(ConfigSection store) {
         return HostDiscoverySettings.read(store, defaultPort(store)) instanceof HostDiscoverySettings.StaticList fixed
                         && fixed.hosts().size() == 1
                 ? fixed.hosts().getFirst()
@@ -83,7 +83,7 @@ public final class PostgresStoreKind implements StoreKind {
      * and no metric measures its unlisted standbys. Returns false if both {@code slots} and {@code archiver} are set to
      * {@code Watch}, which is how the manual configures a primary that freno cannot log in to.
      */
-    private static boolean needsStandbysMetric(Map<String, ConfigSection> metrics) {
+    private static boolean shouldAddStandbyLagMetric(Map<String, ConfigSection> metrics) {
         Map<String, PostgresMetricQuery> queries = new LinkedHashMap<>();
         metrics.forEach((name, metric) -> queries.put(name, readMetricQuery(name, metric)));
         boolean needsPrimary = Stream.of(BuiltInMetric.SLOTS, BuiltInMetric.ARCHIVER)
@@ -104,7 +104,7 @@ public final class PostgresStoreKind implements StoreKind {
     private PostgresMetricQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
         boolean isAdded = name.equals(BuiltInMetric.STANDBYS.configName())
                 && !store.namedSubsections("Metrics", store, null).containsKey(name);
-        InstanceKey host = isAdded ? findOnlyHost(store) : null;
+        InstanceKey host = isAdded ? findSingleStaticHost(store) : null;
         return host == null ? readMetricQuery(name, metric) : new PostgresMetricQuery.SingleHostStandbysQuery(host);
     }
 

@@ -77,7 +77,7 @@ final class ReadOnlyDetector {
      * @param note a clause that gives the reason or a caveat; null for none
      */
     record ReadOnlyState(boolean isReadOnly, @Nullable String note) {
-        @Nullable ReadingExplanation toNote() {
+        @Nullable ReadingExplanation toExplanation() {
             return note == null ? null : ReadingExplanation.of(note);
         }
     }

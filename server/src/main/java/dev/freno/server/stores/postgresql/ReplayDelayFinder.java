@@ -59,7 +59,7 @@ final class ReplayDelayFinder {
     @Nullable ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();
         if (queriedNanos == 0 || now - queriedNanos > REFRESH_INTERVAL.toNanos()) {
-            ReadingExplanation wait = readStartupWait();
+            ReadingExplanation wait = readStartupProcessWaitEvent();
             delayCause = wait != null || isConnected
                     ? wait
                     : "t".equals(connection.query(FROM_ARCHIVE).rows().getFirst()[0])
@@ -71,7 +71,7 @@ final class ReplayDelayFinder {
         return delayCause;
     }
 
-    private @Nullable ReadingExplanation readStartupWait() throws SQLException {
+    private @Nullable ReadingExplanation readStartupProcessWaitEvent() throws SQLException {
         List<@Nullable Object[]> rows = connection.query(WAIT).rows();
         if (rows.isEmpty()) {
             return null;

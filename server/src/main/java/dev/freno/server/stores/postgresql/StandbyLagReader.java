@@ -1,6 +1,6 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.position.PositionHistory;
+import dev.freno.core.position.PrimaryPositionHistory;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
@@ -10,7 +10,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ final class StandbyLagReader {
     private static final Pattern DEFAULT_NAME = Pattern.compile("walreceiver|");
 
     private final TimeSource moments;
-    private PositionHistory clock = new PositionHistory();
+    private PrimaryPositionHistory clock = new PrimaryPositionHistory();
     private WalFlushTracker commits = new WalFlushTracker();
     private final WalSenderTracker senders = new WalSenderTracker();
     private String systemIdAndTimeline = "";
@@ -113,23 +113,23 @@ final class StandbyLagReader {
     }
 
     /** Reads the lag of each standby in seconds from the primary. */
-    Map<InstanceKey, ConsumerReading> queryLags(
+    Map<InstanceKey, StandbyOrSlotReading> queryLags(
             SqlConnection primary, long askedNanos, DisconnectPolicy disconnectPolicy) throws SQLException {
         // Read the primary's position first, so that a standby that has caught up is at or past that position.
         QueryResult position = primary.query(POSITION);
         return computeLags(position, primary.query(STANDBYS), askedNanos, disconnectPolicy);
     }
 
-    synchronized Map<InstanceKey, ConsumerReading> computeLags(
+    synchronized Map<InstanceKey, StandbyOrSlotReading> computeLags(
             QueryResult position, QueryResult standbys, long askedNanos, DisconnectPolicy disconnectPolicy) {
         @Nullable Object[] primary = position.rows().getFirst();
         String latest = primary[0] + "/" + primary[1];
         if (!latest.equals(systemIdAndTimeline)) {
-            clock = new PositionHistory();
+            clock = new PrimaryPositionHistory();
             commits = new WalFlushTracker();
             systemIdAndTimeline = latest;
             recordEnd = 0;
-            forgetOneStandby(
+            decrementExpectedStandbyCount(
                     standbyName(primary[3], primary[4])); // a newly promoted primary is no longer expected as a standby
         }
         long written = parseLong(primary[2]);
@@ -141,14 +141,14 @@ final class StandbyLagReader {
                 (long) Double.parseDouble(String.valueOf(primary[7])),
                 askedNanos);
         clock.recordPosition(walPosition(written), askedNanos, completeNanos);
-        Map<InstanceKey, ConsumerReading> lags = new HashMap<>();
+        Map<InstanceKey, StandbyOrSlotReading> lags = new HashMap<>();
         List<WalSenderTracker.WalSender> connected = new ArrayList<>();
         for (@Nullable Object[] standby : standbys.rows()) {
             if ("t".equals(standby[3])) {
                 String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
                 return Map.of(
                         new InstanceKey("standbys", InstanceKey.NO_PORT),
-                        new ConsumerReading(new Failure(ProbeFailureKind.AUTH, why, askedNanos), false));
+                        new StandbyOrSlotReading(new Failure(ProbeFailureKind.AUTH, why, askedNanos), false));
             }
             InstanceKey name = standbyName(standby[0], standby[1]);
             connected.add(new WalSenderTracker.WalSender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
@@ -157,13 +157,13 @@ final class StandbyLagReader {
             // If several standbys have the same name, the worst lag counts.
             lags.merge(
                     name,
-                    new ConsumerReading(lag, false),
+                    new StandbyOrSlotReading(lag, false),
                     (one, other) -> lagSeconds(one) > lagSeconds(other) ? one : other);
         }
         Set<InstanceKey> present = new HashSet<>();
         senders.countStandbys(connected, askedNanos)
                 .forEach((name, count) -> LongStream.rangeClosed(1, count)
-                        .forEach(number -> present.add(numberedStandbyName(name, number))));
+                        .forEach(number -> present.add(disambiguateStandbyName(name, number))));
         present.forEach(name -> connectedNanos.put(name, askedNanos));
         if (disconnectPolicy == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
             connectedNanos.values().removeIf(last -> askedNanos - last > DISCONNECT_RETENTION.toNanos());
@@ -180,17 +180,17 @@ final class StandbyLagReader {
      * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
      * {@code standby.db.no2}.
      */
-    private static InstanceKey numberedStandbyName(InstanceKey name, long number) {
+    private static InstanceKey disambiguateStandbyName(InstanceKey name, long number) {
         return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
     }
 
     /** Reduces by one the number of standbys with this name that are expected in {@code pg_stat_replication}. */
-    private void forgetOneStandby(InstanceKey name) {
+    private void decrementExpectedStandbyCount(InstanceKey name) {
         long last = 1;
-        while (connectedNanos.containsKey(numberedStandbyName(name, last + 1))) {
+        while (connectedNanos.containsKey(disambiguateStandbyName(name, last + 1))) {
             last++;
         }
-        connectedNanos.remove(numberedStandbyName(name, last));
+        connectedNanos.remove(disambiguateStandbyName(name, last));
     }
 
     /**
@@ -206,7 +206,7 @@ final class StandbyLagReader {
         return new InstanceKey("standby." + name.replaceFirst("-+$", ""), InstanceKey.NO_PORT);
     }
 
-    private static double lagSeconds(ConsumerReading standby) {
+    private static double lagSeconds(StandbyOrSlotReading standby) {
         return standby.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
     }
 
@@ -236,33 +236,33 @@ final class StandbyLagReader {
      * has sampled on the primary, because the lag then has no upper bound.
      */
     private MetricReading computeLag(WalPosition replayed, long askedNanos) {
-        OptionalLong completeNanos = clock.appliedUntilNanos(replayed);
+        OptionalLong completeNanos = clock.replicaCaughtUpToNanos(replayed);
         return completeNanos.isPresent()
                 ? new Value(Math.max(0, (askedNanos - completeNanos.getAsLong()) / NANOS_PER_SECOND), askedNanos)
                 : new Failure(
                         ProbeFailureKind.NOT_CAUGHT_UP,
                         "it still lacks what the primary had written when freno first asked, "
                                 + WalConsumerMonitor.formatDuration(
-                                        (askedNanos - clock.oldestNanos()) / NANOS_PER_SECOND)
+                                        (askedNanos - clock.oldestSampleNanos()) / NANOS_PER_SECOND)
                                 + " ago",
                         askedNanos);
     }
 
-    private ConsumerReading disconnectedStandbyReading(
+    private StandbyOrSlotReading disconnectedStandbyReading(
             long lastNanos, long askedNanos, DisconnectPolicy disconnectPolicy) {
         double seconds = (askedNanos - lastNanos) / NANOS_PER_SECOND;
         String since = "has not been connected to the primary for " + WalConsumerMonitor.formatDuration(seconds);
         if (disconnectPolicy == DisconnectPolicy.HOLDS_UNTIL_SKIPPED) {
             String why = since + ", and holds jobs until it is back or skipped";
-            return new ConsumerReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+            return new StandbyOrSlotReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
         }
         if (seconds >= DISCONNECT_GRACE.toSeconds()) {
-            return new ConsumerReading(
+            return new StandbyOrSlotReading(
                     new Value(seconds, askedNanos, false, ReadingExplanation.of(since + ": its readers see old rows")),
                     true);
         }
         String why = since + ", and can hold jobs until "
-                + WalConsumerMonitor.formatMinuteAfter(DISCONNECT_GRACE.toSeconds() - seconds, moments);
-        return new ConsumerReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+                + WalConsumerMonitor.formatFutureTimeUtc(DISCONNECT_GRACE.toSeconds() - seconds, moments);
+        return new StandbyOrSlotReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
     }
 }

@@ -10,7 +10,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,7 +140,7 @@ final class WalConsumerMonitor {
             """;
 
     private final double defaultSlotLimitBytes;
-    private final SlotRestartPoints restartPoints = new SlotRestartPoints();
+    private final SlotRestartLsnAdvancer restartPoints = new SlotRestartLsnAdvancer();
     private final StandbyLagReader standbys;
     private final TimeSource moments;
     private final Map<String, SlotProgress> progress = new HashMap<>();
@@ -190,26 +190,27 @@ final class WalConsumerMonitor {
      * Reads each replication slot's retained WAL as a share of its limit. Above 1, the next checkpoint can invalidate
      * the slot.
      */
-    Map<InstanceKey, ConsumerReading> readReplicationSlots(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, StandbyOrSlotReading> readReplicationSlots(SqlConnection primary, long askedNanos)
+            throws SQLException {
         QueryResult result = primary.query(SLOTS, Integer.MAX_VALUE);
         // Only active logical slots need restart points. A slot is logical if it has a confirmed_flush_lsn.
         if (result.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
-            restartPoints.logRestartPointIfDue(
-                    primary, result.rows().stream().anyMatch(WalConsumerMonitor::retainsConfirmedWal));
+            restartPoints.logStandbySnapshotIfDue(
+                    primary, result.rows().stream().anyMatch(WalConsumerMonitor::slotRetainsConfirmedWal));
         }
         return readReplicationSlots(result, askedNanos);
     }
 
     /** Returns whether a slot retains much WAL although its connected consumer has confirmed nearly all of it. */
-    private static boolean retainsConfirmedWal(@Nullable Object[] slot) {
+    private static boolean slotRetainsConfirmedWal(@Nullable Object[] slot) {
         double unconfirmedBytes = parseNumber(slot[5]);
         return "t".equals(slot[1])
                 && unconfirmedBytes <= KEEPING_UP_BYTES
                 && parseNumber(slot[3]) - unconfirmedBytes > KEEPING_UP_BYTES;
     }
 
-    synchronized Map<InstanceKey, ConsumerReading> readReplicationSlots(QueryResult result, long askedNanos) {
-        Map<InstanceKey, ConsumerReading> slots = new HashMap<>();
+    synchronized Map<InstanceKey, StandbyOrSlotReading> readReplicationSlots(QueryResult result, long askedNanos) {
+        Map<InstanceKey, StandbyOrSlotReading> slots = new HashMap<>();
         for (@Nullable Object[] slot : result.rows()) {
             slots.put(consumerKey("slot." + slot[0]), toSlotReading(slot, askedNanos));
         }
@@ -217,13 +218,13 @@ final class WalConsumerMonitor {
         return slots;
     }
 
-    private ConsumerReading toSlotReading(@Nullable Object[] slot, long askedNanos) {
+    private StandbyOrSlotReading toSlotReading(@Nullable Object[] slot, long askedNanos) {
         String name = String.valueOf(slot[0]);
         String status = String.valueOf(slot[2]);
         if (status.equals("lost") || status.equals("unused")) {
             boolean isLost = status.equals("lost");
             String note = isLost ? "is lost: its consumer must be resynchronized" : "was never used";
-            return new ConsumerReading(
+            return new StandbyOrSlotReading(
                     new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.SLOT_UNREAD)), isLost);
         }
         double retainedBytes = Math.max(0, parseNumber(slot[3]));
@@ -261,7 +262,7 @@ final class WalConsumerMonitor {
             double growth = observedSeconds < 1 ? 0 : (retainedBytes - last.retainedBytes) / observedSeconds;
             note += (isConnected ? " and" : ",") + " has confirmed nothing for " + formatDuration(seconds)
                     + (!isAbandoned
-                            ? ", and can hold jobs until " + formatMinuteAfter(ABANDONED_AFTER.toSeconds() - seconds)
+                            ? ", and can hold jobs until " + formatFutureTimeUtc(ABANDONED_AFTER.toSeconds() - seconds)
                             : growth < 1
                                     ? ""
                                     : ", and the slot keeps " + formatBytes(growth * SECONDS_PER_HOUR)
@@ -272,16 +273,16 @@ final class WalConsumerMonitor {
                     + (isConnected && slot[5] != null ? "; it may need a heartbeat table" : "");
         }
         KnownProblem cause = isConnected ? null : KnownProblem.SLOT_UNREAD;
-        return new ConsumerReading(
+        return new StandbyOrSlotReading(
                 new Value(share, askedNanos, false, new ReadingExplanation(note, cause)), isAbandoned);
     }
 
     /** Formats the first full minute after the given number of seconds from now, in UTC. */
-    private String formatMinuteAfter(double seconds) {
-        return formatMinuteAfter(seconds, moments);
+    private String formatFutureTimeUtc(double seconds) {
+        return formatFutureTimeUtc(seconds, moments);
     }
 
-    static String formatMinuteAfter(double seconds, TimeSource moments) {
+    static String formatFutureTimeUtc(double seconds, TimeSource moments) {
         return Instant.ofEpochMilli(moments.now().epochMillis() + (long) (seconds * 1_000))
                         .plus(1, ChronoUnit.MINUTES)
                         .truncatedTo(ChronoUnit.MINUTES)
@@ -291,13 +292,14 @@ final class WalConsumerMonitor {
     }
 
     /** Reads the bytes of WAL that are waiting to be archived. */
-    Map<InstanceKey, ConsumerReading> readArchiveBacklog(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, StandbyOrSlotReading> readArchiveBacklog(SqlConnection primary, long askedNanos)
+            throws SQLException {
         @Nullable Object[] result = primary.query(MAY_LIST).rows().getFirst();
         if ("t".equals(result[1])) {
             String note = "archive_mode is on, but there is no archive_command: the log fills the disk";
             return Map.of(
                     consumerKey("archiver"),
-                    new ConsumerReading(
+                    new StandbyOrSlotReading(
                             new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.ARCHIVE_FAILS)),
                             true));
         }
@@ -305,7 +307,7 @@ final class WalConsumerMonitor {
         return readArchiveBacklog(primary.query(mayList ? ARCHIVER : ARCHIVER_BY_NAME), askedNanos);
     }
 
-    synchronized Map<InstanceKey, ConsumerReading> readArchiveBacklog(QueryResult result, long askedNanos) {
+    synchronized Map<InstanceKey, StandbyOrSlotReading> readArchiveBacklog(QueryResult result, long askedNanos) {
         if (result.rowCount() == 0) {
             return Map.of();
         }
@@ -317,7 +319,7 @@ final class WalConsumerMonitor {
                 String why = "archiving fails, and only a member of pg_monitor sees how much WAL waits";
                 return Map.of(
                         consumerKey("archiver"),
-                        new ConsumerReading(new Failure(ProbeFailureKind.NO_DATA, why, askedNanos), false));
+                        new StandbyOrSlotReading(new Failure(ProbeFailureKind.NO_DATA, why, askedNanos), false));
             }
             double written = parseNumber(archiver[2]);
             // If pg_stat_archiver gives no estimate of the backlog, compute it from the last known archived position.
@@ -328,16 +330,18 @@ final class WalConsumerMonitor {
         ReadingExplanation note = new ReadingExplanation(
                 "has " + formatBytes(waiting) + " to archive" + (isFailing ? "; its command fails" : ""),
                 isFailing ? KnownProblem.ARCHIVE_FAILS : null);
-        return Map.of(consumerKey("archiver"), new ConsumerReading(new Value(waiting, askedNanos, false, note), false));
+        return Map.of(
+                consumerKey("archiver"), new StandbyOrSlotReading(new Value(waiting, askedNanos, false, note), false));
     }
 
     /** Reads for how many seconds the oldest snapshot has held back vacuum, with a note that names its holder. */
-    Map<InstanceKey, ConsumerReading> readOldestSnapshot(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, StandbyOrSlotReading> readOldestSnapshot(SqlConnection primary, long askedNanos)
+            throws SQLException {
         boolean isAny = "t".equals(primary.query(ANY_SNAPSHOT).rows().getFirst()[0]);
         return readOldestSnapshot(isAny ? primary.query(SNAPSHOT) : QueryResult.EMPTY, askedNanos);
     }
 
-    synchronized Map<InstanceKey, ConsumerReading> readOldestSnapshot(QueryResult result, long askedNanos) {
+    synchronized Map<InstanceKey, StandbyOrSlotReading> readOldestSnapshot(QueryResult result, long askedNanos) {
         if (result.rowCount() == 0) {
             holder = "";
             return Map.of();
@@ -354,7 +358,7 @@ final class WalConsumerMonitor {
         double seconds = Math.max(0, Double.isNaN(since) ? (askedNanos - holderSinceNanos) / NANOS_PER_SECOND : since);
         return Map.of(
                 consumerKey("snapshot"),
-                new ConsumerReading(
+                new StandbyOrSlotReading(
                         new Value(
                                 seconds,
                                 askedNanos,

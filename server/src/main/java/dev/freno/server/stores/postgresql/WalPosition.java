@@ -33,12 +33,12 @@ public record WalPosition(String cluster, long timeline, long lsn) implements Re
     }
 
     @Override
-    public KnownProblem gapCause() {
+    public KnownProblem transactionGapCause() {
         return KnownProblem.OLD_TIMELINE;
     }
 
     @Override
-    public @Nullable String describeGap(ReplicationPosition other) {
+    public @Nullable String describeTransactionGap(ReplicationPosition other) {
         return other instanceof WalPosition primary && timeline < primary.timeline
                 ? "it is still on timeline " + timeline + ", and its primary on " + primary.timeline
                 : null;

@@ -131,12 +131,12 @@ final class WalStatusReader {
             cluster = String.valueOf(named[0]);
             id = cluster + " since " + named[1];
         }
-        ServerStatus state = readStatusForLastRole();
+        ServerStatus state = readStatusForLastKnownRole();
         if (state == null) {
             // The query for the server's last known role returned no row, so the server has been promoted or demoted
             // since the last probe.
             isStandby = !isStandby;
-            state = readStatusForLastRole();
+            state = readStatusForLastKnownRole();
         }
         if (state == null) {
             throw new SQLException("it is being promoted");
@@ -144,7 +144,7 @@ final class WalStatusReader {
         return state;
     }
 
-    private @Nullable ServerStatus readStatusForLastRole() throws SQLException {
+    private @Nullable ServerStatus readStatusForLastKnownRole() throws SQLException {
         return isStandby ? readStandbyStatus() : readPrimaryStatus();
     }
 
@@ -172,7 +172,8 @@ final class WalStatusReader {
         ReadOnlyDetector.ReadOnlyState readOnlyState = readOnlyDetector.currentState();
         WritePosition written = new WritePosition(position, readOnlyState.isReadOnly(), askedNanos - completeNanos);
         Timeline term = new Timeline(true, position.timeline(), cluster);
-        return new ServerStatus(id, List.of(), position, false, readOnlyState.toNote(), null, term, written, null)
+        return new ServerStatus(
+                        id, List.of(), position, false, readOnlyState.toExplanation(), null, term, written, null)
                 .withStandbyCount((int) parseLong(primarySettings[2]));
     }
 
@@ -199,7 +200,7 @@ final class WalStatusReader {
                         columns[7] != null && isWaitingForWal() ? parseLong(columns[7]) : parseLong(columns[0]));
         return new ServerStatus(
                 id,
-                parseSources(columns),
+                parseReplicationSources(columns),
                 position,
                 false,
                 note,
@@ -219,7 +220,7 @@ final class WalStatusReader {
         return !startup.isEmpty() && "t".equals(startup.getFirst()[0]);
     }
 
-    private static List<SourceChannel> parseSources(@Nullable Object[] standby) {
+    private static List<SourceChannel> parseReplicationSources(@Nullable Object[] standby) {
         if (standby[2] == null || standby[3] == null) {
             return List.of();
         }

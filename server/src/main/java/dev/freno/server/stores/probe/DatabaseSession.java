@@ -28,7 +28,8 @@ public interface DatabaseSession extends AutoCloseable {
      *
      * @param metric the metric's index in the store
      */
-    default Map<InstanceKey, ConsumerReading> readConsumerMetrics(int metric, long askedNanos) throws ServerException {
+    default Map<InstanceKey, StandbyOrSlotReading> readStandbyOrSlotMetrics(int metric, long askedNanos)
+            throws ServerException {
         throw new UnsupportedOperationException();
     }
 
@@ -38,7 +39,7 @@ public interface DatabaseSession extends AutoCloseable {
     }
 
     /** Reads a primary's write position and whether it is read-only. */
-    default WritePosition readLatestWrite() throws ServerException {
+    default WritePosition readPrimaryWritePosition() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
@@ -75,7 +76,7 @@ public interface DatabaseSession extends AutoCloseable {
      *
      * @param isAbandoned whether the consumer has been inactive for so long that it no longer blocks checks
      */
-    record ConsumerReading(MetricReading reading, boolean isAbandoned) {}
+    record StandbyOrSlotReading(MetricReading reading, boolean isAbandoned) {}
 
     /** A primary's write statistics per database account, or the reason why there are none. */
     sealed interface AccountStatistics {}
@@ -87,7 +88,7 @@ public interface DatabaseSession extends AutoCloseable {
      * @param written the writes of each account except freno's own, since the statistics were last reset
      * @param log the growth of the log from all writers; 0 if it is not needed
      */
-    record WritesByAccount(WriterStatistics.WriteUnit unit, String server, Map<String, Long> written, long log)
+    record WritesByAccount(WriterStatistics.WriteVolumeUnit unit, String server, Map<String, Long> written, long log)
             implements AccountStatistics {
         /** The most accounts for which writes are reported. Some databases have one account for each customer. */
         public static final int MAX_ACCOUNTS = 2_000;

@@ -60,7 +60,7 @@ public final class HostHttpChecks {
 
     /** The services that the HTTP checks of all stores share. */
     public record HostCheckDependencies(
-            HttpStatusClient client, HostCheckObserver observer, EventPublisher events, RandomGenerator random) {}
+            HttpStatusClient client, HttpCheckCounters observer, EventPublisher events, RandomGenerator random) {}
 
     /**
      * Receives the result of a host's HTTP check on any thread, and must pass the result to {@link #onResult} while
@@ -89,11 +89,11 @@ public final class HostHttpChecks {
         this.listener = listener;
         this.target = config.httpCheck() == null
                 ? ""
-                : toRequestTarget(config.httpCheck().path());
+                : encodePathAndQuery(config.httpCheck().path());
     }
 
     /** Converts a configured path into an HTTP request target: percent-encoded ASCII, without a fragment. */
-    public static String toRequestTarget(String path) {
+    public static String encodePathAndQuery(String path) {
         URI url = URI.create(URI.create("http://host/" + path).toASCIIString());
         return url.getRawQuery() == null ? url.getRawPath() : url.getRawPath() + "?" + url.getRawQuery();
     }
@@ -195,13 +195,13 @@ public final class HostHttpChecks {
     private void publishChange(InstanceKey host, HostCheckResult before, HostCheckResult now, String detail) {
         StoreKey store = config.spec().key();
         switch (now) {
-            case NOT_FOUND -> services.events().publish(new Event.HostCheckChanged(store, host, false, detail));
+            case NOT_FOUND -> services.events().publish(new Event.HostHealthCheckChanged(store, host, false, detail));
             case PASSED -> {
                 if (before != HostCheckResult.AWAITED) {
-                    services.events().publish(new Event.HostCheckChanged(store, host, true, detail));
+                    services.events().publish(new Event.HostHealthCheckChanged(store, host, true, detail));
                 }
             }
-            case FAILED -> services.events().publish(new Event.HostCheckFails(store, host, detail));
+            case FAILED -> services.events().publish(new Event.HostHealthCheckFailed(store, host, detail));
             case AWAITED -> {}
         }
     }

@@ -56,7 +56,7 @@ public final class ProbeIntervals {
         isLeader = latest;
     }
 
-    public void markDormant() {
+    public void switchToIdleProbeRate() {
         isDormantRate = true;
     }
 
@@ -64,7 +64,7 @@ public final class ProbeIntervals {
      * Returns to the normal probe rate if a client has checked a store that was probed slowly for lack of checks.
      * Returns whether the rate has changed.
      */
-    public boolean endDormancyIfChecked() {
+    public boolean resumeNormalRateIfChecked() {
         boolean wakesUp = isDormantRate && !demand.isDormant();
         isDormantRate &= !wakesUp;
         return wakesUp;
@@ -89,7 +89,7 @@ public final class ProbeIntervals {
         // A bulk job that paces itself by the store's load (lag relative to threshold) needs fresh values. So ignore
         // the minimum pause between lag probes meanwhile; reading a replication position is cheap.
         boolean skipsMinimumPause =
-                ServerSettings.measuresLagByPosition(config, metric) && demand.isLoadRequested(nowNanos);
+                ServerSettings.measuresLagByPosition(config, metric) && demand.hasClientRequestedLoad(nowNanos);
         long pause = skipsMinimumPause
                 ? 0
                 : ServerSettings.of(config).minProbeInterval(metric).toNanos();
@@ -103,19 +103,19 @@ public final class ProbeIntervals {
     }
 
     /** Returns the interval between two probes of a primary's write position. */
-    public long positionIntervalNanos(boolean hasReplicas, long nowNanos) {
+    public long primaryPositionIntervalNanos(boolean hasReplicas, long nowNanos) {
         if (!hasReplicas) {
             // Without replicas there is no lag to measure. The probe only detects whether the primary is writable.
-            return Math.max(MAX_SAMPLE_NANOS, minSlowPositionIntervalNanos());
+            return Math.max(MAX_SAMPLE_NANOS, minPositionProbeIntervalNanos());
         }
         double lowest = demand.lowestThreshold(nowNanos);
-        boolean needsTrend = demand.isLoadRequested(nowNanos);
+        boolean needsTrend = demand.hasClientRequestedLoad(nowNanos);
         StoreSpec.RecoveryPeriod recovery = config.spec().policy().recovery();
-        if (recovery != null && config.spec().metrics().getFirst().measuresAgeOfLastWrite()) {
+        if (recovery != null && config.spec().metrics().getFirst().isTimeLagMetric()) {
             lowest = Math.min(lowest, recovery.threshold());
         }
         for (MetricSpec metric : config.databaseMetrics()) {
-            lowest = Math.min(lowest, metric.measuresAgeOfLastWrite() ? metric.threshold() : Double.POSITIVE_INFINITY);
+            lowest = Math.min(lowest, metric.isTimeLagMetric() ? metric.threshold() : Double.POSITIVE_INFINITY);
             needsTrend |= metric.foresight();
         }
         long usual = config.probe().interval().toNanos();
@@ -123,7 +123,7 @@ public final class ProbeIntervals {
                 (long) Math.min((double) MAX_SAMPLE_NANOS, lowest * NANOS_PER_SECOND / SAMPLES_PER_THRESHOLD);
         return Math.max(
                 needsTrend ? Math.min(usual, thresholdBasedNanos) : thresholdBasedNanos,
-                Math.max(SHORTEST_NANOS, minSlowPositionIntervalNanos()));
+                Math.max(SHORTEST_NANOS, minPositionProbeIntervalNanos()));
     }
 
     /**
@@ -131,7 +131,7 @@ public final class ProbeIntervals {
      * It is half the probe interval where the lag need not be exact: on a follower node, and for a store that no client
      * has checked recently.
      */
-    private long minSlowPositionIntervalNanos() {
+    private long minPositionProbeIntervalNanos() {
         return isProbingSlowly() ? baseInterval().toNanos() / 2 : 0;
     }
 

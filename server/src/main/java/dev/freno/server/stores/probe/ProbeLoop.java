@@ -3,10 +3,10 @@ package dev.freno.server.stores.probe;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.net.LimitedDatabaseSocket;
 import dev.freno.server.net.LoginQueue;
 import dev.freno.server.net.ReconnectPolicy;
-import dev.freno.server.stores.probe.ProbeRequest.ProbeSubject;
+import dev.freno.server.net.TimeLimitedDatabaseSocket;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -115,7 +115,7 @@ public final class ProbeLoop implements Runnable {
         thread = Thread.currentThread();
         while (isOpen) {
             boolean isUrgent = isHighPriority;
-            if (threads.shouldSwitchThreadKind(isUrgent)) {
+            if (threads.shouldSwitchVirtualOrPlatform(isUrgent)) {
                 threads.start(Thread.currentThread().getName(), isUrgent, this);
                 return;
             }
@@ -127,7 +127,7 @@ public final class ProbeLoop implements Runnable {
                 wait = nextStepDueNanos(planned) - now();
             }
             if (waits && isOpen && !isRetryRequested) {
-                threads.recordWakeUpDelay(-wait);
+                threads.recordSchedulingDelay(-wait);
             }
         }
         disconnect();
@@ -182,7 +182,7 @@ public final class ProbeLoop implements Runnable {
             if (askedNanos < request.atNanos()) {
                 return request.atNanos();
             }
-            if (request.subject() == ProbeSubject.CONNECT_AGAIN) {
+            if (request.subject() == ProbeType.CONNECT_AGAIN) {
                 disconnect();
                 return AT_ONCE;
             }
@@ -217,8 +217,8 @@ public final class ProbeLoop implements Runnable {
         try {
             DatabaseSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
                     .where(
-                            LimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
-                            () -> keepsWaitingForLogin(beganNanos + loginWaitNanos))
+                            TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
+                            () -> shouldKeepWaitingForLogin(beganNanos + loginWaitNanos))
                     .call(() -> connector.reconnect(brokenSession, server));
             loginTimeoutsSinceNanos = NEVER;
             brokenSession = null;
@@ -238,7 +238,7 @@ public final class ProbeLoop implements Runnable {
      * Returns whether to keep waiting for a database login that hangs, rather than to open a new connection. While the
      * wait continues, the server is reported to the store as timed out.
      */
-    private boolean keepsWaitingForLogin(long untilNanos) {
+    private boolean shouldKeepWaitingForLogin(long untilNanos) {
         long nowNanos = now();
         boolean waits = isOpen && !isRetryRequested && nowNanos < untilNanos;
         if (waits) {

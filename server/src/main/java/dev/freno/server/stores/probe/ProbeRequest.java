@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param fallbackReason why the lag cannot be computed from positions, if the server's own figure is read instead; else null
  */
 public record ProbeRequest(
-        ProbeSubject subject,
+        ProbeType subject,
         int metric,
         long atNanos,
         @Nullable String fallbackReason) {
-    public static final ProbeRequest NONE = new ProbeRequest(ProbeSubject.REPLICATION, Long.MAX_VALUE);
+    public static final ProbeRequest NONE = new ProbeRequest(ProbeType.REPLICATION, Long.MAX_VALUE);
 
-    public enum ProbeSubject {
+    public enum ProbeType {
         /** Reads the server's replication sources and its applied position. */
         REPLICATION,
         /** Reads a primary's write position and whether it is read-only. */
@@ -31,17 +31,17 @@ public record ProbeRequest(
         CONNECT_AGAIN
     }
 
-    public ProbeRequest(ProbeSubject subject, long atNanos) {
+    public ProbeRequest(ProbeType subject, long atNanos) {
         this(subject, 0, atNanos, null);
     }
 
-    public ProbeRequest(ProbeSubject subject, int metric, long atNanos) {
+    public ProbeRequest(ProbeType subject, int metric, long atNanos) {
         this(subject, metric, atNanos, null);
     }
 
     /** Returns an immediate probe of the lag that the server itself reports, such as {@code Seconds_Behind_Source}. */
     public static ProbeRequest forSelfReportedLag(int metric, @Nullable String fallbackReason) {
-        return new ProbeRequest(ProbeSubject.METRIC, metric, 0, fallbackReason);
+        return new ProbeRequest(ProbeType.METRIC, metric, 0, fallbackReason);
     }
 
     /** Returns the probe that is due first; this one if both are due at the same time. */

@@ -2,7 +2,7 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.util.Map;
@@ -21,15 +21,16 @@ public sealed interface ProbeResult {
      */
     record Metric(@Nullable MetricReading reading) implements ProbeResult {}
 
-    record ConsumerMetrics(Map<InstanceKey, ConsumerReading> followers) implements ProbeResult {}
+    record StandbyOrSlotMetrics(Map<InstanceKey, StandbyOrSlotReading> followers) implements ProbeResult {}
 
     /** Runs a probe on a session, and blocks until the server has answered. */
     static ProbeResult runProbe(ProbeRequest request, DatabaseSession session, long askedNanos) throws ServerException {
         return switch (request.subject()) {
             case REPLICATION -> new Replication(session.readReplicationState());
-            case PRIMARY_POSITION -> new PrimaryPosition(session.readLatestWrite());
+            case PRIMARY_POSITION -> new PrimaryPosition(session.readPrimaryWritePosition());
             case METRIC -> new Metric(session.readMetric(request.metric(), askedNanos));
-            case METRIC_OF_FOLLOWERS -> new ConsumerMetrics(session.readConsumerMetrics(request.metric(), askedNanos));
+            case METRIC_OF_FOLLOWERS ->
+                new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
             case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };
     }

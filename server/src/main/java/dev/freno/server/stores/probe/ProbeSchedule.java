@@ -49,7 +49,7 @@ public final class ProbeSchedule {
      * frequent probes. Thread-safe.
      */
     @FunctionalInterface
-    public interface ClientDemand {
+    public interface RecentClientRequests {
         /**
          * Returns the lowest threshold that clients have recently sent with a check, as with {@code /check-read}, for
          * the store's first metric; infinity if no client has sent one.
@@ -60,14 +60,14 @@ public final class ProbeSchedule {
          * Returns whether a client has recently requested the store's load (metric value relative to its threshold).
          * Bulk jobs use the load to slow down before freno refuses their writes.
          */
-        default boolean isLoadRequested(long nowNanos) {
+        default boolean hasClientRequestedLoad(long nowNanos) {
             return false;
         }
     }
 
     private final List<MetricSpec> metrics;
     private final ProbeSettings settings;
-    private final ClientDemand demand;
+    private final RecentClientRequests demand;
     private final long[] dueNanos;
     /**
      * For each metric, until when its last good reading may be reused ({@code CacheMillis}), even if the server fails
@@ -77,7 +77,7 @@ public final class ProbeSchedule {
 
     private long warmUpEndNanos = Long.MAX_VALUE;
 
-    public ProbeSchedule(List<MetricSpec> metrics, ProbeSettings settings, ClientDemand demand) {
+    public ProbeSchedule(List<MetricSpec> metrics, ProbeSettings settings, RecentClientRequests demand) {
         this.metrics = metrics;
         this.settings = settings;
         this.demand = demand;
@@ -118,7 +118,7 @@ public final class ProbeSchedule {
      * Records a lost connection, so that the server is probed at the full rate for a second after reconnecting, even if
      * its lag is low.
      */
-    public void restartWarmUp() {
+    public void useFullRateAfterReconnect() {
         warmUpEndNanos = Long.MAX_VALUE;
     }
 
@@ -140,13 +140,14 @@ public final class ProbeSchedule {
             return;
         }
         warmUpEndNanos = Math.min(warmUpEndNanos, nowNanos + WARM_UP_NANOS);
-        long latest = latestProbeNanos(metric, value, nowNanos - askedNanos);
+        long latest = nextProbeDeadlineNanos(metric, value, nowNanos - askedNanos);
         // A lag at or above the threshold is not cached, so that recovery is noticed at once.
-        boolean isBehind = isClockBoundedLag(metrics.get(metric), value) && nanosUntilThreshold(metric, value) == 0;
+        boolean isBehind =
+                lagGrowsNoFasterThanClock(metrics.get(metric), value) && nanosUntilThreshold(metric, value) == 0;
         long cachedUntil = isBehind
                 ? value.atNanos()
                 : Math.min(value.atNanos() + settings.cache().toNanos(), latest);
-        long soonest = value.atNanos() + (nowNanos >= warmUpEndNanos ? allowedPauseNanos(metric, value) : 0);
+        long soonest = value.atNanos() + (nowNanos >= warmUpEndNanos ? allowedProbePauseNanos(metric, value) : 0);
         dueNanos[metric] = Math.max(dueNanos[metric], Math.max(soonest, cachedUntil));
         if (intervalNanos <= settings.interval().toNanos()) {
             dueNanos[metric] = Math.min(dueNanos[metric], latest);
@@ -167,27 +168,27 @@ public final class ProbeSchedule {
      * freno needs frequent samples to compute the lag's trend: to predict the lag, or because a client has requested
      * the store's load.
      */
-    private long allowedPauseNanos(int metric, Value value) {
+    private long allowedProbePauseNanos(int metric, Value value) {
         MetricSpec spec = metrics.get(metric);
-        boolean isFarBelow = isClockBoundedLag(spec, value)
+        boolean isFarBelow = lagGrowsNoFasterThanClock(spec, value)
                 && value.value() <= LagTrend.HARMLESS_LAG_FRACTION * lowestThreshold(metric, value.atNanos());
-        return isFarBelow && !spec.foresight() && !demand.isLoadRequested(value.atNanos())
+        return isFarBelow && !spec.foresight() && !demand.hasClientRequestedLoad(value.atNanos())
                 ? Math.min(
                         nanosUntilThreshold(metric, value) / PAUSE_DIVISOR,
                         Math.min(settings.maxInterval().toNanos(), spec.freshnessNanos() / PAUSE_DIVISOR))
                 : 0;
     }
 
-    private static boolean isClockBoundedLag(MetricSpec spec, Value value) {
-        return spec.measuresAgeOfLastWrite() && !value.mayJump();
+    private static boolean lagGrowsNoFasterThanClock(MetricSpec spec, Value value) {
+        return spec.isTimeLagMetric() && !value.mayJump();
     }
 
     /**
      * Returns the latest instant at which the next probe may start, so that even a slow answer arrives before the
      * replica's lag could exceed the threshold.
      */
-    private long latestProbeNanos(int metric, Value value, long answerNanos) {
-        long left = isClockBoundedLag(metrics.get(metric), value) ? nanosUntilThreshold(metric, value) : 0;
+    private long nextProbeDeadlineNanos(int metric, Value value, long answerNanos) {
+        long left = lagGrowsNoFasterThanClock(metrics.get(metric), value) ? nanosUntilThreshold(metric, value) : 0;
         long slowNanos = Math.min(left / RESERVE_DIVISOR, settings.deadline().toNanos());
         long spare = Math.max(2 * answerNanos + ROUND_TRIP_MARGIN_NANOS, slowNanos);
         return left == 0 ? Long.MAX_VALUE : value.atNanos() + Math.max(ROUND_TRIP_MARGIN_NANOS / 2, left - spare);

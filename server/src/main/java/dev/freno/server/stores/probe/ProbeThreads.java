@@ -94,7 +94,7 @@ public class ProbeThreads implements AutoCloseable {
      *
      * @param isHighPriority whether many replicas depend on the loop's probes, so that it needs a platform thread
      */
-    boolean shouldSwitchThreadKind(boolean isHighPriority) {
+    boolean shouldSwitchVirtualOrPlatform(boolean isHighPriority) {
         return Thread.currentThread().isVirtual() ? isHighPriority : !isHighPriority && running.get() > MAX_PLATFORM;
     }
 
@@ -135,7 +135,7 @@ public class ProbeThreads implements AutoCloseable {
      * Records by how much a probe thread woke up late. This delay measures CPU pressure, and lengthens the probe
      * intervals.
      */
-    void recordWakeUpDelay(long byNanos) {
+    void recordSchedulingDelay(long byNanos) {
         // This update of the average is not atomic. Losing one is harmless, because concurrent threads measure about
         // the same delay.
         long before = wakeUpDelayNanos;

@@ -89,7 +89,7 @@ public final class ServerException extends Exception {
     /**
      * Converts this exception into the state of a server that is reachable but rejects the replication status query.
      */
-    public ServerStatus toRefusedStatus(String id) {
+    public ServerStatus toErrorServerStatus(String id) {
         return ServerStatus.ofError(id, kind, why);
     }
 }

@@ -80,7 +80,7 @@ public interface ServerSettings extends DatabaseSettings {
          * Inherits the state that the connector from before a reload has collected about the servers. Must be called
          * before the first connection. The old connector may still be in use.
          */
-        default void inheritFrom(DatabaseConnector before) {}
+        default void inheritStateOnReload(DatabaseConnector before) {}
 
         /**
          * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a

@@ -37,7 +37,7 @@ public abstract class SqlSession implements DatabaseSession {
 
     @Override
     public void retryRejectedQueries() {
-        connection.clearStatementBackoff();
+        connection.resetFailedStatementBackoff();
     }
 
     @Override
@@ -45,7 +45,7 @@ public abstract class SqlSession implements DatabaseSession {
         // If the statement that kills the old query is rejected, treat the query as ended. Only a proxy rejects that
         // statement, and a proxy itself ends the queries that its clients leave behind.
         return !(earlier instanceof SqlSession earlierSession)
-                || runQuery(() -> connection.killEarlierSession(earlierSession.connection), refusal -> true);
+                || runQuery(() -> connection.killSessionOfOldConnection(earlierSession.connection), refusal -> true);
     }
 
     /**

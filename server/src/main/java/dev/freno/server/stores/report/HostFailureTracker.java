@@ -53,7 +53,7 @@ public final class HostFailureTracker {
      * @param quietNanos for how long after that event a different reason is not published
      */
     private record OngoingFailure(long sinceNanos, Failure published, long quietNanos) {
-        boolean suppressesEventFor(Failure failure) {
+        boolean shouldSuppressFailureEvent(Failure failure) {
             boolean hasNewReason =
                     failure.kind() != published.kind() || !failure.detail().equals(published.detail());
             return !hasNewReason
@@ -86,7 +86,7 @@ public final class HostFailureTracker {
         OngoingFailure entry = failing.get(host);
         switch (reading) {
             case Failure failure
-            when entry == null || !entry.suppressesEventFor(failure) -> {
+            when entry == null || !entry.shouldSuppressFailureEvent(failure) -> {
                 failing.put(
                         host,
                         entry == null
@@ -95,7 +95,8 @@ public final class HostFailureTracker {
                                         entry.sinceNanos(),
                                         failure,
                                         Math.min(2 * entry.quietNanos(), LONGEST_QUIET_NANOS)));
-                events.publish(new Event.HostFails(store, host.host(), host.metric(), failure.kind(), failure.why()));
+                events.publish(
+                        new Event.HostProbeFailed(store, host.host(), host.metric(), failure.kind(), failure.why()));
             }
             case Value value
             when entry != null -> {
@@ -107,11 +108,11 @@ public final class HostFailureTracker {
             case Value stillFine -> {}
         }
         if (reading instanceof Value value) {
-            trackSelfReportedLag(store, host, value);
+            warnOfSelfReportedLag(store, host, value);
         }
     }
 
-    private void trackSelfReportedLag(StoreKey store, HostMetric replica, Value value) {
+    private void warnOfSelfReportedLag(StoreKey store, HostMetric replica, Value value) {
         if (value.mayJump()) {
             if (selfReported.isEmpty()) {
                 LOG.warn(

@@ -67,18 +67,18 @@ public final class StoreHealthTracker {
         isServed = true;
         lastState = null;
         if (!live.key().equals(before.live.key())) {
-            refusals.republishRefusal();
+            refusals.republishRefusalEvent();
         }
     }
 
     public void leadershipChanged() {
-        refusals.republishRefusal();
+        refusals.republishRefusalEvent();
         lastState = null;
     }
 
-    public void resetForDormancy() {
-        refusals.resetForDormancy();
-        live.setRefusalPeriod(refusals.refusalPeriod());
+    public void resetWhenStoreIsIdle() {
+        refusals.resetWhenStoreIsIdle();
+        live.setWriteRefusalPeriod(refusals.refusalPeriod());
     }
 
     /** Passes the store's new set of hosts to the listener, and forgets the failures of removed hosts. */
@@ -104,14 +104,14 @@ public final class StoreHealthTracker {
      *
      * @param isLeader whether this node is the leader, which alone publishes the start of a refusal
      */
-    public void trackRefusals(boolean isLeader, Moment now) {
+    public void trackWriteRefusals(boolean isLeader, Moment now) {
         StoreState state = live.state();
         // Old probe results are normal if no client has checked the store recently, or if this node has just become the
         // leader. A check then waits for a new probe instead of being refused, so do not record a refusal.
         boolean isAwaited =
                 live.isDormant() || (isLeader && live.onDemandProbing().mayBeStaleFromSlowProbing());
         boolean isUnchanged = state.equals(lastState) && isAwaited == wasAwaited && now.nanos() < expiresAtNanos;
-        if (!isServed || (isUnchanged && now.nanos() < refusals.nextEventNanos())) {
+        if (!isServed || (isUnchanged && now.nanos() < refusals.nextEventDueNanos())) {
             return;
         }
         lastState = state;
@@ -120,10 +120,10 @@ public final class StoreHealthTracker {
         expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
         CheckVerdict.MetricsVerdict verdict = evaluateStore(now);
         if (!isAwaited) {
-            refusals.recordFinding(config.spec(), verdict.decisive(), isLeader, now.nanos());
-            live.setRefusalPeriod(refusals.refusalPeriod());
+            refusals.recordCheckResult(config.spec(), verdict.decisive(), isLeader, now.nanos());
+            live.setWriteRefusalPeriod(refusals.refusalPeriod());
         }
-        listener.onFindings(withoutStaleFindings(verdict.findings()));
+        listener.onMetricResults(dropStaleResultsOfIdleStore(verdict.findings()));
     }
 
     /**
@@ -141,7 +141,7 @@ public final class StoreHealthTracker {
      * Drops all metric results of a store that is probed rarely because no client checks it, if any result is stale.
      * Stale results are expected for such a store, and are not a failure.
      */
-    private List<MetricCheckResult> withoutStaleFindings(List<MetricCheckResult> findings) {
+    private List<MetricCheckResult> dropStaleResultsOfIdleStore(List<MetricCheckResult> findings) {
         return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == CheckReason.STALE)
                 ? List.of()
                 : findings;

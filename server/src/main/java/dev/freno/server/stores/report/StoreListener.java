@@ -20,7 +20,7 @@ public interface StoreListener {
     /**
      * Receives each metric's current finding (its value, threshold and verdict), as a check of the store would see it.
      */
-    void onFindings(List<MetricCheckResult> findings);
+    void onMetricResults(List<MetricCheckResult> findings);
 
     /** Returns a listener that forwards each call to all given listeners. */
     static StoreListener combine(List<StoreListener> listeners) {
@@ -36,8 +36,8 @@ public interface StoreListener {
             }
 
             @Override
-            public void onFindings(List<MetricCheckResult> findings) {
-                listeners.forEach(listener -> listener.onFindings(findings));
+            public void onMetricResults(List<MetricCheckResult> findings) {
+                listeners.forEach(listener -> listener.onMetricResults(findings));
             }
         };
     }

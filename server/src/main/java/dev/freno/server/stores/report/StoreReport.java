@@ -16,7 +16,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.topology.TopologyDiagnosis;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public record StoreReport(
         Map<StoreKey, StoreState> required,
         Set<StoreKey> unhealthyElsewhere,
         List<Map<InstanceKey, Long>> failingSinceNanos,
-        RefusalPeriod refusal,
+        WriteRefusalPeriod refusal,
         @Nullable String unlistedStandbysWarning,
         @Nullable TopologyDiagnosis diagnosis,
         Set<InstanceKey> replicationSources) {
@@ -78,7 +78,7 @@ public record StoreReport(
                 required,
                 Set.of(),
                 List.of(),
-                RefusalPeriod.NONE,
+                WriteRefusalPeriod.NONE,
                 null,
                 null,
                 Set.of());
@@ -123,7 +123,7 @@ public record StoreReport(
      * @param requiredRefusal since when any of the required stores has refused writes
      */
     public StoreReport withRequiredStores(
-            Map<StoreKey, StoreState> others, RefusalPeriod requiredRefusal, Set<StoreKey> unhealthy) {
+            Map<StoreKey, StoreState> others, WriteRefusalPeriod requiredRefusal, Set<StoreKey> unhealthy) {
         return new StoreReport(
                 state,
                 hosts,

@@ -5,7 +5,7 @@ import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import java.time.Duration;
 
 /**
@@ -25,10 +25,10 @@ final class WriteRefusalTracker {
      */
     static final Duration FIRST_READINGS_GRACE = Duration.ofSeconds(10);
 
-    private static final long NEVER = RefusalPeriod.NEVER;
+    private static final long NEVER = WriteRefusalPeriod.NEVER;
 
     private final EventPublisher events;
-    private RefusalPeriod refusal = RefusalPeriod.NONE;
+    private WriteRefusalPeriod refusal = WriteRefusalPeriod.NONE;
     /** When the store began to allow writes again, after a "store refuses" event. */
     private long allowedSinceNanos = NEVER;
     /** The start of the refusal for which a "store refuses" event has been published, but no end event yet. */
@@ -40,7 +40,7 @@ final class WriteRefusalTracker {
         this.events = events;
     }
 
-    RefusalPeriod refusalPeriod() {
+    WriteRefusalPeriod refusalPeriod() {
         return refusal;
     }
 
@@ -50,7 +50,7 @@ final class WriteRefusalTracker {
      * @param decisive the finding that decides a check of the store now
      * @param publishes whether this node publishes the start of a refusal, which only the leader does
      */
-    void recordFinding(StoreSpec store, MetricCheckResult decisive, boolean publishes, long nowNanos) {
+    void recordCheckResult(StoreSpec store, MetricCheckResult decisive, boolean publishes, long nowNanos) {
         if (decisive.reason() != CheckReason.OK) {
             recordRefusal(decisive.reason() == CheckReason.NOT_COLLECTED_YET, publishes, nowNanos);
             if (publishes && publishedSinceNanos == NEVER && firstReadingsDeadlineNanos == NEVER) {
@@ -61,15 +61,15 @@ final class WriteRefusalTracker {
         }
         firstReadingsDeadlineNanos = NEVER;
         if (publishedSinceNanos == NEVER) {
-            refusal = RefusalPeriod.NONE;
+            refusal = WriteRefusalPeriod.NONE;
             return;
         }
         allowedSinceNanos = Math.min(allowedSinceNanos, nowNanos);
-        refusal = new RefusalPeriod(refusal.sinceNanos(), NEVER);
-        if (nowNanos >= nextEventNanos()) {
+        refusal = new WriteRefusalPeriod(refusal.sinceNanos(), NEVER);
+        if (nowNanos >= nextEventDueNanos()) {
             Duration refusedFor = Duration.ofNanos(allowedSinceNanos - publishedSinceNanos);
             events.publish(new Event.StoreAllowsWrites(store.key(), refusedFor));
-            refusal = RefusalPeriod.NONE;
+            refusal = WriteRefusalPeriod.NONE;
             publishedSinceNanos = NEVER;
             allowedSinceNanos = NEVER;
         }
@@ -77,7 +77,7 @@ final class WriteRefusalTracker {
 
     private void recordRefusal(boolean isMissing, boolean publishes, long nowNanos) {
         allowedSinceNanos = NEVER;
-        refusal = refusal.earliestOf(new RefusalPeriod(nowNanos, nowNanos));
+        refusal = refusal.earliestOf(new WriteRefusalPeriod(nowNanos, nowNanos));
         long firstNanos = refusal.sinceNanos() + FIRST_READINGS_GRACE.toNanos();
         boolean waits = isMissing && publishes && publishedSinceNanos == NEVER && nowNanos < firstNanos;
         firstReadingsDeadlineNanos = waits ? firstNanos : NEVER;
@@ -87,8 +87,8 @@ final class WriteRefusalTracker {
      * Stops timing a store's refusal of writes when probing slows down because no client checks the store. If an event
      * has reported the start of the refusal, the end event is still published once the store allows writes.
      */
-    void resetForDormancy() {
-        refusal = RefusalPeriod.NONE;
+    void resetWhenStoreIsIdle() {
+        refusal = WriteRefusalPeriod.NONE;
         allowedSinceNanos = NEVER;
         firstReadingsDeadlineNanos = NEVER;
     }
@@ -97,7 +97,7 @@ final class WriteRefusalTracker {
      * Causes the event for an ongoing refusal of writes to be published again, after a change of leader or a renaming
      * of the store.
      */
-    void republishRefusal() {
+    void republishRefusalEvent() {
         publishedSinceNanos = NEVER;
         allowedSinceNanos = NEVER;
     }
@@ -106,7 +106,7 @@ final class WriteRefusalTracker {
      * Returns when the next event about a store refusing or allowing writes is due if no probe result arrives, in
      * monotonic nanoseconds; {@link Long#MAX_VALUE} for never.
      */
-    long nextEventNanos() {
+    long nextEventDueNanos() {
         return allowedSinceNanos == NEVER ? firstReadingsDeadlineNanos : allowedSinceNanos + END_EVENT_DELAY.toNanos();
     }
 }

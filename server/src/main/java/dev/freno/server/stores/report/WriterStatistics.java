@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param unavailableReason why there are no statistics, and how to enable them; null if there are statistics
  */
 public record WriterStatistics(
-        WriteUnit unit,
+        WriteVolumeUnit unit,
         Duration over,
         List<WritingAccount> all,
         @Nullable WritingAccount silent,
@@ -25,18 +25,18 @@ public record WriterStatistics(
     }
 
     public static WriterStatistics unavailable(String why) {
-        return new WriterStatistics(WriteUnit.BYTES, Duration.ZERO, List.of(), null, why);
+        return new WriterStatistics(WriteVolumeUnit.BYTES, Duration.ZERO, List.of(), null, why);
     }
 
     /** The unit in which a server counts each account's writes. */
-    public enum WriteUnit {
+    public enum WriteVolumeUnit {
         /** Bytes of binary log or WAL. */
         BYTES,
         ROWS
     }
 
     /** Whether the apps that use a database account send checks to freno. The names are part of the HTTP contract. */
-    public enum SendsChecks {
+    public enum AccountChecksFreno {
         YES,
         /** The account's apps have sent no check for ten minutes or more, or none since this node became the leader. */
         NO,
@@ -62,7 +62,7 @@ public record WriterStatistics(
             double share,
             double perSecond,
             long total,
-            SendsChecks asks,
+            AccountChecksFreno asks,
             Duration silentFor) {
         public WritingAccount {
             apps = List.copyOf(apps);

@@ -136,14 +136,14 @@ public interface ObservedServer {
     /** Returns whether the server has transactions that were written on it, errant or not. */
     default boolean hasLocalWrites() {
         ReplicationPosition position = writeHistory().position();
-        return position != null && position.hasTransactionsOf(serverId());
+        return position != null && position.hasTransactionsFromServer(serverId());
     }
 
     /** Returns whether the server has transactions that were written on it, and that are not known to be errant. */
     default boolean hasNonErrantLocalWrites() {
         ReplicationPosition position = writeHistory().position();
         return position != null
-                && position.hasTransactionsOf(serverId())
+                && position.hasTransactionsFromServer(serverId())
                 && !writeHistory().localWrites().areAllErrantTransactions(position.transactionsWrittenBy(serverId()));
     }
 }

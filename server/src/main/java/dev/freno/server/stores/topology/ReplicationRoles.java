@@ -315,7 +315,7 @@ public record ReplicationRoles(
 
     private static boolean hasGaleraPosition(ServerStatus state) {
         ReplicationPosition applied = state.applied();
-        return applied != null && applied.isClusterInternal();
+        return applied != null && applied.isComparableOnlyWithinCluster();
     }
 
     private static boolean isClusterNode(@Nullable ServerStatus state) {

@@ -227,7 +227,7 @@ public final class Topology {
                             && Objects.requireNonNull(server.replicationStatus())
                                     .isStandalone())
                     .filter(server -> replicaPositions.stream()
-                            .anyMatch(position -> position.hasTransactionsOf(server.serverId())))
+                            .anyMatch(position -> position.hasTransactionsFromServer(server.serverId())))
                     .map(server -> new SourceChannel(server.address(), server.serverId(), true))
                     .toList();
             if (!sources.isEmpty()) {

@@ -119,7 +119,7 @@ record UnusedChannelDetector(ClusterServers store) {
     private static boolean hasReplicatedLocalWrites(ObservedServer server, List<ObservedServer> replicas) {
         return replicas.stream()
                 .map(replica -> replica.writeHistory().position())
-                .anyMatch(position -> position != null && position.hasTransactionsOf(server.serverId()));
+                .anyMatch(position -> position != null && position.hasTransactionsFromServer(server.serverId()));
     }
 
     /**

@@ -88,7 +88,7 @@ class AlertContractTest {
                 .contains("\"Done\":\"the alert no longer holds archiver on ok.\"");
         done(node, "/alert/archiver?store=ok", resolved("ReplicaSlow"));
         assertThat(check()).isEqualTo(200);
-        assertThat(node.events())
+        assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "archiver is throttled on ok while an alert fires, set from 127.0.0.1: alert ReplicaSlow",
                         "the alert no longer holds archiver on ok, set from 127.0.0.1: alert ReplicaSlow is over");
@@ -218,9 +218,9 @@ class AlertContractTest {
     void message_toANodeThatFollows_goesToTheLeader() throws Exception {
         GroupSecret secret = GroupSecret.parse("0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef");
         try (TestNode leader = TestNode.withSecrets(secret);
-                TestNode follower = TestNode.follower(secret)) {
+                TestNode follower = TestNode.createFollower(secret)) {
             follower.group.serviceId = "127.0.0.1:10009";
-            follower.group.follow("127.0.0.1:10008", new InstanceKey("127.0.0.1", leader.port));
+            follower.group.becomeFollowerOf("127.0.0.1:10008", new InstanceKey("127.0.0.1", leader.port));
             done(follower, "/alert/archiver?store=ok&for=5m", firing("A"));
             assertThat(leader.get("/throttled-apps").body())
                     .isEqualTo("{\"archiver/ok\":{\"ExpireAt\":\"2026-01-02T03:09:05Z\",\"Ratio\":1,"

@@ -28,7 +28,8 @@ class AlertRulesIT {
                 .redirectErrorStream(true)
                 .redirectOutput(report.toFile())
                 .start();
-        assertThat(run.waitFor(LocalNode.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(run.waitFor(LocalNode.AWAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(run.exitValue()).describedAs(Files.readString(report)).isZero();
     }
 }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
-import dev.freno.server.LocalGroup;
+import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
-import dev.freno.server.LocalNode.Reply;
+import dev.freno.server.LocalNode.JsonResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -66,7 +66,7 @@ class AlertmanagerIT {
     private void tell(Instant since, Instant until) {
         String body = "[{\"labels\":{\"alertname\":\"OrdersSlow\"},\"startsAt\":\"%s\",\"endsAt\":\"%s\"}]"
                 .formatted(since, until);
-        eventually("the alert is taken", LocalNode.SOON, () -> {
+        eventually("the alert is taken", LocalNode.AWAIT_TIMEOUT, () -> {
             try (HttpClient client = HttpClient.newHttpClient()) {
                 HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v2/alerts"))
                         .header("Content-Type", "application/json")
@@ -83,11 +83,14 @@ class AlertmanagerIT {
 
     private static JsonNode await(LocalNode node, String what, Predicate<JsonNode> wanted) {
         return eventually(
-                what, LocalNode.SOON, () -> node.get("/throttled-apps").body().path("archiver/main1"), wanted);
+                what,
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.get("/throttled-apps").body().path("archiver/main1"),
+                wanted);
     }
 
     private static void awaitEvent(LocalNode node, String text) {
-        eventually(text, LocalNode.SOON, () -> node.text("/events"), events -> events.contains(text));
+        eventually(text, LocalNode.AWAIT_TIMEOUT, () -> node.text("/events"), events -> events.contains(text));
     }
 
     @Test
@@ -102,7 +105,8 @@ class AlertmanagerIT {
                 + "\", \"level\": \"operate\"}}";
         String stores = "\"MySQL\": {\"User\": \"u\", \"Password\": \"p\", \"ThrottleThreshold\": 5, \"Clusters\": {"
                 + LocalNode.clusterJson("main1", "", "127.0.0.1:" + FreePorts.allocate()) + "}}";
-        try (LocalGroup group = LocalGroup.start(3, () -> LocalNode.prepareWith(nodeKeys, stores))) {
+        try (InProcessRaftGroup group =
+                InProcessRaftGroup.start(3, () -> LocalNode.prepareConfigWithKeys(nodeKeys, stores))) {
             LocalNode leader = group.awaitLeader();
             LocalNode asked = group.nodesOtherThan(leader).getFirst();
             try (ChildProcess _ = alertmanager(program.orElseThrow(), asked.port())) {
@@ -111,10 +115,10 @@ class AlertmanagerIT {
                 JsonNode first = await(asked, "the alert holds", rule -> rule.has("Reason"));
                 assertThat(first.path("Reason").asString()).isEqualTo("alert OrdersSlow");
                 // there may be no leader for a moment
-                eventually(LocalNode.SOON, () -> {
-                    Reply refused = asked.get("/check/archiver/mysql/main1");
+                eventually(LocalNode.AWAIT_TIMEOUT, () -> {
+                    JsonResponse refused = asked.get("/check/archiver/mysql/main1");
                     assertThat(refused.reason()).isEqualTo("APP_DENIED");
-                    assertThat(refused.text("RuleReason")).isEqualTo("alert OrdersSlow");
+                    assertThat(refused.stringField("RuleReason")).isEqualTo("alert OrdersSlow");
                 });
 
                 group.stop(leader);

@@ -13,7 +13,7 @@ class HeldTimeTest {
     private static ThrottledTimeEstimate of(long[]... checks) {
         ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         for (long[] step : checks) {
-            time = time.afterTimeStep(STEP, step[0], step[1]);
+            time = time.addTimeStep(STEP, step[0], step[1]);
         }
         return time;
     }
@@ -46,9 +46,9 @@ class HeldTimeTest {
 
     @Test
     void after_anAppThatDoesNotAskAgain_endsSoon() {
-        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE.afterTimeStep(STEP, 1, 0);
+        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE.addTimeStep(STEP, 1, 0);
         for (int i = 0; i < STEPS; i++) {
-            time = time.afterTimeStep(STEP, 0, 0);
+            time = time.addTimeStep(STEP, 0, 0);
         }
 
         assertThat(time.millis()).isEqualTo(STEP + ThrottledTimeEstimate.GIVE_UP_MILLIS);
@@ -64,7 +64,7 @@ class HeldTimeTest {
     void after_aRuleThatRefusesHalf_isHeldForHalfAndNeverForLong() {
         ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         for (int i = 0; i < STEPS; i++) {
-            time = time.afterTimeStep(STEP, 10, 10);
+            time = time.addTimeStep(STEP, 10, 10);
         }
 
         assertThat(time.millis()).isBetween((long) STEPS * STEP / 2, (long) STEPS * STEP);

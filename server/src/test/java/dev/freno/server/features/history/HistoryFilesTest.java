@@ -52,7 +52,7 @@ class HistoryFilesTest {
     }
 
     private static HistoryBlockStore seconds(HistoryFiles files, long maxBytes) {
-        return new HistoryBlockStore("seconds", 1_000, 60, HistoryRecorder::seriesLimitForFile, maxBytes, files);
+        return new HistoryBlockStore("seconds", 1_000, 60, HistoryRecorder::maxTimeSeriesPerFile, maxBytes, files);
     }
 
     /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
@@ -137,7 +137,7 @@ class HistoryFilesTest {
 
         HistorySegment segment = HistorySegment.empty(new TimeAxis(57_000, 1_000, 7));
         seconds.readHistoryRange(
-                new HistoryRecorder.HistoryQuery(null, null, segment.timeSteps(), true), segment, 0, Long.MAX_VALUE);
+                new HistoryRecorder.HistoryQuery(null, null, segment.timeAxis(), true), segment, 0, Long.MAX_VALUE);
         StoreTimeSeries store = segment.seriesOfStore("mysql/store-0");
         assertThat(IntStream.range(0, 7).filter(step -> store.worstMetricState(step) != null))
                 .containsExactly(1, 2, 3, 4, 5);
@@ -163,7 +163,7 @@ class HistoryFilesTest {
     private static HistorySegment read(HistoryBlockStore seconds) {
         HistorySegment segment = HistorySegment.empty(new TimeAxis(0, 10_000, 18));
         seconds.readHistoryRange(
-                new HistoryRecorder.HistoryQuery("mysql/store-0", null, segment.timeSteps(), true),
+                new HistoryRecorder.HistoryQuery("mysql/store-0", null, segment.timeAxis(), true),
                 segment,
                 0,
                 Long.MAX_VALUE);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.LocalGroup;
+import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -21,13 +21,13 @@ class HistoryRecorderIT {
     @Test
     void history_ofANodeThatFollows_isTheLeadersAndNamesWhoIsMissingLater() {
         String metric = "\"MetricQuery\": \"select 7.6\"";
-        try (LocalGroup group =
-                LocalGroup.start(3, () -> LocalNode.prepare(lab, clusterJson("behind", metric, host)))) {
+        try (InProcessRaftGroup group =
+                InProcessRaftGroup.start(3, () -> LocalNode.prepareConfig(lab, clusterJson("behind", metric, host)))) {
             group.awaitLeader().awaitStatus("/check/archiver/mysql/behind", 429);
             LocalNode follower = group.nodesOtherThan(group.awaitLeader()).getFirst();
 
             // a check is known at once, a host once its second has passed
-            eventually(LocalNode.SOON, () -> {
+            eventually(LocalNode.AWAIT_TIMEOUT, () -> {
                 JsonNode store = follower.get(STORE).body();
                 assertThat(store.at("/Held").toString()).contains("\"App\":\"archiver\"", host);
                 assertThat(store.at("/Summary").asString()).startsWith("behind refused writes");
@@ -47,7 +47,7 @@ class HistoryRecorderIT {
             LocalNode left = group.nodesOtherThan(leader).getFirst();
             group.stop(leader);
             eventually(
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> assertThat(
                                     left.get(STORE).body().at("/Missing/0/Node").asString())
                             .startsWith("127.0.0.1:"));

@@ -27,8 +27,8 @@ class HistoryRecorderTest {
 
             HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                     List.of(
-                            first.historyAsNode("a", "07:00:00", "07:25:00"),
-                            second.historyAsNode("b", "07:00:00", "07:25:00")),
+                            first.readHistoryForMerging("a", "07:00:00", "07:25:00"),
+                            second.readHistoryForMerging("b", "07:00:00", "07:25:00")),
                     Map.of(),
                     SimulatedHistoryNode.parseMillis("07:25:00"));
 
@@ -43,8 +43,8 @@ class HistoryRecorderTest {
         SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
         SimulatedHistoryNode second = new SimulatedHistoryNode(directory.resolve("b"), "06:50:00");
         troubles(first, second);
-        first.kill();
-        second.kill();
+        first.simulateKill();
+        second.simulateKill();
 
         try (SimulatedHistoryNode firstAgain = new SimulatedHistoryNode(directory.resolve("a"), "08:20:00");
                 SimulatedHistoryNode secondAgain = new SimulatedHistoryNode(directory.resolve("b"), "08:20:00")) {
@@ -55,12 +55,12 @@ class HistoryRecorderTest {
                     .noneMatch(file -> file.startsWith("seconds-1767337")); // those before 08:00
             assertAnswer(HistoryMerger.merge(
                     List.of(
-                            firstAgain.historyAsNode("a", "07:00:00", "07:25:00"),
-                            secondAgain.historyAsNode("b", "07:00:00", "07:25:00")),
+                            firstAgain.readHistoryForMerging("a", "07:00:00", "07:25:00"),
+                            secondAgain.readHistoryForMerging("b", "07:00:00", "07:25:00")),
                     Map.of(),
                     SimulatedHistoryNode.parseMillis("07:25:00")));
             assertThat(firstAgain
-                            .historyAsNode("a", "07:00:00", "08:30:00")
+                            .readHistoryForMerging("a", "07:00:00", "08:30:00")
                             .segment()
                             .uptimeRanges()
                             .all())
@@ -105,9 +105,9 @@ class HistoryRecorderTest {
 
     private static void assertAnswer(HistoryMerger.MergedHistory merged) {
         StoreTimeSeries store = merged.segment().seriesOfStore("mysql/main1");
-        TimeAxis steps = merged.segment().timeSteps();
-        ThrottledTimeTally tally =
-                new ThrottledTimeTally(steps.fromMillis(), SimulatedHistoryNode.parseMillis("07:25:00"), null);
+        TimeAxis steps = merged.segment().timeAxis();
+        ThrottledTimeAccumulator tally =
+                new ThrottledTimeAccumulator(steps.fromMillis(), SimulatedHistoryNode.parseMillis("07:25:00"), null);
         tally.addHistory(steps, store);
         assertThat(tally.throttledApps())
                 .containsExactly(
@@ -165,8 +165,8 @@ class HistoryRecorderTest {
     private static void run(String until, SimulatedHistoryNode first, SimulatedHistoryNode second) {
         SimulatedHistoryNode leader = first.leads ? first : second;
         leader.runUntil(until, () -> {
-            leader.answerChecks("archiver", 5);
-            leader.denyChecks("report", 1);
+            leader.simulateChecks("archiver", 5);
+            leader.simulateDeniedChecks("report", 1);
         });
         (first.leads ? second : first).runUntil(until, () -> {});
     }

@@ -21,7 +21,7 @@ class MergeTest {
 
     private static NodeHistory told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
         HistorySegment segment =
-                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.seriesLimitForQueryResult(STEPS));
+                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.maxTimeSeriesPerQuery(STEPS));
         StoreTimeSeries store = segment.seriesOfStore("mysql/main1");
         for (int i = 0; i < STEPS.count(); i++) {
             if (runningRanges.overlaps(STEPS.stepStartMillis(i), STEPS.stepStartMillis(i + 1))) {
@@ -75,7 +75,7 @@ class MergeTest {
 
     @Test
     void missing_isWhatASilentNodeOrOneThatWasDownMayHaveLed() {
-        TimeRanges runningRanges = TimeRanges.of(0, 10_000).plus(TimeRanges.of(20_000, END));
+        TimeRanges runningRanges = TimeRanges.of(0, 10_000).unionWith(TimeRanges.of(20_000, END));
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", runningRanges, TimeRanges.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
 

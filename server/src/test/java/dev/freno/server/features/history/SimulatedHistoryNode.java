@@ -7,7 +7,7 @@ import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -42,7 +42,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
     boolean leads;
     private final CheckCounters counters;
     private final HistoryFiles files;
-    private final BackgroundWorker writer = new BackgroundWorker("freno-past", this::moment);
+    private final BackgroundWorker writer = new BackgroundWorker("freno-past", this::currentTime);
     private final HistoryRecorder history;
     private long now;
 
@@ -51,7 +51,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
 
     SimulatedHistoryNode(Path directory, String time) {
         LiveStore store =
-                new LiveStore(new StoreSpec(MAIN1, List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE));
+                new LiveStore(new StoreSpec(MAIN1, List.of(new MetricSpec("default", 1, 1)), HostIgnoreRules.NONE));
         counters = new CheckCounters(new StoreRegistry(Set.of("mysql"), List.of(store)));
         try {
             files = HistoryFiles.openDirectory(directory);
@@ -61,8 +61,8 @@ final class SimulatedHistoryNode implements AutoCloseable {
         now = parseMillis(time);
         history = new HistoryRecorder(
                 writer,
-                new HistoryRecorder.HistoryDataSources(this::stores, counters.newCountDeltaReader(), () -> leads),
-                this::moment,
+                new HistoryRecorder.HistoryDataSources(this::sampleStores, counters.newCountDeltaReader(), () -> leads),
+                this::currentTime,
                 files,
                 Duration.ofDays(2));
     }
@@ -71,16 +71,16 @@ final class SimulatedHistoryNode implements AutoCloseable {
         return Instant.parse("2026-01-02T" + time + "Z").toEpochMilli();
     }
 
-    private Moment moment() {
+    private Moment currentTime() {
         return new Moment(now * 1_000_000, now + ahead.toMillis());
     }
 
-    private Map<StoreKey, StoreTimeSeries> stores() {
+    private Map<StoreKey, StoreTimeSeries> sampleStores() {
         InstanceKey worst = lag > LAG_OF_R1 ? R3 : R1;
         double value = Math.max(lag, LAG_OF_R1);
         CheckReason reason = value > threshold ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
         MetricCheckResult finding = new MetricCheckResult("default", reason, value, threshold, worst, 0, null);
-        StoreTimeSeries sample = StoreTimeSeries.ofOneTimeStep();
+        StoreTimeSeries sample = StoreTimeSeries.createForSingleSample();
         sample.addDataPoint(0, finding);
         sample.addDataPoint(0, new HostMetric(R1, "default"), (float) LAG_OF_R1);
         sample.addDataPoint(0, new HostMetric(R3, "default"), (float) lag);
@@ -88,23 +88,24 @@ final class SimulatedHistoryNode implements AutoCloseable {
     }
 
     /** Counts checks of an app: as refused if the simulated lag exceeds the threshold, otherwise as allowed. */
-    void answerChecks(String app, int checks) {
+    void simulateChecks(String app, int checks) {
         boolean refuses = lag > threshold;
         CheckReason reason = refuses ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
         MetricCheckResult finding = new MetricCheckResult("default", reason, 0, 1, null, 0, null);
-        count(app, checks, new CheckVerdict.MetricsVerdict(reason, finding, List.of(finding)));
+        countChecks(app, checks, new CheckVerdict.MetricsVerdict(reason, finding, List.of(finding)));
     }
 
-    void denyChecks(String app, int checks) {
-        count(
+    void simulateDeniedChecks(String app, int checks) {
+        countChecks(
                 app,
                 checks,
-                new CheckVerdict.AppDenied(new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTime(now)), 0));
+                new CheckVerdict.AppDenied(
+                        new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(now)), 0));
     }
 
-    private void count(String app, int checks, CheckVerdict verdict) {
+    private void countChecks(String app, int checks, CheckVerdict verdict) {
         for (int i = 0; i < checks; i++) {
-            counters.count(CheckRequest.writeCheck(app, MAIN1.type(), MAIN1.name()), verdict);
+            counters.count(CheckRequest.forWriteCheck(app, MAIN1.type(), MAIN1.name()), verdict);
         }
     }
 
@@ -113,7 +114,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         while (now < parseMillis(until)) {
             eachSecond.run();
             now += 1_000;
-            history.recordSample(moment());
+            history.recordSample(currentTime());
         }
     }
 
@@ -127,7 +128,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         return history.readHistory(new HistoryRecorder.HistoryQuery(MAIN1.toString(), null, steps, false));
     }
 
-    HistoryMerger.NodeHistory historyAsNode(String name, String from, String to) {
+    HistoryMerger.NodeHistory readHistoryForMerging(String name, String from, String to) {
         return new HistoryMerger.NodeHistory(name, read(from, to, 300));
     }
 
@@ -136,7 +137,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
     }
 
     /** Simulates a killed process: closes the history files without flushing the samples that are still in memory. */
-    void kill() {
+    void simulateKill() {
         writer.close(Duration.ofSeconds(60));
         files.close();
     }

@@ -26,7 +26,7 @@ class SpansTest {
             BitSet within = bits(one);
             within.and(bits(other));
 
-            assertThat(bits(one.plus(other))).as("%s + %s", one, other).isEqualTo(plus);
+            assertThat(bits(one.unionWith(other))).as("%s + %s", one, other).isEqualTo(plus);
             assertThat(bits(one.subtract(other))).as("%s - %s", one, other).isEqualTo(minus);
             assertThat(bits(one.intersect(other)))
                     .as("%s within %s", one, other)

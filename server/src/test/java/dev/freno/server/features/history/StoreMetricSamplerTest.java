@@ -6,7 +6,7 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
@@ -18,7 +18,7 @@ class StoreMetricSamplerTest {
     private static final HostMetric R1_LAG = new HostMetric(SimulatedHistoryNode.R1, "lag");
 
     private final StoreMetricSampler trace = new StoreMetricSampler(
-            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("lag", 1, 1)), IgnoreRules.NONE));
+            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE));
 
     private static MetricCheckResult at(double value) {
         CheckReason reason = value > 1 ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
@@ -30,15 +30,15 @@ class StoreMetricSamplerTest {
     }
 
     private @Nullable MetricCheckResult worstFinding(double present) {
-        trace.onFindings(lag(present));
+        trace.onMetricResults(lag(present));
         return trace.takeSample().worstMetricState(0);
     }
 
     @Test
     void take_afterAPeakOfAMoment_hasThePeak() {
-        trace.onFindings(lag(0.1));
-        trace.onFindings(lag(9));
-        trace.onFindings(lag(0.2));
+        trace.onMetricResults(lag(0.1));
+        trace.onMetricResults(lag(9));
+        trace.onMetricResults(lag(0.2));
 
         assertThat(worstFinding(0.2)).isEqualTo(at(9));
         assertThat(worstFinding(0.2)).isEqualTo(at(0.2));
@@ -48,8 +48,8 @@ class StoreMetricSamplerTest {
     void take_afterAMomentWithoutAValue_hasThat() {
         MetricCheckResult noValue = new MetricCheckResult(
                 "lag", CheckReason.PROBE_FAILED, 0, 1, SimulatedHistoryNode.R1, 0, ProbeFailureKind.TIMEOUT);
-        trace.onFindings(List.of(noValue));
-        trace.onFindings(lag(9));
+        trace.onMetricResults(List.of(noValue));
+        trace.onMetricResults(lag(9));
 
         assertThat(worstFinding(9)).isEqualTo(noValue);
     }
@@ -57,9 +57,9 @@ class StoreMetricSamplerTest {
     /** A node that begins knows nothing for a moment, which must not hide what follows. */
     @Test
     void take_whenTheFirstValueHasCome_hasThat() {
-        trace.onFindings(List.of(new MetricCheckResult(
+        trace.onMetricResults(List.of(new MetricCheckResult(
                 "lag", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricCheckResult.NO_AGE, null)));
-        trace.onFindings(lag(0.2));
+        trace.onMetricResults(lag(0.2));
 
         assertThat(worstFinding(0.1)).isEqualTo(at(0.2));
     }

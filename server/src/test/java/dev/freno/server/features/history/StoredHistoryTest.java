@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.GoldenBytes;
+import dev.freno.server.GoldenBinaryFiles;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
 import dev.freno.server.features.history.StoreTimeSeries.TimeSeriesLimit;
 import java.io.ByteArrayInputStream;
@@ -35,8 +35,8 @@ class StoredHistoryTest {
 
     private static HistorySegment block() {
         HistorySegment block = new HistorySegment(STEPS, TimeRanges.NONE, TimeRanges.NONE, room());
-        block.mergeRange(sample(0, true, CheckReason.OK, 0.5), STEPS.stepStartMillis(0), STEPS.endMillis());
-        block.mergeRange(
+        block.mergeTimeRangeFrom(sample(0, true, CheckReason.OK, 0.5), STEPS.stepStartMillis(0), STEPS.endMillis());
+        block.mergeTimeRangeFrom(
                 sample(2, false, CheckReason.THRESHOLD_EXCEEDED, 2), STEPS.stepStartMillis(0), STEPS.endMillis());
         return block;
     }
@@ -70,10 +70,10 @@ class StoredHistoryTest {
     @Test
     void block_ofVersionOne_isReadAndWrittenTheSame() throws IOException {
         byte[] written = HistoryFileFormat.write(block());
-        byte[] golden = GoldenBytes.read("history/block-v1", written);
+        byte[] golden = GoldenBinaryFiles.read("history/block-v1", written);
 
         HistorySegment read = read(golden, new HistoryRecorder.HistoryQuery(null, "archiver", STEPS, true));
-        assertThat(read.timeSteps()).isEqualTo(STEPS);
+        assertThat(read.timeAxis()).isEqualTo(STEPS);
         assertThat(read.leadershipRanges())
                 .isEqualTo(TimeRanges.of(STEPS.stepStartMillis(0), STEPS.stepStartMillis(1)));
         assertThat(read.uptimeRanges().all()).hasSize(2);
@@ -109,7 +109,7 @@ class StoredHistoryTest {
                         .seriesByStore()
                         .get(STORE));
         assertThat(requireNonNull(requireNonNull(series.seriesByMetric().get("default"))[0])
-                        .roundedLoad())
+                        .roundedLoadRatio())
                 .isEqualTo(0.7);
     }
 
@@ -140,7 +140,7 @@ class StoredHistoryTest {
                 STEPS, TimeRanges.of(STEPS.fromMillis(), STEPS.stepStartMillis(1)), TimeRanges.NONE, room());
         segment.putStoreSeries(STORE, block().seriesOfStore(STORE));
         HistorySegment read =
-                HistorySegment.deserialize(GoldenBytes.read("history/story-v1", segment.serialize()), STEPS);
+                HistorySegment.deserialize(GoldenBinaryFiles.read("history/story-v1", segment.serialize()), STEPS);
 
         assertThat(read.uptimeRanges()).isEqualTo(segment.uptimeRanges());
         assertThat(read.leadershipRanges()).isEqualTo(segment.leadershipRanges());

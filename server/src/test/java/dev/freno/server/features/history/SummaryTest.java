@@ -14,7 +14,7 @@ class SummaryTest {
     private static final TimeAxis STEPS = new TimeAxis(START, 10_000, 60);
 
     private final StoreTimeSeries store =
-            new StoreTimeSeries(STEPS.count(), HistorySegment.seriesLimitForQueryResult(STEPS));
+            new StoreTimeSeries(STEPS.count(), HistorySegment.maxTimeSeriesPerQuery(STEPS));
 
     private void silent(int from, int to) {
         for (int i = from; i < to; i++) {
@@ -48,7 +48,7 @@ class SummaryTest {
     }
 
     private String text() {
-        ThrottledTimeTally tally = new ThrottledTimeTally(START, STEPS.endMillis(), null);
+        ThrottledTimeAccumulator tally = new ThrottledTimeAccumulator(START, STEPS.endMillis(), null);
         tally.addHistory(STEPS, store);
         return HistorySummary.summarize(
                 "main1",

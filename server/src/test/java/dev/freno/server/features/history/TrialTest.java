@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 class TrialTest {
     private static final int STEP = HistoryRecorder.TEN_SECONDS;
     private static final StoreSpec STORE =
-            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("default", 1, 1)), IgnoreRules.NONE);
+            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("default", 1, 1)), HostIgnoreRules.NONE);
 
     @TempDir
     Path directory;
 
     private static List<AppThrottlingStats> held(
             TimeAxis steps, StoreTimeSeries store, @Nullable ThresholdSimulation trial) {
-        ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.endMillis(), trial);
+        ThrottledTimeAccumulator tally = new ThrottledTimeAccumulator(steps.fromMillis(), steps.endMillis(), trial);
         tally.addHistory(steps, store);
         return tally.throttledApps();
     }
@@ -93,7 +93,7 @@ class TrialTest {
                 int[] second = {0};
                 node.runUntil(minute == 58 ? "07:00:00" : String.format("06:%02d:00", minute + 2), () -> {
                     if (second[0]++ % rest == 0) {
-                        node.answerChecks("archiver", 1);
+                        node.simulateChecks("archiver", 1);
                     }
                 });
             }
@@ -104,7 +104,7 @@ class TrialTest {
 
     private final TimeAxis steps = new TimeAxis(0, STEP, 60);
     private final StoreTimeSeries store =
-            new StoreTimeSeries(steps.count(), HistorySegment.seriesLimitForQueryResult(steps));
+            new StoreTimeSeries(steps.count(), HistorySegment.maxTimeSeriesPerQuery(steps));
 
     private void ask(int from, int to, MetricCheckResult finding) {
         for (int i = from; i < to; i++) {
@@ -177,7 +177,7 @@ class TrialTest {
                         steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))))
                 .isEqualTo(5L * STEP);
 
-        store.setWatchOnlyMetrics(Set.of("load"));
+        store.setNonThrottlingMetrics(Set.of("load"));
         assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE)))
                 .isEmpty();
     }
@@ -190,7 +190,7 @@ class TrialTest {
         StoreSpec recovering = new StoreSpec(
                 SimulatedHistoryNode.MAIN1,
                 STORE.metrics(),
-                IgnoreRules.NONE,
+                HostIgnoreRules.NONE,
                 0,
                 new StoreSpec.CheckPolicy(List.of(), new RecoveryPeriod(0.4, 60_000_000_000L), false));
 
@@ -206,7 +206,7 @@ class TrialTest {
     void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
         MetricSpec watched =
                 new MetricSpec("default", 1, 1, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
-        store.setWatchOnlyMetrics(Set.of("default"));
+        store.setNonThrottlingMetrics(Set.of("default"));
         store.addDataPoint(0, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         store.addDataPoint(0, "archiver", CheckReason.OK, 1);
         for (double threshold : new double[] {0.5, 1, 2}) {

@@ -72,9 +72,9 @@ class AuditLogTest {
                         new Event.RuleCommandHandled(THROTTLE, ANN, CommandOutcome.DONE),
                         new Event.LeadershipChanged(true),
                         new Event.RuleCommandHandled(
-                                new RuleCommand.RecoverHost("db1", RuleOrigin.ofTime(0)),
+                                new RuleCommand.RecoverHost("db1", RuleOrigin.ofTimestampOnly(0)),
                                 new RequestSender(null, "::1", "::1"),
-                                new CommandOutcome.Unknown("no answer")),
+                                new CommandOutcome.CommandOutcomeUnknown("no answer")),
                         new Event.LoginRefused(ANN, "wrong \"password\"\n"),
                         new Event.RequestRefused(ANN, "GET /throttle-app/x", "needs the level operate"),
                         new Event.ConfigurationReloaded(

@@ -76,7 +76,7 @@ class EventJournalTest {
     }
 
     private static Event fails(String detail) {
-        return new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.AUTH, detail);
+        return new Event.HostProbeFailed(MAIN, HOST, "default", ProbeFailureKind.AUTH, detail);
     }
 
     private static Event refuses() {
@@ -135,11 +135,13 @@ class EventJournalTest {
     void find_byStoreAppAndTopic_findsWhatConcernsThem() {
         try (EventJournal journal = open(null)) {
             Event everywhere = new Event.RuleCommandHandled(
-                    new RuleCommand.UnthrottleApp("gh-ost", null, RuleOrigin.ofTime(0)), ANN, CommandOutcome.DONE);
+                    new RuleCommand.UnthrottleApp("gh-ost", null, RuleOrigin.ofTimestampOnly(0)),
+                    ANN,
+                    CommandOutcome.DONE);
             Event ofHost = new Event.RuleCommandHandled(
-                    new RuleCommand.RecoverHost("r1", RuleOrigin.ofTime(0)), ANN, CommandOutcome.DONE);
+                    new RuleCommand.RecoverHost("r1", RuleOrigin.ofTimestampOnly(0)), ANN, CommandOutcome.DONE);
             Event ofOther = new Event.RuleCommandHandled(
-                    new RuleCommand.RecoverHost("r9", RuleOrigin.ofTime(0)), ANN, CommandOutcome.DONE);
+                    new RuleCommand.RecoverHost("r9", RuleOrigin.ofTimestampOnly(0)), ANN, CommandOutcome.DONE);
             tell(journal, THROTTLED, everywhere, ofHost, ofOther, refuses(), new Event.LeadershipChanged(true));
 
             assertThat(journal.findEvents(about(null, "mysql/main1", null)).entries())
@@ -165,7 +167,9 @@ class EventJournalTest {
                     new EventJournal.EventQuery(from, seconds.get() * 1_000, null, null, Set.of(), null, 2));
 
             assertThat(found.hasMore()).isTrue();
-            assertThat(found.entries()).extracting(EventEntry::atMillis).containsExactly(from + 2_000, from + 1_000);
+            assertThat(found.entries())
+                    .extracting(EventEntry::timestampMillis)
+                    .containsExactly(from + 2_000, from + 1_000);
         }
     }
 

@@ -54,7 +54,7 @@ final class Browser implements AutoCloseable {
                         profile.toString())
                 .start();
         out = process.getOutputStream();
-        Thread.ofPlatform().daemon().name(CHROMIUM).start(this::read);
+        Thread.ofPlatform().daemon().name(CHROMIUM).start(this::readDevToolsMessages);
     }
 
     static boolean isInstalled() {
@@ -64,18 +64,18 @@ final class Browser implements AutoCloseable {
     static Browser start() {
         try {
             Browser browser = new Browser();
-            browser.attach();
+            browser.attachToPage();
             return browser;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void attach() {
+    private void attachToPage() {
         JsonNode targets = Eventually.eventually(
                 "a page",
                 Eventually.DEFAULT_TIMEOUT,
-                () -> call("Target.getTargets", Map.of()).get("targetInfos"),
+                () -> callDevTools("Target.getTargets", Map.of()).get("targetInfos"),
                 all -> all.valueStream().anyMatch(Browser::isPage));
         String page = targets.valueStream()
                 .filter(Browser::isPage)
@@ -83,11 +83,11 @@ final class Browser implements AutoCloseable {
                 .orElseThrow()
                 .get("targetId")
                 .asString();
-        session = call("Target.attachToTarget", Map.of("targetId", page, "flatten", true))
+        session = callDevTools("Target.attachToTarget", Map.of("targetId", page, "flatten", true))
                 .get("sessionId")
                 .asString();
         for (String domain : List.of("Runtime", "Log", "Page")) {
-            call(domain + ".enable", Map.of());
+            callDevTools(domain + ".enable", Map.of());
         }
     }
 
@@ -95,7 +95,7 @@ final class Browser implements AutoCloseable {
         return target.get("type").asString().equals("page");
     }
 
-    private JsonNode call(String method, Map<String, ?> parameters) {
+    private JsonNode callDevTools(String method, Map<String, ?> parameters) {
         int id = ids.incrementAndGet();
         CompletableFuture<JsonNode> answer = new CompletableFuture<>();
         answers.put(id, answer);
@@ -117,7 +117,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Reads DevTools messages from Chromium until the pipe closes. Each message ends with a zero byte. */
-    private void read() {
+    private void readDevToolsMessages() {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         try (InputStream in = process.getInputStream()) {
             byte[] buffer = new byte[1 << 16];
@@ -165,12 +165,12 @@ final class Browser implements AutoCloseable {
     }
 
     Browser open(String address) {
-        call("Page.navigate", Map.of("url", address));
+        callDevTools("Page.navigate", Map.of("url", address));
         return this;
     }
 
     Browser resize(int width, int height) {
-        call(
+        callDevTools(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
         return this;
@@ -184,16 +184,16 @@ final class Browser implements AutoCloseable {
 
     /** Emulates the operating system's color scheme, {@code light} or {@code dark}. */
     Browser setColorScheme(String scheme) {
-        call(
+        callDevTools(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
         return this;
     }
 
     /** Evaluates a JavaScript expression in the page and returns its value. A promise is awaited. */
-    JsonNode eval(String script) {
-        JsonNode done =
-                call("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
+    JsonNode evalJavaScript(String script) {
+        JsonNode done = callDevTools(
+                "Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
         if (done.has("exceptionDetails")) {
             throw new AssertionError(script + ": " + done.get("exceptionDetails"));
         }
@@ -201,21 +201,23 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns the visible text of all elements that match a CSS selector. */
-    String text(String selector) {
-        return eval("[...document.querySelectorAll(%s)].filter(one => one.checkVisibility()).map(one => one.innerText).join('\\n')"
-                        .formatted(JSON.writeValueAsString(selector)))
+    String visibleText(String selector) {
+        return evalJavaScript(
+                        "[...document.querySelectorAll(%s)].filter(one => one.checkVisibility()).map(one => one.innerText).join('\\n')"
+                                .formatted(JSON.writeValueAsString(selector)))
                 .asString();
     }
 
     /** Waits until the visible text of the elements that match a CSS selector contains the given text. */
     void awaitText(String selector, String text) {
-        Eventually.eventually(selector, Eventually.DEFAULT_TIMEOUT, () -> text(selector), said -> said.contains(text));
+        Eventually.eventually(
+                selector, Eventually.DEFAULT_TIMEOUT, () -> visibleText(selector), said -> said.contains(text));
     }
 
     /** Waits for a visible element that matches a CSS selector and contains the text, and clicks the first one. */
     void click(String selector, String text) {
         awaitText(selector, text);
-        JsonNode at = eval("""
+        JsonNode at = evalJavaScript("""
             (() => {
               const found = [...document.querySelectorAll(%s)].find(one => one.checkVisibility() && one.innerText.includes(%s))
               found.scrollIntoView({ block: 'center' })
@@ -223,31 +225,33 @@ final class Browser implements AutoCloseable {
               return { x: x + width / 2, y: y + height / 2 }
             })()""".formatted(JSON.writeValueAsString(selector), JSON.writeValueAsString(text)));
         for (String type : List.of("mousePressed", "mouseReleased")) {
-            call(
+            callDevTools(
                     "Input.dispatchMouseEvent",
                     Map.of("type", type, "x", at.get("x"), "y", at.get("y"), "button", "left", "clickCount", 1));
         }
     }
 
     /** Types text into the element that has the keyboard focus. */
-    void type(String text) {
-        call("Input.insertText", Map.of("text", text));
+    void typeText(String text) {
+        callDevTools("Input.insertText", Map.of("text", text));
     }
 
     /** Presses a key by its name, such as {@code Enter}, {@code Tab} or {@code /}. */
-    void press(String key) {
+    void pressKey(String key) {
         int code = Map.of("Enter", 13, "Tab", 9, "Escape", 27, "ArrowDown", 40, "ArrowRight", 39)
                 .getOrDefault(key, (int) key.charAt(0));
         String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
-        call(
+        callDevTools(
                 "Input.dispatchKeyEvent",
                 Map.of("type", "keyDown", "key", key, "code", key, "windowsVirtualKeyCode", code, "text", text));
-        call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key, "windowsVirtualKeyCode", code));
+        callDevTools(
+                "Input.dispatchKeyEvent",
+                Map.of("type", "keyUp", "key", key, "code", key, "windowsVirtualKeyCode", code));
     }
 
     /** Saves a screenshot of the page under {@code target/page}, for manual inspection. */
     void saveScreenshot(String name) {
-        String image = call("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true))
+        String image = callDevTools("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true))
                 .get("data")
                 .asString();
         try {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.server.http.check.RefusalAdvice;
+import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,14 +31,15 @@ class MessagesPageTest {
         return row("`Message`, and `Reason`", "cause", "what to do")
                 + "|---|---|---|\n"
                 + Arrays.stream(CheckReason.values())
-                        .filter(reason -> !RefusalAdvice.of(reason).cause().isEmpty())
+                        .filter(reason ->
+                                !RefusalCauseAndRemedy.of(reason).cause().isEmpty())
                         .map(reason -> row(
                                 (reason == CheckReason.THRESHOLD_AHEAD
                                                 ? "… s and growing"
                                                 : VerdictFormatter.messageFor(reason))
                                         + ", `" + reason + "`",
-                                RefusalAdvice.of(reason).cause(),
-                                RefusalAdvice.of(reason).remedy()))
+                                RefusalCauseAndRemedy.of(reason).cause(),
+                                RefusalCauseAndRemedy.of(reason).remedy()))
                         .collect(Collectors.joining());
     }
 
@@ -49,8 +50,8 @@ class MessagesPageTest {
                         .map(failure -> row(
                                 failure.description(),
                                 StoreJsonRenderer.describeFailure(failure),
-                                RefusalAdvice.of(failure).cause(),
-                                RefusalAdvice.of(failure).remedy()))
+                                RefusalCauseAndRemedy.of(failure).cause(),
+                                RefusalCauseAndRemedy.of(failure).remedy()))
                         .collect(Collectors.joining());
     }
 

@@ -8,7 +8,7 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PrimaryHeartbeatWriter;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CheckPoller;
-import dev.freno.server.LocalGroup;
+import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
 import dev.freno.server.access.Credentials;
 import java.io.IOException;
@@ -33,8 +33,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** The page in a real browser, before a real node that watches real replication. */
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageIT {
-    private static final String KEYS = LocalNode.PATIENT + ", \"MetricQuery\": \"" + PrimaryHeartbeatWriter.LAG_QUERY
-            + "\", \"ThrottleThreshold\": 1";
+    private static final String KEYS = LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \""
+            + PrimaryHeartbeatWriter.LAG_QUERY + "\", \"ThrottleThreshold\": 1";
     private static final String LONG_NAME = "nightly-purge:orders";
     private static final Path AXE = Path.of("src", "test", "resources", "axe", "axe.min.js");
     private static final String VIOLATIONS = """
@@ -97,12 +97,12 @@ class PageIT {
         }
     }
 
-    private LocalNode.PreparedNode configured() {
+    private LocalNode.UnstartedNode configured() {
         return configured("");
     }
 
-    private LocalNode.PreparedNode configured(String keys) {
-        return LocalNode.prepareWith(
+    private LocalNode.UnstartedNode configured(String keys) {
+        return LocalNode.prepareConfigWithKeys(
                 lab,
                 keys,
                 clusterJson(
@@ -146,17 +146,17 @@ class PageIT {
     private static void awaitNoCollisions(String what) {
         var _ = eventually(
                 what + " without collisions",
-                LocalNode.SOON,
-                () -> browser.eval(COLLISIONS).asString(),
+                LocalNode.AWAIT_TIMEOUT,
+                () -> browser.evalJavaScript(COLLISIONS).asString(),
                 String::isEmpty);
     }
 
     /** With further words for axe. */
     private void assertAccessible(String what, String rules) throws IOException {
-        if (browser.eval("!window.axe").asBoolean()) {
-            browser.eval(Files.readString(AXE) + "; null");
+        if (browser.evalJavaScript("!window.axe").asBoolean()) {
+            browser.evalJavaScript(Files.readString(AXE) + "; null");
         }
-        assertThat(browser.eval(VIOLATIONS.formatted(rules)).asString())
+        assertThat(browser.evalJavaScript(VIOLATIONS.formatted(rules)).asString())
                 .as(what)
                 .isEmpty();
     }
@@ -167,12 +167,12 @@ class PageIT {
         try (LocalNode node = configured().start();
                 HttpClient waiter = HttpClient.newHttpClient();
                 CheckPoller archiver = CheckPoller.start(node.port(), check)) {
-            node.awaitCheck("main1", 200);
-            node.awaitCheck("billing", 200);
+            node.awaitCheckStatus("main1", 200);
+            node.awaitCheckStatus("billing", 200);
             open(node, "");
             browser.awaitText("h1", "Both stores take writes");
             // The curves of few stores were 225 px wide on an empty screen.
-            assertThat(browser.eval("[...document.querySelectorAll('.cell canvas')]"
+            assertThat(browser.evalJavaScript("[...document.querySelectorAll('.cell canvas')]"
                                     + ".reduce((sum, one) => sum + one.clientWidth, 0)"
                                     + " / document.querySelector('.cells').clientWidth")
                             .asDouble())
@@ -261,7 +261,7 @@ class PageIT {
             throttle("archiver", "a try");
             browser.awaitText("#result", "archiver is throttled");
             browser.click("#result button", "Undo");
-            eventually("the throttle is undone", LocalNode.SOON, () -> operatorRule(node), before::equals);
+            eventually("the throttle is undone", LocalNode.AWAIT_TIMEOUT, () -> operatorRule(node), before::equals);
 
             browser.awaitText(".byhand", "OrdersSlow");
             browser.click(".byhand a", "archiver");
@@ -269,7 +269,7 @@ class PageIT {
             browser.click("dialog button", "Release");
             browser.awaitText("#result", "archiver is no longer throttled");
             browser.click("#result button", "Undo");
-            eventually("the release is undone", LocalNode.SOON, () -> operatorRule(node), before::equals);
+            eventually("the release is undone", LocalNode.AWAIT_TIMEOUT, () -> operatorRule(node), before::equals);
         }
     }
 
@@ -286,9 +286,9 @@ class PageIT {
 
     /** Moves the line of the threshold by the keyboard. */
     private void tryThreshold() throws IOException {
-        browser.eval("document.querySelector('.grip').focus()");
-        browser.press("ArrowRight");
-        browser.press("ArrowRight");
+        browser.evalJavaScript("document.querySelector('.grip').focus()");
+        browser.pressKey("ArrowRight");
+        browser.pressKey("ArrowRight");
         browser.awaitText(".trial", "With a threshold of 1.1\u00a0s instead of 1\u00a0s:");
         browser.awaitText(".trial", "archiver would have been held for");
         browser.awaitText(".trial", "That is no upper bound");
@@ -300,20 +300,21 @@ class PageIT {
         browser.click(".trial button", "Back to 1\u00a0s");
         eventually(
                 "the trial is over",
-                () -> browser.eval("document.querySelector('.trial').hidden").asBoolean());
+                () -> browser.evalJavaScript("document.querySelector('.trial').hidden")
+                        .asBoolean());
     }
 
     /** One app for a time, while the others wait. */
     private void letGoOn(LocalNode node, String check) throws IOException {
         browser.click("li.trouble button", "Let one go on");
-        browser.eval("document.querySelector('dialog [name=app]').focus()");
-        browser.type("archiver");
-        browser.eval("document.querySelector('dialog [name=reason]').focus()");
-        browser.type("invoices are due");
+        browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
+        browser.typeText("archiver");
+        browser.evalJavaScript("document.querySelector('dialog [name=reason]').focus()");
+        browser.typeText("invoices are due");
         browser.awaitText("dialog output", "archiver may write to main1 until");
         browser.awaitText("dialog output", "gets even older data, and backfill may wait longer.");
         inspect("exempt-dialog");
-        browser.press("Enter");
+        browser.pressKey("Enter");
         browser.awaitText("#result", "archiver is exempt on main1");
         assertThat(node.get(check).status()).isEqualTo(200);
         assertThat(node.get("/check/backfill/mysql/main1").status()).isEqualTo(429);
@@ -335,21 +336,21 @@ class PageIT {
         browser.click("button", "Throttle an app");
         // Half was chosen, so that somebody who only pressed Enter had not stopped the app.
         browser.awaitText("dialog", "Refuses all checks of the app");
-        browser.eval("document.querySelector('dialog [name=app]').focus()");
-        browser.type(app);
-        browser.eval("document.querySelector('dialog [name=reason]').focus()");
-        browser.type(why);
+        browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
+        browser.typeText(app);
+        browser.evalJavaScript("document.querySelector('dialog [name=reason]').focus()");
+        browser.typeText(why);
         browser.awaitText("dialog output", "Refuses all checks of archiver on all stores until");
         inspect("dialog");
-        browser.press("Enter");
+        browser.pressKey("Enter");
     }
 
     @Test
     void page_atAFollower_goesOnWhenTheLeaderIsGone() throws IOException {
-        try (LocalGroup group = LocalGroup.start(3, this::configured)) {
+        try (InProcessRaftGroup group = InProcessRaftGroup.start(3, this::configured)) {
             LocalNode leader = group.awaitLeader();
             LocalNode follower = group.nodesOtherThan(leader).getFirst();
-            follower.awaitCheck("main1", 200);
+            follower.awaitCheckStatus("main1", 200);
             open(follower, "#/group");
             awaitLeader(group, "3 of 3 nodes well, ");
             inspect("group");
@@ -376,24 +377,24 @@ class PageIT {
             browser.click("header a", "Group");
             browser.awaitText("tbody", "Does not answer, since");
             browser.awaitText("tbody", "Waits for a leader");
-            assertThat(browser.text("tbody")).doesNotContain("Follows");
+            assertThat(browser.visibleText("tbody")).doesNotContain("Follows");
             inspect("nobody-leads-group", "#banner", "not answer");
             assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
     /** Whoever that is by now. */
-    private static void awaitLeader(LocalGroup group, String before) {
+    private static void awaitLeader(InProcessRaftGroup group, String before) {
         eventually(
-                LocalNode.SOON,
-                () -> assertThat(browser.text("h1")).contains(before + name(group.awaitLeader()) + " leads"));
+                LocalNode.AWAIT_TIMEOUT,
+                () -> assertThat(browser.visibleText("h1")).contains(before + name(group.awaitLeader()) + " leads"));
     }
 
     @Test
     void configuration_thatIsNotInForce_isToldWithItsReason() {
         try (LocalNode node = configured().start()) {
             open(node, "");
-            String told = browser.eval("""
+            String told = browser.evalJavaScript("""
                 import('/page/words.js').then(words => [
                   { files: ['a.json'], refused: ['a.json:3: Port: is no number.', 'x'], afterRestart: [], since: 0 },
                   { files: ['a.json', 'b.json'], refused: [], afterRestart: ['ListenPort'], since: 0 },
@@ -417,7 +418,7 @@ class PageIT {
                 "main1",
                 "\"MetricQuery\": \"lag\", \"ThrottleThreshold\": 1",
                 lab.replica(0).address());
-        try (LocalNode node = LocalNode.prepareWith(lab, "", store).start()) {
+        try (LocalNode node = LocalNode.prepareConfigWithKeys(lab, "", store).start()) {
             lab.stopReplicaSqlThread(0);
             open(node, "");
             browser.awaitText("li.trouble .advice", "freno skip-host");
@@ -430,7 +431,7 @@ class PageIT {
         try (LocalNode node = configured().start()) {
             open(node, "");
             browser.awaitText("h1", "stores");
-            String ranges = browser.eval("""
+            String ranges = browser.evalJavaScript("""
                 import('/page/words.js').then(({ typedRange }) => {
                   const at = time => Date.parse(`2026-01-${time}`), now = at('02T03:10:25'), lately = [now - 6 * 3_600_000, now]
                   return [
@@ -478,7 +479,7 @@ class PageIT {
         try (LocalNode node = configured().start()) {
             open(node, "");
             browser.awaitText("h1", "stores");
-            String shown = browser.eval("""
+            String shown = browser.evalJavaScript("""
                 import('/page/events.js').then(({ showEvents }) => {
                   const all = document.createElement('ol'), now = Date.now()
                   showEvents(all, [now, now - 48 * 3_600_000].map((at, id) => ({ id, at, type: 'OK', text: 'x' })))
@@ -493,7 +494,7 @@ class PageIT {
     @Test
     void store_untilALinkHasEnded_showsWhatHappens() {
         try (LocalNode node = configured().start()) {
-            node.awaitCheck("main1", 200);
+            node.awaitCheckStatus("main1", 200);
             Instant now = Instant.now();
             open(node, "#/store/mysql/main1?from=%s&to=%s".formatted(now.minusSeconds(900), now.plusSeconds(600)));
             browser.awaitText(".told", "main1");
@@ -504,7 +505,7 @@ class PageIT {
     }
 
     private static String name(LocalNode node) {
-        return node.get("/consensus/status").text("ServiceID");
+        return node.get("/consensus/status").stringField("ServiceID");
     }
 
     /** The browser's own question for a password would come before the page's, and could not be answered here. */
@@ -514,7 +515,7 @@ class PageIT {
         String keys = "\"Anonymous\": \"ask\", \"tokens\": {\"ops\": {\"sha256\": \"%s\", \"level\": \"operate\"}}"
                 .formatted(Credentials.hashToken(token));
         try (LocalNode node = configured(keys).start()) {
-            node.awaitCheck("main1", 200);
+            node.awaitCheckStatus("main1", 200);
             open(node, "#/store/mysql/main1");
             browser.awaitText("h1", "Log in to see the stores");
             inspect("login");
@@ -529,21 +530,21 @@ class PageIT {
     }
 
     private void logIn(String name, String password) {
-        browser.eval("document.querySelector('form').reset(), document.querySelector('[name=name]').focus()");
-        browser.type(name);
-        browser.press("Tab");
-        browser.type(password);
-        browser.press("Enter");
+        browser.evalJavaScript("document.querySelector('form').reset(), document.querySelector('[name=name]').focus()");
+        browser.typeText(name);
+        browser.pressKey("Tab");
+        browser.typeText(password);
+        browser.pressKey("Enter");
     }
 
     @Test
     void changes_whereTheVisitorMayOnlyLook_areNotOffered() {
         try (LocalNode node = configured("\"Anonymous\": \"observe\"").start()) {
-            node.awaitCheck("main1", 200);
+            node.awaitCheckStatus("main1", 200);
             open(node, "#/store/mysql/main1");
             browser.awaitText("footer", "You may look.");
             browser.awaitText("tbody", lab.replica(0).address());
-            assertThat(browser.text("main button")).doesNotContain("Throttle", "Skip");
+            assertThat(browser.visibleText("main button")).doesNotContain("Throttle", "Skip");
             browser.click("footer a", "log in");
             browser.awaitText("h1", "Log in to change something");
             assertThat(browser.consoleMessages()).isEmpty();
@@ -560,14 +561,14 @@ class PageIT {
             browser.click("footer a", "Documentation");
             browser.awaitText("article", "May this app write to this store now?");
             inspect("docs", "article", "freno");
-            browser.press("/");
-            browser.type("in an emergency");
+            browser.pressKey("/");
+            browser.typeText("in an emergency");
             browser.awaitText("#found a", "In an emergency");
             inspect("docs-found", "#found", "In an emergency");
-            browser.press("ArrowDown");
-            browser.press("Enter");
+            browser.pressKey("ArrowDown");
+            browser.pressKey("Enter");
             browser.awaitText("h1", "Three nodes");
-            assertThat(browser.eval("location.hash").asString()).isEqualTo("#in-an-emergency");
+            assertThat(browser.evalJavaScript("location.hash").asString()).isEqualTo("#in-an-emergency");
             inspect("docs-groups", "article", "emergency");
             browser.click("header a", "Stores of this node");
             browser.awaitText("h1", "stores");

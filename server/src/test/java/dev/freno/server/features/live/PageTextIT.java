@@ -40,8 +40,8 @@ class PageTextIT {
             browser.saveScreenshot("text-" + name + "-" + width);
             eventually(
                     name + ", " + width + " wide, has all in its place",
-                    LocalNode.SOON,
-                    () -> browser.eval(MISPLACED.formatted(width)).asString(),
+                    LocalNode.AWAIT_TIMEOUT,
+                    () -> browser.evalJavaScript(MISPLACED.formatted(width)).asString(),
                     String::isEmpty);
         }
     }
@@ -52,7 +52,7 @@ class PageTextIT {
      */
     @Test
     void texts_ofAnyKind_stayInTheirPlaces() throws Exception {
-        try (LocalNode node = LocalNode.prepareWith("", """
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", """
                         "MySQL": {"User": "u", "Password": "p", "ThrottleThreshold": 1, "Clusters": {%s, %s}}
                         """.formatted(
                                         LocalNode.clusterJson(LONG_STORE, "", "127.0.0.1:1"),
@@ -73,7 +73,7 @@ class PageTextIT {
             browser.click("button", "Throttle an app");
             browser.awaitText("dialog", "Refuse");
             inspect(browser, "dialog");
-            browser.press("Escape");
+            browser.pressKey("Escape");
             browser.click("header a", "Apps");
             browser.awaitText("main", "rtl?abc");
             inspect(browser, "apps");

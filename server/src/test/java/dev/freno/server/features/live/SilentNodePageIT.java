@@ -57,7 +57,7 @@ class SilentNodePageIT {
             browser.awaitText("#banner", "No news from n1 for ");
             browser.awaitText("h1", "main1 took writes");
             browser.saveScreenshot("silent-node-" + sendsEmptyLines);
-            assertThat(browser.text("#self")).doesNotContain("leads");
+            assertThat(browser.visibleText("#self")).doesNotContain("leads");
             over.countDown();
         } finally {
             node.stop(0);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -25,7 +25,9 @@ class StoreHintTest {
 
     private static @Nullable String hint(MetricReading reading, @Nullable String warning) {
         LiveStore store = new LiveStore(new StoreSpec(
-                new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1_000_000_000)), IgnoreRules.NONE));
+                new StoreKey("mysql", "main"),
+                List.of(new MetricSpec("default", 1, 1_000_000_000)),
+                HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         store.recordReading(HOST, 0, reading, NOW);
         return StoreJsonRenderer.findWarning(store.report(new DiscoveryStatus("HAProxy", 1, 0L, warning, null)), NOW);

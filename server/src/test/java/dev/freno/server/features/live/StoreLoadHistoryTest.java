@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import org.junit.jupiter.api.Test;
 
 class StoreLoadHistoryTest {
     private final StoreLoadHistory history = new StoreLoadHistory(0);
 
     private String past() {
-        return JsonWriter.startObject(history.toRecentLoads()).text();
+        return JsonWriter.startObject(history.toLoadChartData()).text();
     }
 
     @Test
@@ -41,12 +41,14 @@ class StoreLoadHistoryTest {
     /** The page would otherwise be sent a change each second. */
     @Test
     void since_whileTheStoreRefuses_staysWhatItWas() {
-        assertThat(history.refusingSinceMillis(RefusalPeriod.NONE, at(5_000))).isNull();
-        RefusalPeriod refusal = new RefusalPeriod(1_000_000_000, 1_000_000_000);
-        assertThat(history.refusingSinceMillis(refusal, at(3_000))).isEqualTo(1_000);
-        assertThat(history.refusingSinceMillis(refusal, new Moment(4_000_000_000L, 4_007)))
+        assertThat(history.writesRefusedSinceMillis(WriteRefusalPeriod.NONE, at(5_000)))
+                .isNull();
+        WriteRefusalPeriod refusal = new WriteRefusalPeriod(1_000_000_000, 1_000_000_000);
+        assertThat(history.writesRefusedSinceMillis(refusal, at(3_000))).isEqualTo(1_000);
+        assertThat(history.writesRefusedSinceMillis(refusal, new Moment(4_000_000_000L, 4_007)))
                 .isEqualTo(1_000);
-        assertThat(history.refusingSinceMillis(RefusalPeriod.NONE, at(5_000))).isNull();
+        assertThat(history.writesRefusedSinceMillis(WriteRefusalPeriod.NONE, at(5_000)))
+                .isNull();
     }
 
     private static Moment at(long millis) {

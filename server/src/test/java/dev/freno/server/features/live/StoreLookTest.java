@@ -8,14 +8,14 @@ import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ReadingExplanation;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.ApiDescription;
+import dev.freno.server.OpenApiDocument;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.LiveStore;
@@ -48,7 +48,7 @@ class StoreLookTest {
                         "lag", 1, 1_000_000, MetricUnitKind.SECONDS, false, MetricSpec.ProbeTarget.ALL, watchAll),
                 new MetricSpec(
                         "threads", 5, 1_000_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, watchAll));
-        LiveStore store = new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), metrics, IgnoreRules.NONE));
+        LiveStore store = new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), metrics, HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         store.recordReading(HOST, 0, MetricReading.ofMeasurement(2, 0), NOW);
         store.recordReading(HOST, 1, MetricReading.ofMeasurement(20, 0), NOW);
@@ -61,7 +61,7 @@ class StoreLookTest {
     @Test
     void put_whenAllHostsAreSkipped_saysThatNoneCounts() {
         LiveStore store = new LiveStore(new StoreSpec(
-                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), IgnoreRules.NONE));
+                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         store.updateHostStatuses((_, _) -> HostStatus.SKIPPED, NOW);
         assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
@@ -69,9 +69,9 @@ class StoreLookTest {
                 .contains("each is skipped");
     }
 
-    private static ApiDescription api() {
+    private static OpenApiDocument api() {
         try (InputStream file = StoreJsonRenderer.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
-            return new ApiDescription(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));
+            return new OpenApiDocument(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -113,7 +113,7 @@ class StoreLookTest {
     @Test
     void hint_whenTheCauseIsKnown_isWhatToDoAboutIt() {
         LiveStore store = new LiveStore(new StoreSpec(
-                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), IgnoreRules.NONE));
+                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         ReadingExplanation why = new ReadingExplanation(
                 "applier running: No, last error: Duplicate entry", KnownProblem.APPLIER_STOPPED);
@@ -144,7 +144,7 @@ class StoreLookTest {
                                 false,
                                 MetricSpec.ProbeTarget.FOLLOWERS,
                                 false)),
-                IgnoreRules.NONE));
+                HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST, slot), NOW);
         store.updateHostStatuses(
                 (metric, host) ->
@@ -169,7 +169,7 @@ class StoreLookTest {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 placeOfLag == 0 ? List.of(lag, busy) : List.of(busy, lag),
-                IgnoreRules.NONE));
+                HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         store.recordReading(HOST, placeOfLag, MetricReading.ofMeasurement(0.1, 0), NOW);
         store.recordReading(HOST, 1 - placeOfLag, MetricReading.ofMeasurement(90, 0), NOW);
@@ -187,7 +187,7 @@ class StoreLookTest {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
                 List.of(new MetricSpec("lag", 1, 10, MetricUnitKind.AGE, false)),
-                IgnoreRules.NONE));
+                HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST, other), NOW);
         store.recordReading(HOST, 0, MetricReading.ofMeasurement(0.2, 0), NOW);
         store.recordReading(other, 0, MetricReading.ofMeasurement(0.1, 500), NOW);
@@ -207,11 +207,11 @@ class StoreLookTest {
     void put_whenTheStoreRequiresAnother_countsThatOne() {
         StoreKey required = new StoreKey("mysql", "main");
         MetricSpec lag = new MetricSpec("lag", 1, 1_000_000);
-        LiveStore other = new LiveStore(new StoreSpec(required, List.of(lag), IgnoreRules.NONE));
+        LiveStore other = new LiveStore(new StoreSpec(required, List.of(lag), HostIgnoreRules.NONE));
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "orders"),
                 List.of(lag),
-                IgnoreRules.NONE,
+                HostIgnoreRules.NONE,
                 0,
                 new StoreSpec.CheckPolicy(List.of(required), null, false)));
         for (double value : new double[] {0, 2}) {
@@ -238,11 +238,11 @@ class StoreLookTest {
     void store_thatAnotherGroupFindsUnhealthy_refusesWrites() {
         StoreKey main = new StoreKey("mysql", "main");
         LiveStore store = new LiveStore(new StoreSpec(
-                main, List.of(new MetricSpec("lag", 1, Duration.ofSeconds(5).toNanos())), IgnoreRules.NONE));
+                main, List.of(new MetricSpec("lag", 1, Duration.ofSeconds(5).toNanos())), HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
         store.recordReading(HOST, 0, MetricReading.ofMeasurement(0, 0), NOW);
         StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(store));
-        stores.setSharedHealth((key, nowNanos) -> false);
+        stores.setShareDomainHealth((key, nowNanos) -> false);
         assertThat(stores.evaluateStore(store, NOW).reason()).isEqualTo(CheckReason.SHARE_DOMAIN);
 
         StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));

@@ -67,7 +67,7 @@ class WebPageSnapshotTest {
     @Test
     void since_whereAStoreIsGone_namesItUntilItIsBack() {
         snapshot.beginNextVersion(2);
-        snapshot.stores.retainJsonFragments(Set.of("main1")::contains);
+        snapshot.stores.removeObsoleteJsonFragments(Set.of("main1")::contains);
         snapshot.beginNextVersion(3);
         assertThat(told(1)).isEqualTo("{\"Now\":3,\"Gone\":{\"Stores\":[\"main2\"],\"Apps\":[]}");
         assertThat(told(2)).isEqualTo("{\"Now\":3");
@@ -82,7 +82,7 @@ class WebPageSnapshotTest {
     void since_longAgo_isEverything() {
         for (int i = 0; i < 700; i++) {
             snapshot.beginNextVersion(i);
-            snapshot.stores.retainJsonFragments(Set.of("main1")::contains);
+            snapshot.stores.removeObsoleteJsonFragments(Set.of("main1")::contains);
         }
         assertThat(snapshot.changesSince("1-1").isFull()).isTrue();
         assertThat(snapshot.changesSince("1-600").isFull()).isFalse();

@@ -18,7 +18,7 @@ import dev.freno.server.http.ServerSentEventClient;
 import dev.freno.server.http.ServerSentEventClient.Message;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.http.TestStores;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.InputStream;
@@ -138,7 +138,7 @@ class WebPageUpdateStreamTest {
                 .isEqualTo("[\"gh-ost\"]");
 
         node.moments.advance(Duration.ofSeconds(1));
-        node.stores.over.setRefusalPeriod(RefusalPeriod.NONE);
+        node.stores.over.setWriteRefusalPeriod(WriteRefusalPeriod.NONE);
         assertThat(named(now("").path("Stores"), "mysql/over").path("Waiting")).isEmpty();
     }
 
@@ -148,7 +148,7 @@ class WebPageUpdateStreamTest {
         node.stores.bug = new IndexOutOfBoundsException(-1);
         node.stores.brokenStore = "ok";
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
-            assertThat(client.next().names("Stores")).hasSize(node.stores.liveStores.size());
+            assertThat(client.nextMessage().namesInArray("Stores")).hasSize(node.stores.liveStores.size());
         }
         JsonNode stores = now("").path("Stores");
         assertThat(named(stores, "mysql/over").path("Value").asDouble()).isEqualTo(5.5);
@@ -180,14 +180,14 @@ class WebPageUpdateStreamTest {
         String leader = "leader:1";
         node.group.serviceId = leader;
         node.group.leader = leader;
-        try (TestNode follower = TestNode.follower()) {
+        try (TestNode follower = TestNode.createFollower()) {
             follower.group.serviceId = "follower:1";
-            follower.group.follow(leader, node.address());
+            follower.group.becomeFollowerOf(leader, node.address());
             follower.group.members = List.of(
                     new MemberStatus("follower:1", null, true, false, null, null, null),
                     new MemberStatus(leader, node.address(), false, true, null, null, null));
             node.get("/check/gh-ost/mysql/over");
-            follower.group.submit(new RuleCommand.SkipHost("h1", Expiry.NEVER, RuleOrigin.ofTime(0)));
+            follower.group.submitCommand(new RuleCommand.SkipHost("h1", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)));
             // A leader that has no time to answer within a second is asked again.
             JsonNode first = JSON.readTree(follower.get("/now").body());
             while (!first.path("Leader").asString("").equals(leader)) {
@@ -231,8 +231,8 @@ class WebPageUpdateStreamTest {
                     String body = "{\"Node\":\"old\",\"Leader\":\"old\",\"Id\":\"x-" + next + "\"}";
                     return ScriptedLeader.rawResponse(200, "X-Freno-Leading: node old\r\n", body);
                 });
-                TestNode follower = TestNode.follower()) {
-            follower.group.follow("old", leader.address());
+                TestNode follower = TestNode.createFollower()) {
+            follower.group.becomeFollowerOf("old", leader.address());
             follower.group.members = List.of(new MemberStatus("old", leader.address(), false, true, null, null, null));
             while (distances.size() < 3) {
                 follower.moments.advance(Duration.ofSeconds(1));
@@ -247,16 +247,16 @@ class WebPageUpdateStreamTest {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
             assertThat(client.header("content-type")).isEqualTo("text/event-stream");
             assertThat(client.header("cache-control")).isEqualTo("no-store");
-            Message first = client.next();
-            assertThat(first.names("Stores")).hasSize(node.stores.liveStores.size());
+            Message first = client.nextMessage();
+            assertThat(first.namesInArray("Stores")).hasSize(node.stores.liveStores.size());
             assertThat(first.data().path("You").path("May").asString()).isEqualTo("operate");
 
             oneSecondLater();
             Moment now = node.moments.now();
             node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(3, now.nanos()), now);
             now("");
-            Message next = client.next();
-            assertThat(next.names("Stores")).containsExactly("mysql/ok");
+            Message next = client.nextMessage();
+            assertThat(next.namesInArray("Stores")).containsExactly("mysql/ok");
             assertThat(next.data().propertyNames()).containsExactlyInAnyOrder("Now", "Stores");
         }
     }
@@ -265,14 +265,14 @@ class WebPageUpdateStreamTest {
     void stream_afterABreak_goesOnWhereItWas() throws Exception {
         String seen;
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
-            seen = client.next().id();
+            seen = client.nextMessage().id();
         }
         oneSecondLater();
         node.get("/throttle-app/a");
         try (ServerSentEventClient client = new ServerSentEventClient(node.port, "Last-Event-ID", seen);
                 ServerSentEventClient stranger = new ServerSentEventClient(node.port, "Last-Event-ID", "other-1")) {
-            assertThat(client.next().data().propertyNames()).containsExactlyInAnyOrder("Now", "Rules", "Events");
-            assertThat(stranger.next().data().propertyNames()).contains("You", "Stores", "Rules", "Events");
+            assertThat(client.nextMessage().data().propertyNames()).containsExactlyInAnyOrder("Now", "Rules", "Events");
+            assertThat(stranger.nextMessage().data().propertyNames()).contains("You", "Stores", "Rules", "Events");
         }
     }
 
@@ -310,14 +310,14 @@ class WebPageUpdateStreamTest {
     }
 
     private void throttle(String app, String reason) {
-        node.group.submit(new RuleCommand.ThrottleApp(
+        node.group.submitCommand(new RuleCommand.ThrottleApp(
                 app, null, 1.0, Expiry.NEVER, Expiry.NEVER, new RuleOrigin(null, null, 0, reason)));
     }
 
     @Test
     void stream_whereNobodyMayLookAnyMore_endsAndIsRefused() throws Exception {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
-            client.next();
+            client.nextMessage();
             node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
             assertThat(client.readRemaining()).isEmpty();
         }
@@ -329,7 +329,7 @@ class WebPageUpdateStreamTest {
     @Test
     void stop_endsAllStreamsAtOnce() throws Exception {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
-            client.next();
+            client.nextMessage();
             Future<Void> closed = node.stop();
             assertThat(client.readRemaining()).isEmpty();
             TestNode.await(closed);
@@ -344,7 +344,7 @@ class WebPageUpdateStreamTest {
                 RawHttpClient client = new RawHttpClient(node.port);
                 open.add(client);
                 assertThat(client.send("GET /events/stream HTTP/1.1\r\nHost: freno\r\n\r\n")
-                                .receive(true)
+                                .readResponse(true)
                                 .status())
                         .isEqualTo(200);
             }

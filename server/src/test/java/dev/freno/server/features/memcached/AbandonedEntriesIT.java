@@ -35,19 +35,19 @@ class AbandonedEntriesIT {
     /** The writer stands still after its write, as the thread of a killed or frozen process does. */
     @Test
     void entry_whenItsNodeIsNotHeardOfAgain_expiresBeforeTheValueIsStale() {
-        TestStore store = TestStore.of("s").joined().recordValue(0.25, 0);
+        TestStore store = TestStore.of("s").addHost().recordValue(0.25, 0);
         AtomicLong millis = new AtomicLong();
-        StoreRegistry served = TestStore.served(store);
+        StoreRegistry served = TestStore.registryOf(store);
         MemcacheWriter writer = new MemcacheWriter(
                 new MemcacheSettings(List.of(memcached.address()), "freno"),
                 memcached.address(),
                 served,
-                TestStore.checker(served),
+                TestStore.createChecker(served),
                 MemcacheSocket::connect,
                 () -> true,
-                () -> TestStore.at(millis.get()));
+                () -> TestStore.timeAtMillis(millis.get()));
         writer.runPublishCycle();
-        long lastMillis = TestStore.FRESHNESS_MILLIS - MemcacheStoreValue.LIFETIME.toMillis();
+        long lastMillis = TestStore.FRESHNESS_MILLIS - MemcacheMetricValue.LIFETIME.toMillis();
         Eventually.eventually("entry", SOON, () -> {
             millis.set(Math.min(lastMillis, millis.get() + 20));
             writer.runPublishCycle();

@@ -68,7 +68,7 @@ final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
     }
 
     /** Lets the given number of writes succeed, and then fails one write with an I/O error. */
-    void failAfter(int writes) {
+    void failAfterWrites(int writes) {
         failAfter = writes;
     }
 
@@ -77,14 +77,14 @@ final class FakeMemcached implements MemcacheSocket.MemcacheConnector {
     }
 
     /** Returns the batches of memcached commands that were received since the previous call. */
-    List<List<MemcacheCommand>> takeBatches() {
+    List<List<MemcacheCommand>> drainReceivedBatches() {
         List<List<MemcacheCommand>> taken = List.copyOf(batches);
         batches.clear();
         return taken;
     }
 
-    List<MemcacheCommand> takeWrites() {
-        return takeBatches().stream().flatMap(List::stream).toList();
+    List<MemcacheCommand> drainReceivedWrites() {
+        return drainReceivedBatches().stream().flatMap(List::stream).toList();
     }
 
     int connectAttempts() {

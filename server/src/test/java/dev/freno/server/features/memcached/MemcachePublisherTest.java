@@ -32,11 +32,11 @@ class MemcachePublisherTest {
 
     private MemcachePublisher publisher(
             List<String> servers, List<TestStore> stores, MemcacheSocket.MemcacheConnector connector) {
-        StoreRegistry served = TestStore.served(stores.toArray(TestStore[]::new));
+        StoreRegistry served = TestStore.registryOf(stores.toArray(TestStore[]::new));
         return new MemcachePublisher(
                 new MemcacheSettings(servers, "freno"),
                 served,
-                TestStore.checker(served),
+                TestStore.createChecker(served),
                 () -> true,
                 MOMENTS,
                 connector);
@@ -55,7 +55,8 @@ class MemcachePublisherTest {
     }
 
     private static TestStore fresh(String name) {
-        TestStore store = TestStore.withFreshness(name, Duration.ofMinutes(10)).joined();
+        TestStore store =
+                TestStore.withMaxValueAge(name, Duration.ofMinutes(10)).addHost();
         return store.recordValue(1, MOMENTS.now().nanos() / TestStore.MILLI);
     }
 
@@ -157,7 +158,7 @@ class MemcachePublisherTest {
 
     @Test
     void publisher_ofAStoreWhoseValuesAreStaleTooSoon_saysSo() {
-        TestStore hasty = TestStore.withFreshness("hasty", Duration.ofMillis(900));
+        TestStore hasty = TestStore.withMaxValueAge("hasty", Duration.ofMillis(900));
         try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             publisher(List.of("mc:1"), List.of(hasty), (server, attempt) -> remembering())
                     .close();

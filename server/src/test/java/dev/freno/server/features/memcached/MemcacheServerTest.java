@@ -2,7 +2,7 @@ package dev.freno.server.features.memcached;
 
 import static dev.freno.server.features.memcached.TestStore.EPOCH;
 import static dev.freno.server.features.memcached.TestStore.FRESHNESS_MILLIS;
-import static dev.freno.server.features.memcached.TestStore.at;
+import static dev.freno.server.features.memcached.TestStore.timeAtMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
@@ -26,18 +26,18 @@ class MemcacheServerTest {
 
     private final FakeMemcached server = new FakeMemcached();
     private boolean isLeading = true;
-    private Moment now = at(0);
-    private final TestStore store = TestStore.of("s").joined();
-    private final TestStore other = TestStore.of("t").joined();
+    private Moment now = timeAtMillis(0);
+    private final TestStore store = TestStore.of("s").addHost();
+    private final TestStore other = TestStore.of("t").addHost();
     private final MemcacheWriter feed = feed(store, other);
 
     private MemcacheWriter feed(TestStore... stores) {
-        StoreRegistry served = TestStore.served(stores);
+        StoreRegistry served = TestStore.registryOf(stores);
         return new MemcacheWriter(
                 new MemcacheSettings(List.of("mc:11211"), "freno"),
                 "mc:11211",
                 served,
-                TestStore.checker(served),
+                TestStore.createChecker(served),
                 server,
                 () -> isLeading,
                 () -> now);
@@ -60,7 +60,7 @@ class MemcacheServerTest {
     }
 
     private void tick(MemcacheWriter which, long millis) {
-        now = at(millis);
+        now = timeAtMillis(millis);
         which.runPublishCycle();
     }
 
@@ -73,7 +73,7 @@ class MemcacheServerTest {
         store.recordValue(0.25, 0);
         tick(0);
         tick(1);
-        server.takeBatches();
+        server.drainReceivedBatches();
     }
 
     private double meter(String name) {
@@ -87,9 +87,9 @@ class MemcacheServerTest {
     void tick_whenConnected_deletesFirstAndThenWritesTheTimeAndTheValue() {
         store.recordValue(0.25, 7);
         tick(10);
-        assertThat(server.takeBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
+        assertThat(server.drainReceivedBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
         tick(20);
-        assertThat(server.takeWrites()).contains(put(7, "0.250000"));
+        assertThat(server.drainReceivedWrites()).contains(put(7, "0.250000"));
         assertThat(server.entries()).containsExactly(Map.entry(KEY, (EPOCH + 7) + ":0.250000"));
         assertThat(meter("connected")).isEqualTo(1);
         assertThat(meter("entries")).isEqualTo(1);
@@ -100,10 +100,10 @@ class MemcacheServerTest {
     void tick_whenTheValueIsTheSame_writesItAgain() {
         publishFirst();
         tick(TICK);
-        assertThat(server.takeWrites()).contains(put(0, "0.250000"));
+        assertThat(server.drainReceivedWrites()).contains(put(0, "0.250000"));
         store.recordValue(0.25, TICK);
         tick(2 * TICK);
-        assertThat(server.takeWrites()).contains(put(TICK, "0.250000"));
+        assertThat(server.drainReceivedWrites()).contains(put(TICK, "0.250000"));
     }
 
     @Test
@@ -111,7 +111,7 @@ class MemcacheServerTest {
         publishFirst();
         store.recordValue(1234567.1234565, 2);
         tick(2);
-        assertThat(server.takeWrites()).contains(put(2, "1234567.123457"));
+        assertThat(server.drainReceivedWrites()).contains(put(2, "1234567.123457"));
     }
 
     @Test
@@ -119,27 +119,29 @@ class MemcacheServerTest {
         publishFirst();
         store.recordFailure(0, 2);
         tick(2);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
         assertThat(server.entries()).isEmpty();
         tick(2 + TICK);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
         tick(2 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis());
-        server.takeBatches();
+        server.drainReceivedBatches();
         tick(2 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis() + TICK);
-        assertThat(server.takeWrites()).isEmpty();
+        assertThat(server.drainReceivedWrites()).isEmpty();
     }
 
     /** D1: in the original, memcached kept getting the last value of a hung server, with the time of writing. */
     @Test
     void tick_whenTheValueGrowsOld_stopsWritingInTimeAndDeletesWhenItIsStale() {
         publishFirst();
-        long last = FRESHNESS_MILLIS - MemcacheStoreValue.LIFETIME.toMillis();
+        long last = FRESHNESS_MILLIS - MemcacheMetricValue.LIFETIME.toMillis();
         tick(last);
-        assertThat(server.takeWrites()).contains(put(0, "0.250000"));
+        assertThat(server.drainReceivedWrites()).contains(put(0, "0.250000"));
         tick(last + TICK);
-        assertThat(server.takeWrites()).noneMatch(MemcacheServerTest::isPut).doesNotContain(delete(KEY));
+        assertThat(server.drainReceivedWrites())
+                .noneMatch(MemcacheServerTest::isPut)
+                .doesNotContain(delete(KEY));
         tick(FRESHNESS_MILLIS + 1);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
     }
 
     @Test
@@ -147,7 +149,7 @@ class MemcacheServerTest {
         publishFirst();
         store.recordValue(9, 2);
         tick(2 + FRESHNESS_MILLIS / 2);
-        assertThat(server.takeWrites()).contains(delete(KEY)).noneMatch(MemcacheServerTest::isPut);
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY)).noneMatch(MemcacheServerTest::isPut);
     }
 
     @Test
@@ -155,9 +157,9 @@ class MemcacheServerTest {
         publishFirst();
         isLeading = false;
         tick(2);
-        assertThat(server.takeBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
+        assertThat(server.drainReceivedBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
         tick(3 + TICK);
-        assertThat(server.takeBatches()).isEmpty();
+        assertThat(server.drainReceivedBatches()).isEmpty();
         assertThat(server.openConnections()).isZero();
         assertThat(meter("connected")).isZero();
         assertThat(meter("entries")).isZero();
@@ -176,16 +178,16 @@ class MemcacheServerTest {
     void tick_afterAServerWasAway_neverWritesAnOlderValue() {
         publishFirst();
         store.recordValue(1, 2);
-        server.failAfter(0);
+        server.failAfterWrites(0);
         tick(2);
         assertThat(server.openConnections()).isZero();
         store.recordValue(2, 3);
         tick(3);
         store.recordValue(3, RETRY);
-        server.takeBatches();
+        server.drainReceivedBatches();
         tick(2 + RETRY);
         tick(3 + RETRY);
-        assertThat(server.takeWrites())
+        assertThat(server.drainReceivedWrites())
                 .startsWith(delete(KEY), delete(OTHER))
                 .contains(put(RETRY, "3.000000"))
                 .doesNotContain(put(2, "1.000000"), put(3, "2.000000"));
@@ -194,15 +196,15 @@ class MemcacheServerTest {
     @Test
     void tick_afterAServerWasAway_deletesWhatFailedMeanwhile() {
         publishFirst();
-        server.failAfter(0);
+        server.failAfterWrites(0);
         store.recordFailure(0, 2);
         tick(2);
         assertThat(server.entries()).containsKey(KEY);
         tick(2 + RETRY);
         assertThat(server.entries()).isEmpty();
-        server.takeBatches();
+        server.drainReceivedBatches();
         tick(2 + RETRY + TICK);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
     }
 
     @Test
@@ -228,10 +230,10 @@ class MemcacheServerTest {
     void tick_whenAServerAcceptsAndDoesNotAnswer_givesItNoValues() {
         store.recordValue(1, 0);
         for (int attempt = 0; attempt < 3; attempt++) {
-            server.failAfter(0);
+            server.failAfterWrites(0);
             tick(attempt * RETRY);
         }
-        assertThat(server.takeWrites()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
+        assertThat(server.drainReceivedWrites()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
         assertThat(server.openConnections()).isZero();
     }
 
@@ -239,12 +241,12 @@ class MemcacheServerTest {
     void tick_withManyStores_sendsBatchesOfABoundedSize() {
         List<TestStore> stores = new ArrayList<>(fresh(700));
         IntStream.range(700, 1_200)
-                .forEach(i -> stores.add(TestStore.of("m" + i).joined()));
+                .forEach(i -> stores.add(TestStore.of("m" + i).addHost()));
         MemcacheWriter many = feed(stores.toArray(TestStore[]::new));
         tick(many, 0);
-        server.takeBatches();
+        server.drainReceivedBatches();
         tick(many, 10);
-        List<List<MemcacheCommand>> batches = server.takeBatches();
+        List<List<MemcacheCommand>> batches = server.drainReceivedBatches();
         assertThat(batches).hasSize(3).allMatch(batch -> batch.size() <= MemcacheWriter.MAX_BATCH);
         assertThat(batches.stream().flatMap(List::stream))
                 .hasSize(1_200)
@@ -258,13 +260,13 @@ class MemcacheServerTest {
         List<TestStore> stores = fresh(2 * MemcacheWriter.MAX_BATCH);
         MemcacheWriter many = feed(stores.toArray(TestStore[]::new));
         tick(many, 0);
-        server.takeBatches();
+        server.drainReceivedBatches();
         server.onBatch(() -> {
             stores.forEach(each -> each.recordFailure(0, 2));
-            now = at(400);
+            now = timeAtMillis(400);
         });
         tick(many, 1);
-        List<List<MemcacheCommand>> batches = server.takeBatches();
+        List<List<MemcacheCommand>> batches = server.drainReceivedBatches();
         assertThat(batches).hasSize(2);
         assertThat(batches.getFirst()).allMatch(MemcacheServerTest::isPut);
         assertThat(batches.getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
@@ -274,15 +276,15 @@ class MemcacheServerTest {
     void tick_whenThisNodeCeasesToLeadWithinIt_deletesTheRest() {
         MemcacheWriter many = feed(fresh(2 * MemcacheWriter.MAX_BATCH).toArray(TestStore[]::new));
         tick(many, 0);
-        server.takeBatches();
+        server.drainReceivedBatches();
         server.onBatch(() -> isLeading = false);
         tick(many, 1);
-        assertThat(server.takeBatches().getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
+        assertThat(server.drainReceivedBatches().getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
     }
 
     private static List<TestStore> fresh(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> TestStore.of("m" + i).joined().recordValue(1, 0))
+                .mapToObj(i -> TestStore.of("m" + i).addHost().recordValue(1, 0))
                 .toList();
     }
 
@@ -292,10 +294,10 @@ class MemcacheServerTest {
         tick(10);
         long quiet = 10 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis() + MemcacheWriter.IDLE.toMillis();
         tick(quiet);
-        assertThat(server.takeWrites()).last().isEqualTo(delete(KEY));
+        assertThat(server.drainReceivedWrites()).last().isEqualTo(delete(KEY));
         tick(quiet + 10);
-        assertThat(server.takeWrites()).isEmpty();
-        server.failAfter(0);
+        assertThat(server.drainReceivedWrites()).isEmpty();
+        server.failAfterWrites(0);
         tick(quiet + MemcacheWriter.IDLE.toMillis());
         assertThat(meter("connected")).isZero();
     }
@@ -303,11 +305,11 @@ class MemcacheServerTest {
     @Test
     void tick_whenToConnectTookLong_doubtsFromThenOn() {
         long late = 2 * MemcacheWriter.STALE_WRITE_WINDOW.toMillis();
-        server.onConnect(() -> now = at(late));
+        server.onConnect(() -> now = timeAtMillis(late));
         tick(0);
         tick(late + TICK);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
         tick(late + 2 * TICK);
-        assertThat(server.takeWrites()).contains(delete(KEY));
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY));
     }
 }

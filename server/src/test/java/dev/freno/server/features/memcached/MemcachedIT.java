@@ -90,7 +90,7 @@ class MemcachedIT {
     private static LocalNode node(String everybodyMay) {
         String replica = lab.replica(0).address();
         String quarter = "\"MetricQuery\": \"select 0.25\"";
-        return LocalNode.prepareWith(
+        return LocalNode.prepareConfigWithKeys(
                         lab,
                         "\"Anonymous\": \"%s\", \"MemcachePath\": \"here\", \"MemcacheServers\": [\"%s\", \"%s\", \"%s\", \"%s\"]"
                                 .formatted(everybodyMay, first.address(), second.address(), UNKNOWN, DEAD),
@@ -139,7 +139,7 @@ class MemcachedIT {
     private static Entry awaitEntry(Memcached server, String store) {
         return Eventually.eventually(
                         "entry of " + store + ", log: " + server.logTail(),
-                        LocalNode.SOON,
+                        LocalNode.AWAIT_TIMEOUT,
                         () -> read(server, store),
                         Optional::isPresent)
                 .orElseThrow();
@@ -148,7 +148,7 @@ class MemcachedIT {
     private static void awaitNewEntry(Memcached server, String store, long epochMillis) {
         Eventually.eventually(
                 "entry of " + store,
-                LocalNode.SOON,
+                LocalNode.AWAIT_TIMEOUT,
                 () -> read(server, store),
                 entry -> entry.isPresent() && entry.get().epochMillis() > epochMillis);
     }
@@ -191,13 +191,14 @@ class MemcachedIT {
         awaitEntry(first, STEADY);
         awaitEntry(second, OTHER);
         for (String store : LOST) {
-            node.awaitCheck(store, 200);
+            node.awaitCheckStatus(store, 200);
         }
-        Eventually.eventually("connected", LocalNode.SOON, () -> memcacheVar(first.address(), "connected") == 1);
+        Eventually.eventually(
+                "connected", LocalNode.AWAIT_TIMEOUT, () -> memcacheVar(first.address(), "connected") == 1);
         for (String lost : List.of(UNKNOWN, DEAD)) {
             assertThat(memcacheVar(lost, "connected")).isZero();
             assertThat(memcacheVar(lost, "sets")).isZero();
-            Eventually.eventually("attempts", LocalNode.SOON, () -> memcacheVar(lost, "failures") > 1);
+            Eventually.eventually("attempts", LocalNode.AWAIT_TIMEOUT, () -> memcacheVar(lost, "failures") > 1);
             assertThat(node.text("/metrics")).contains("freno_memcache_connected{server=\"" + lost + "\"} 0.0");
         }
     }
@@ -207,16 +208,16 @@ class MemcachedIT {
     void entry_whenTheStoreTurnsStale_vanishesInTimeAndComesBack() {
         lab.freezeReplica(0);
         long oldest = 0;
-        long deadline = System.nanoTime() + LocalNode.SOON.toNanos();
-        while (node.check(STEADY).status() == 200 && System.nanoTime() < deadline) {
+        long deadline = System.nanoTime() + LocalNode.AWAIT_TIMEOUT.toNanos();
+        while (node.sendCheck(STEADY).status() == 200 && System.nanoTime() < deadline) {
             long asked = System.currentTimeMillis();
             Optional<Entry> entry = read(first, STEADY);
             oldest = Math.max(
                     oldest, entry.map(found -> asked - found.epochMillis()).orElse(0L));
         }
         assertThat(oldest).isLessThan(FRESHNESS_NANOS / 1_000_000 + SLACK_MILLIS);
-        assertThat(node.check(STEADY).reason()).isIn("STALE", "PROBE_FAILED");
-        Eventually.eventually("entry", LocalNode.SOON, () -> read(first, STEADY), Optional::isEmpty);
+        assertThat(node.sendCheck(STEADY).reason()).isIn("STALE", "PROBE_FAILED");
+        Eventually.eventually("entry", LocalNode.AWAIT_TIMEOUT, () -> read(first, STEADY), Optional::isEmpty);
         for (int i = 0; i < MANY; i++) {
             assertThat(read(first, STEADY)).isEmpty();
         }
@@ -227,8 +228,8 @@ class MemcachedIT {
     @Test
     void memcached_whenKilledAndStartedAgain_hasTheEntriesAgain() {
         first.kill();
-        Eventually.eventually("failure", LocalNode.SOON, () -> memcacheVar(first.address(), "connected") == 0);
-        node.awaitCheck(STEADY, 200);
+        Eventually.eventually("failure", LocalNode.AWAIT_TIMEOUT, () -> memcacheVar(first.address(), "connected") == 0);
+        node.awaitCheckStatus(STEADY, 200);
         awaitNewEntry(second, OTHER, System.currentTimeMillis());
         first.start();
         awaitNewEntry(first, STEADY, System.currentTimeMillis());
@@ -239,9 +240,10 @@ class MemcachedIT {
         first.freezeProcess();
         long frozen = System.currentTimeMillis();
         try {
-            Eventually.eventually("failures", LocalNode.SOON, () -> memcacheVar(first.address(), "failures") > 3);
+            Eventually.eventually(
+                    "failures", LocalNode.AWAIT_TIMEOUT, () -> memcacheVar(first.address(), "failures") > 3);
             awaitNewEntry(second, OTHER, frozen + 1_000);
-            node.awaitCheck(STEADY, 200);
+            node.awaitCheckStatus(STEADY, 200);
             assertThat(connectionsTo(first.port())).isLessThan(10);
         } finally {
             first.resumeProcess();

@@ -10,44 +10,45 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PublicationTest {
-    private static final long LIFETIME_MILLIS = MemcacheStoreValue.LIFETIME.toMillis();
+    private static final long LIFETIME_MILLIS = MemcacheMetricValue.LIFETIME.toMillis();
 
-    private static MemcacheStoreValue value(double value, long atNanos) {
-        return new MemcacheStoreValue(value, atNanos, false);
+    private static MemcacheMetricValue value(double value, long atNanos) {
+        return new MemcacheMetricValue(value, atNanos, false);
     }
 
-    private static MemcacheStoreValue late(double value, long atNanos) {
-        return new MemcacheStoreValue(value, atNanos, true);
+    private static MemcacheMetricValue late(double value, long atNanos) {
+        return new MemcacheMetricValue(value, atNanos, true);
     }
 
-    private static @Nullable MemcacheStoreValue of(TestStore store, long nowMillis) {
+    private static @Nullable MemcacheMetricValue of(TestStore store, long nowMillis) {
         return of(nowMillis, store);
     }
 
     /** The first of these stores. */
-    private static @Nullable MemcacheStoreValue of(long nowMillis, TestStore... served) {
-        StoreRegistry stores = TestStore.served(served);
-        return MemcacheStoreValue.of(served[0].live(), stores, TestStore.checker(stores), TestStore.at(nowMillis));
+    private static @Nullable MemcacheMetricValue of(long nowMillis, TestStore... served) {
+        StoreRegistry stores = TestStore.registryOf(served);
+        return MemcacheMetricValue.of(
+                served[0].liveStore(), stores, TestStore.createChecker(stores), TestStore.timeAtMillis(nowMillis));
     }
 
     @Test
     void of_aStoreOfWhichNothingIsKnown_isNone() {
         TestStore store = TestStore.of("s");
         assertThat(of(store, 0)).isNull();
-        assertThat(of(store.joined(), 0)).isNull();
+        assertThat(of(store.addHost(), 0)).isNull();
         assertThat(of(store.recordValue(1, 5).removeHosts(6), 6)).isNull();
     }
 
     @Test
     void of_aFreshValue_isThatValueWhateverItsThreshold() {
-        assertThat(of(TestStore.of("s").joined().recordValue(0.25, 10), 60)).isEqualTo(value(0.25, 10 * MILLI));
-        assertThat(of(TestStore.of("s").joined().recordValue(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
+        assertThat(of(TestStore.of("s").addHost().recordValue(0.25, 10), 60)).isEqualTo(value(0.25, 10 * MILLI));
+        assertThat(of(TestStore.of("s").addHost().recordValue(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
     }
 
     /** D1: the original went on to publish the last value of a hung server, each time as if it were new. */
     @Test
     void of_aValue_endsWhenAnEntryCouldOutliveIt() {
-        TestStore store = TestStore.of("s").joined().recordValue(2, 0);
+        TestStore store = TestStore.of("s").addHost().recordValue(2, 0);
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS)).isEqualTo(value(2, 0));
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS + 1)).isEqualTo(late(2, 0));
         assertThat(of(store, FRESHNESS_MILLIS)).isEqualTo(late(2, 0));
@@ -58,20 +59,20 @@ class PublicationTest {
     @Test
     void of_whatIsNoNumber_isNone() {
         for (double nonsense : new double[] {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -2}) {
-            TestStore store = TestStore.of("s").joined().recordValue(1, 0).recordValue(nonsense, 10);
+            TestStore store = TestStore.of("s").addHost().recordValue(1, 0).recordValue(nonsense, 10);
             assertThat(of(store, 20)).as("%s", nonsense).isNull();
         }
     }
 
     @Test
     void of_aProbeThatFails_isNone() {
-        assertThat(of(TestStore.of("s").joined().recordValue(1, 0).recordFailure(0, 10), 10))
+        assertThat(of(TestStore.of("s").addHost().recordValue(1, 0).recordFailure(0, 10), 10))
                 .isNull();
     }
 
     @Test
     void of_severalMetrics_isTheFirstWhileAllOthersAreGood() {
-        TestStore store = new TestStore("s", "lag", "load").joined().recordValue(0, 7, 100);
+        TestStore store = new TestStore("s", "lag", "load").addHost().recordValue(0, 7, 100);
         assertThat(of(store, 100)).isNull();
         assertThat(of(store.recordValue(1, 5, 50), 100)).isEqualTo(value(7, 100 * MILLI));
         assertThat(of(store, 50 + FRESHNESS_MILLIS - LIFETIME_MILLIS + 1)).isEqualTo(late(7, 100 * MILLI));
@@ -84,7 +85,7 @@ class PublicationTest {
     @Test
     void of_aMetricThatIsOnlyWatched_doesNotMatter() {
         TestStore store =
-                TestStore.withForesight("s").joined().recordValue(1, 100).recordValue(1, 600, 100);
+                TestStore.withLagPrediction("s").addHost().recordValue(1, 100).recordValue(1, 600, 100);
         assertThat(of(store, 100)).isEqualTo(value(1, 100 * MILLI));
         assertThat(of(store.recordFailure(1, 110), 120)).isEqualTo(value(1, 100 * MILLI));
     }
@@ -93,7 +94,7 @@ class PublicationTest {
     @Test
     void of_aLagThatGrowsTooFast_isNone() {
         TestStore store =
-                TestStore.withForesight("s").joined().recordValue(0.1, 0).recordValue(0.1, 100);
+                TestStore.withLagPrediction("s").addHost().recordValue(0.1, 0).recordValue(0.1, 100);
         assertThat(of(store, 100)).isEqualTo(value(0.1, 100 * MILLI));
         assertThat(of(store.recordValue(1.2, 1_300), 1_300)).isNull();
     }
@@ -102,24 +103,25 @@ class PublicationTest {
     @Test
     void of_aStoreThatAnotherLeaderFindsUnhealthy_isNoneWhateverItsValue() {
         for (double value : new double[] {1, 7}) {
-            TestStore store = TestStore.of("s").joined().recordValue(value, 10);
-            StoreRegistry stores = TestStore.served(store);
-            Checker checker = TestStore.checker(stores);
-            stores.setSharedHealth((key, nowNanos) -> false);
-            assertThat(MemcacheStoreValue.of(store.live(), stores, checker, TestStore.at(10)))
+            TestStore store = TestStore.of("s").addHost().recordValue(value, 10);
+            StoreRegistry stores = TestStore.registryOf(store);
+            Checker checker = TestStore.createChecker(stores);
+            stores.setShareDomainHealth((key, nowNanos) -> false);
+            assertThat(MemcacheMetricValue.of(store.liveStore(), stores, checker, TestStore.timeAtMillis(10)))
                     .isNull();
         }
     }
 
-    private static @Nullable MemcacheStoreValue of(TestStore store, TestStore required, long nowMillis) {
+    private static @Nullable MemcacheMetricValue of(TestStore store, TestStore required, long nowMillis) {
         return of(nowMillis, store, required);
     }
 
     /** Readers see one value, and no other store: it must not outlive the good state of those that count as well. */
     @Test
     void of_aStoreThatRequiresAnother_isThereWhileThatOneIsGood() {
-        TestStore store = TestStore.requiring("orders", "primary").joined().recordValue(1, 100);
-        TestStore primary = TestStore.of("primary").joined().recordValue(5, 50);
+        TestStore store =
+                TestStore.dependingOnStore("orders", "primary").addHost().recordValue(1, 100);
+        TestStore primary = TestStore.of("primary").addHost().recordValue(5, 50);
         assertThat(of(store, primary, 100)).isEqualTo(value(1, 100 * MILLI));
         assertThat(of(store, primary, 50 + FRESHNESS_MILLIS - LIFETIME_MILLIS + 1))
                 .isEqualTo(late(1, 100 * MILLI));
@@ -132,8 +134,9 @@ class PublicationTest {
     /** A value above the threshold stayed while a required store refused writes: apps with a higher threshold of their own wrote. */
     @Test
     void of_aHighValueOfAStoreThatRequiresAnother_isNoneWhileThatOneRefusesWrites() {
-        TestStore store = TestStore.requiring("orders", "primary").joined().recordValue(7, 20);
-        TestStore recovers = TestStore.withRecovery("primary").joined().recordValue(1, 10);
+        TestStore store =
+                TestStore.dependingOnStore("orders", "primary").addHost().recordValue(7, 20);
+        TestStore recovers = TestStore.withRecoveryPeriod("primary").addHost().recordValue(1, 10);
         assertThat(of(store, recovers, 20)).isEqualTo(value(7, 20 * MILLI));
         assertThat(of(store, recovers.recordValue(7, 20).recordValue(1, 20), 20))
                 .isNull();
@@ -141,7 +144,7 @@ class PublicationTest {
 
     @Test
     void of_aStoreThatRecovers_isNoneWhileItsValueLooksGood() {
-        TestStore store = TestStore.withRecovery("s").joined().recordValue(7, 10);
+        TestStore store = TestStore.withRecoveryPeriod("s").addHost().recordValue(7, 10);
         assertThat(of(store, 10)).isEqualTo(value(7, 10 * MILLI));
         assertThat(of(store.recordValue(1, 20), 20)).isNull();
     }

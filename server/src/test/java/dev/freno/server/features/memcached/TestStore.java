@@ -2,7 +2,7 @@ package dev.freno.server.features.memcached;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -50,7 +50,7 @@ final class TestStore {
     }
 
     private TestStore(String name, StoreSpec.CheckPolicy policy, List<MetricSpec> metrics) {
-        live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), metrics, IgnoreRules.NONE, 0, policy));
+        live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), metrics, HostIgnoreRules.NONE, 0, policy));
     }
 
     static TestStore of(String name) {
@@ -61,7 +61,7 @@ final class TestStore {
      * Creates a store that refuses writes as soon as its lag is predicted to exceed the threshold. A second metric is
      * only monitored, and never refuses writes.
      */
-    static TestStore withForesight(String name) {
+    static TestStore withLagPrediction(String name) {
         long freshnessNanos = FRESHNESS_MILLIS * MILLI;
         return new TestStore(
                 name,
@@ -72,7 +72,7 @@ final class TestStore {
                                 "snapshot", 5, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.ALL, true)));
     }
 
-    static TestStore requiring(String name, String other) {
+    static TestStore dependingOnStore(String name, String other) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(new StoreKey("mysql", other)), null, false);
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");
     }
@@ -81,37 +81,37 @@ final class TestStore {
      * Creates a store that, after exceeding its threshold, allows writes again only after a recovery period of one
      * second.
      */
-    static TestStore withRecovery(String name) {
+    static TestStore withRecoveryPeriod(String name) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 List.of(), new StoreSpec.RecoveryPeriod(5, Duration.ofSeconds(1).toNanos()), false);
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");
     }
 
-    static TestStore withFreshness(String name, Duration freshness) {
+    static TestStore withMaxValueAge(String name, Duration freshness) {
         return new TestStore(name, freshness.toNanos(), "default");
     }
 
     /** Returns the time that is {@code millis} milliseconds after the start of the test's clock. */
-    static Moment at(long millis) {
+    static Moment timeAtMillis(long millis) {
         return new Moment(millis * MILLI, EPOCH + millis);
     }
 
-    LiveStore live() {
+    LiveStore liveStore() {
         return live;
     }
 
     /** Creates a checker for the stores, with no throttles, exemptions or skipped hosts in force. */
-    static Checker checker(StoreRegistry stores) {
-        return new Checker(stores, new FakeGroup(), () -> at(0), () -> 0);
+    static Checker createChecker(StoreRegistry stores) {
+        return new Checker(stores, new FakeGroup(), () -> timeAtMillis(0), () -> 0);
     }
 
-    static StoreRegistry served(TestStore... stores) {
+    static StoreRegistry registryOf(TestStore... stores) {
         return new StoreRegistry(
-                Set.of("mysql"), Stream.of(stores).map(TestStore::live).toList());
+                Set.of("mysql"), Stream.of(stores).map(TestStore::liveStore).toList());
     }
 
-    TestStore joined() {
-        live.setHosts(List.of(HOST), at(0));
+    TestStore addHost() {
+        live.setHosts(List.of(HOST), timeAtMillis(0));
         return this;
     }
 
@@ -120,7 +120,7 @@ final class TestStore {
     }
 
     TestStore recordValue(int metric, double value, long atMillis) {
-        live.recordReading(HOST, metric, MetricReading.ofMeasurement(value, atMillis * MILLI), at(atMillis));
+        live.recordReading(HOST, metric, MetricReading.ofMeasurement(value, atMillis * MILLI), timeAtMillis(atMillis));
         return this;
     }
 
@@ -129,12 +129,12 @@ final class TestStore {
                 HOST,
                 metric,
                 new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "late", atMillis * MILLI),
-                at(atMillis));
+                timeAtMillis(atMillis));
         return this;
     }
 
     TestStore removeHosts(long atMillis) {
-        live.setHosts(List.of(), at(atMillis));
+        live.setHosts(List.of(), timeAtMillis(atMillis));
         return this;
     }
 }

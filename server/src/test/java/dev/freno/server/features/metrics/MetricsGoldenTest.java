@@ -43,8 +43,8 @@ class MetricsGoldenTest {
             }
             node.counters.probeMeters().countFailure(ProbeFailureKind.QUERY);
             node.counters.probeMeters().countFailure(ProbeFailureKind.TIMEOUT);
-            node.counters.hostCheckMeters().countAnswered(404);
-            node.counters.hostCheckMeters().countSkipped(7);
+            node.counters.hostHealthCheckMeters().countAnswered(404);
+            node.counters.hostHealthCheckMeters().countSkipped(7);
             node.counters.reloadCounts().add(NodeCounters.ReloadResult.APPLIED, 1);
             node.counters.countLeadershipChange();
             node.moments.advance(Duration.ofSeconds(2));

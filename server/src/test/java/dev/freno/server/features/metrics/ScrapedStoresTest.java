@@ -145,7 +145,7 @@ class ScrapedStoresTest {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 0; i <= 64; i++) {
                 client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: h\r\n\r\n")
-                        .receive(false);
+                        .readResponse(false);
             }
         }
         assertThat(scraped("freno_check_latency_seconds_count")).containsExactly("freno_check_latency_seconds_count 2");

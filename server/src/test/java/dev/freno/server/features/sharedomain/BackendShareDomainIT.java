@@ -1,7 +1,7 @@
 package dev.freno.server.features.sharedomain;
 
 import static dev.freno.lab.Eventually.eventually;
-import static dev.freno.server.LocalNode.SOON;
+import static dev.freno.server.LocalNode.AWAIT_TIMEOUT;
 import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ final class BackendShareDomainIT {
     }
 
     private LocalNode node(String domain, MariaDbTestServer host) {
-        return LocalNode.prepareWith(
+        return LocalNode.prepareConfigWithKeys(
                         lab,
                         """
                         "HttpAdvertise": "127.0.0.1", "Domain": "%s", "ShareDomain": "all",
@@ -59,7 +59,7 @@ final class BackendShareDomainIT {
     }
 
     private static void awaitPeer(LocalNode node, String domain, LocalNode peer) {
-        eventually("it knows the other leader", SOON, () -> {
+        eventually("it knows the other leader", AWAIT_TIMEOUT, () -> {
             JsonNode status = node.get("/consensus/status").body();
             assertThat(status.get("ShareDomainServicesList").valueStream().map(JsonNode::asString))
                     .containsExactlyInAnyOrder(name(node), name(peer));
@@ -77,17 +77,17 @@ final class BackendShareDomainIT {
     void check_whileTheLeaderOfAnotherDomainFindsItsStoreUnhealthy_isRefusedAndThenAllowedAgain() {
         try (LocalNode east = node("east", lab.replica(0));
                 LocalNode west = node("west", lab.replica(1))) {
-            east.awaitCheck("main", 200);
-            west.awaitCheck("main", 200);
+            east.awaitCheckStatus("main", 200);
+            west.awaitCheckStatus("main", 200);
             awaitPeer(east, "west", west);
             awaitPeer(west, "east", east);
 
             lab.freezeReplica(0);
-            LocalNode.Reply refused = west.awaitCheck("main", 429);
+            LocalNode.JsonResponse refused = west.awaitCheckStatus("main", 429);
             assertThat(refused.reason()).isEqualTo("SHARE_DOMAIN");
             lab.repairAllServers();
-            west.awaitCheck("main", 200);
-            east.awaitCheck("main", 200);
+            west.awaitCheckStatus("main", 200);
+            east.awaitCheckStatus("main", 200);
             assertThat(west.fatalErrors()).isEmpty();
         }
     }

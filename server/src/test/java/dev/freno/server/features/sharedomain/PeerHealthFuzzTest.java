@@ -58,8 +58,9 @@ class PeerHealthFuzzTest {
 
     private static byte[] generated(RandomGenerator random) {
         return IntStream.range(0, random.nextInt(8))
-                .mapToObj(entry -> "\"" + InputFuzzer.oneOf(NAMES, random) + "\":{\"SecondsSinceLastHealthy\":"
-                        + InputFuzzer.oneOf(VALUES, random) + ",\"LastHealthyAt\":" + InputFuzzer.oneOf(VALUES, random)
+                .mapToObj(entry -> "\"" + InputFuzzer.pickRandom(NAMES, random) + "\":{\"SecondsSinceLastHealthy\":"
+                        + InputFuzzer.pickRandom(VALUES, random) + ",\"LastHealthyAt\":"
+                        + InputFuzzer.pickRandom(VALUES, random)
                         + "}")
                 .collect(Collectors.joining(",", "{", "}"))
                 .getBytes(StandardCharsets.UTF_8);
@@ -77,7 +78,7 @@ class PeerHealthFuzzTest {
     @Test
     void parse_ofAnyBody_isAReportOrAFailure() {
         InputFuzzer mutations = InputFuzzer.ofTexts(List.of(REPORT, "{}"), WORDS);
-        InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(mutations.nextVariant(random)));
+        InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(mutations.nextMutatedInput(random)));
         InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(generated(random)));
     }
 }

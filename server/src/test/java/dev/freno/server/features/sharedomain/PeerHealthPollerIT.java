@@ -6,8 +6,8 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.HttpFetcher;
 import io.vertx.core.Handler;
@@ -85,8 +85,8 @@ class PeerHealthPollerIT {
         leaders.put("refusing", "127.0.0.1:" + FreePorts.allocate());
         // On a busy machine these may be late, too, which is told.
         List<String> sensible = List.of(leaders.get("sane") + " gives", leaders.get("null") + " gives");
-        GroupStatus status =
-                new GroupStatus(OWN, "Leader", OWN, null, true, true, false, new DomainStatus(leaders, List.of(OWN)));
+        GroupStatus status = new GroupStatus(
+                OWN, "Leader", OWN, null, true, true, false, new HealthyNodesAndDomainLeaders(leaders, List.of(OWN)));
 
         // The first request of a process can be slow.
         var _ = fetcher.fetch(URI.create("http://" + leaders.get("sane")), Duration.ofSeconds(60), 100);

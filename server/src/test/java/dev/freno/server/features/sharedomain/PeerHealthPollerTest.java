@@ -6,8 +6,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.net.HttpFetcher.FetchedResponse;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -35,7 +35,15 @@ class PeerHealthPollerTest {
     private final PeerHealthPoller poller = new PeerHealthPoller(this::status, false, this::ask, health, () -> now);
 
     private GroupStatus status() {
-        return new GroupStatus(OWN, "Leader", OWN, null, leading, true, false, new DomainStatus(leaders, List.of(OWN)));
+        return new GroupStatus(
+                OWN,
+                "Leader",
+                OWN,
+                null,
+                leading,
+                true,
+                false,
+                new HealthyNodesAndDomainLeaders(leaders, List.of(OWN)));
     }
 
     private CompletableFuture<FetchedResponse> ask(InstanceKey peer, boolean tls) {

@@ -11,8 +11,8 @@ import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.config.HttpServerTls;
 import dev.freno.server.config.NodeConfig.WebSettings;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.NodeTls;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.net.HttpFetcher;
@@ -47,7 +47,14 @@ class ShareDomainAccessTest {
         there.group.serviceId = peer;
         there.moments.advance(Duration.ofMinutes(1));
         GroupStatus here = new GroupStatus(
-                "here:1", "Leader", "here:1", null, true, true, false, new DomainStatus(Map.of("a", peer), List.of()));
+                "here:1",
+                "Leader",
+                "here:1",
+                null,
+                true,
+                true,
+                false,
+                new HealthyNodesAndDomainLeaders(Map.of("a", peer), List.of()));
         return PeerHealthPoller.start(() -> here, fetcher, List.of(secrets), false, health, there.moments);
     }
 

@@ -9,7 +9,7 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -24,9 +24,9 @@ import dev.freno.server.FrenoServer;
 import dev.freno.server.LocalNode;
 import dev.freno.server.StoresWithManualHosts;
 import dev.freno.server.group.CommandResult;
-import dev.freno.server.group.DomainStatus;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
+import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.check.Checker;
@@ -79,13 +79,14 @@ class ShareDomainIT {
         }
 
         @Override
-        public CompletionStage<CommandResult> submit(RuleCommand command) {
+        public CompletionStage<CommandResult> submitCommand(RuleCommand command) {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
 
         @Override
         public GroupStatus status() {
-            DomainStatus services = new DomainStatus(Map.of("there", other), List.of(ID));
+            HealthyNodesAndDomainLeaders services =
+                    new HealthyNodesAndDomainLeaders(Map.of("there", other), List.of(ID));
             return new GroupStatus(ID, "Leader", ID, null, true, true, false, services);
         }
 
@@ -104,22 +105,22 @@ class ShareDomainIT {
     @BeforeEach
     void start() {
         lab = SharedTestCluster.reset();
-        there = LocalNode.prepareWith(
+        there = LocalNode.prepareConfigWithKeys(
                         lab,
                         "\"ShareDomain\": \"all\"",
                         clusterJson(MAIN.name(), "", lab.replica(0).address()))
                 .start();
         Group group = new Leader("127.0.0.1:" + there.port());
         StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(live()));
-        stores.setSharedHealth(health);
+        stores.setShareDomainHealth(health);
         here = new Checker(stores, group, moments, new Random());
         poller = PeerHealthPoller.start(group::status, fetcher, List.of(), false, health, moments);
-        there.awaitCheck(MAIN.name(), 200);
+        there.awaitCheckStatus(MAIN.name(), 200);
     }
 
     private LiveStore live() {
         MetricSpec metric = new MetricSpec("default", 1, Duration.ofHours(1).toNanos());
-        LiveStore live = new LiveStore(new StoreSpec(MAIN, List.of(metric), IgnoreRules.NONE));
+        LiveStore live = new LiveStore(new StoreSpec(MAIN, List.of(metric), HostIgnoreRules.NONE));
         Moment now = moments.now();
         live.setHosts(List.of(HOST), now);
         live.recordReading(HOST, 0, MetricReading.ofMeasurement(0.3, now.nanos()), now);
@@ -138,7 +139,7 @@ class ShareDomainIT {
     }
 
     private CheckReason verdict(String app) {
-        return here.check(CheckRequest.writeCheck(app, MAIN.type(), MAIN.name()))
+        return here.check(CheckRequest.forWriteCheck(app, MAIN.type(), MAIN.name()))
                 .reason();
     }
 
@@ -155,7 +156,7 @@ class ShareDomainIT {
     }
 
     private void await(CheckReason reason) {
-        Eventually.eventually("verdict", LocalNode.SOON, () -> verdict("app"), seen -> seen == reason);
+        Eventually.eventually("verdict", LocalNode.AWAIT_TIMEOUT, () -> verdict("app"), seen -> seen == reason);
     }
 
     /** D27: a client that calls itself freno is bound by the share domain like any other; freno itself is not. */
@@ -183,7 +184,7 @@ class ShareDomainIT {
     @Test
     void node_ofARaftGroupWithAShareDomain_warnsThatItHasNoEffect() {
         try (CapturedLog log = new CapturedLog(FrenoServer.class);
-                LocalNode node = LocalNode.prepareWith(
+                LocalNode node = LocalNode.prepareConfigWithKeys(
                                 lab,
                                 "\"ShareDomain\": \"all\"",
                                 clusterJson("other", "", lab.replica(1).address()))

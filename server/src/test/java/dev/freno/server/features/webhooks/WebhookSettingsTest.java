@@ -36,7 +36,7 @@ class WebhookSettingsTest {
     }
 
     private List<WebhookSettings> webhooks(String webhooks) {
-        return ConfigFixture.validConfig(load(webhooks))
+        return ConfigFixture.requireValidConfig(load(webhooks))
                 .featureSettings(WebhookSettings.WebhookList.class)
                 .webhooks();
     }
@@ -64,7 +64,7 @@ class WebhookSettingsTest {
 
     @Test
     void webhook_thatIsWrong_isToldWithoutItsSecrets() {
-        List<String> problems = fixture.problems(load("""
+        List<String> problems = fixture.problemMessages(load("""
                 "Webhooks": {
                   "a": "hooks.example.com/hunter2",
                   "b": {"URL": "https://x", "Token": "hunter2\\n"},

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.FreePorts;
-import dev.freno.server.LocalGroup;
+import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,13 +40,14 @@ class WebhooksIT {
         String nodeKeys = "\"Webhooks\": {\"chat\": {\"URL\": \"" + webhook
                 + "/one\", \"Topics\": [\"stores\"], \"AfterSeconds\": 1}}";
         String stores = "\"MySQL\": {\"User\": \"u\", \"Password\": \"p\", \"ThrottleThreshold\": 5, \"Clusters\": {"
-                + LocalNode.clusterJson("main1", LocalNode.PATIENT, host) + "}}";
-        try (LocalGroup group = LocalGroup.start(2, () -> LocalNode.prepareWith(nodeKeys, stores))) {
-            eventually("a message", LocalNode.SOON, () -> !messages.isEmpty());
+                + LocalNode.clusterJson("main1", LocalNode.LONG_TIMEOUT_KEYS, host) + "}}";
+        try (InProcessRaftGroup group =
+                InProcessRaftGroup.start(2, () -> LocalNode.prepareConfigWithKeys(nodeKeys, stores))) {
+            eventually("a message", LocalNode.AWAIT_TIMEOUT, () -> !messages.isEmpty());
             String sentence = "mysql/main1 refuses writes: " + host + " has no value: could not connect.";
             assertThat(messages).singleElement().asString().startsWith("/one {\"text\":\"" + sentence);
             eventually(
-                    LocalNode.SOON,
+                    LocalNode.AWAIT_TIMEOUT,
                     () -> assertThat(group.awaitLeader().text("/events?topic=stores"))
                             .contains(sentence));
 
@@ -63,7 +64,7 @@ class WebhooksIT {
             }
             String message = eventually(
                             "the new address is told",
-                            LocalNode.SOON,
+                            LocalNode.AWAIT_TIMEOUT,
                             () -> {
                                 leader.get("/throttle-app/archiver/ttl/5?reason=index");
                                 return messages.stream()

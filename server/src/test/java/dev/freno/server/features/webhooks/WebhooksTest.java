@@ -10,7 +10,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -25,7 +25,7 @@ import dev.freno.server.features.webhooks.Webhooks.DeliveryTiming;
 import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
-import dev.freno.server.stores.check.RefusalPeriod;
+import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -182,7 +182,7 @@ class WebhooksTest {
     void accountThatWritesWithoutAsking_isToldWithTheRefusal() {
         happens(refuses(MAIN1));
         seconds.addAndGet(100);
-        happens(new Event.UnthrottledWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
+        happens(new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
         awaitLook();
         seconds.addAndGet(200);
         assertThat(await(1).text().lines())
@@ -195,7 +195,7 @@ class WebhooksTest {
     /** The pager got the same message every ten minutes, all night. */
     @Test
     void accountThatStillWritesWithoutAsking_isReportedOnceForEachRefusal() {
-        Event etl = new Event.UnthrottledWriter(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
+        Event etl = new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
         happens(refuses(MAIN1));
         happens(etl);
         awaitLook();
@@ -203,7 +203,7 @@ class WebhooksTest {
         assertThat(await(1).text()).contains("the account etl");
         seconds.addAndGet(600);
         happens(etl);
-        happens(new Event.UnthrottledWriter(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
+        happens(new Event.UnthrottledWriterDetected(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
         assertThat(await(2).text()).contains("the account shop").doesNotContain("etl");
         happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(900)));
         assertThat(await(3).text()).startsWith("mysql/main1 takes writes");
@@ -240,7 +240,7 @@ class WebhooksTest {
                 .map(name -> new MetricSpec(name, 1, 1, MetricUnitKind.NUMBER, false))
                 .toList();
         return new StoreReport(
-                StoreState.notCollected(new StoreSpec(MAIN1, metrics, IgnoreRules.NONE)),
+                StoreState.withoutReadings(new StoreSpec(MAIN1, metrics, HostIgnoreRules.NONE)),
                 List.of(),
                 isDormant,
                 new DiscoveryStatus("static list", 1, 0L, null, null),
@@ -250,7 +250,7 @@ class WebhooksTest {
                 metrics.stream()
                         .map(metric -> metric.name().equals(failing) ? Map.of(DB1, 0L) : Map.<InstanceKey, Long>of())
                         .toList(),
-                RefusalPeriod.NONE,
+                WriteRefusalPeriod.NONE,
                 null,
                 null,
                 Set.of());
@@ -275,7 +275,7 @@ class WebhooksTest {
     }
 
     private static Event fails(String metric) {
-        return new Event.HostFails(MAIN1, DB1, metric, ProbeFailureKind.CONNECT, "refused");
+        return new Event.HostProbeFailed(MAIN1, DB1, metric, ProbeFailureKind.CONNECT, "refused");
     }
 
     /**

@@ -22,7 +22,7 @@ class AccountAppMappingTest {
 
     private Map<String, List<String>> accounts(String configuration) {
         return new ConfigFixture(directory)
-                .validConfig(configuration)
+                .requireValidConfig(configuration)
                 .stores()
                 .getFirst()
                 .featureSettings(AccountAppMapping.class)
@@ -42,9 +42,9 @@ class AccountAppMappingTest {
     @Test
     void load_ofAccountsThatAreNone_saysWhatIsWrong() {
         ConfigFixture fixture = new ConfigFixture(directory);
-        assertThat(fixture.problems(store("", "\"Accounts\":[\"shop\"],")))
+        assertThat(fixture.problemMessages(store("", "\"Accounts\":[\"shop\"],")))
                 .anySatisfy(problem -> assertThat(problem).contains("Accounts", "expected an object"));
-        assertThat(fixture.problems(store("", "\"Accounts\":{\"shop\":\"web\"},")))
+        assertThat(fixture.problemMessages(store("", "\"Accounts\":{\"shop\":\"web\"},")))
                 .anySatisfy(problem -> assertThat(problem).contains("Accounts.shop", "expected a list of strings"));
     }
 }

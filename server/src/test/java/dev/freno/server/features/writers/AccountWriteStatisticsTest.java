@@ -7,8 +7,8 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.features.writers.AccountWriteStatistics.LastCheckTimes;
 import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.report.WriterStatistics;
-import dev.freno.server.stores.report.WriterStatistics.SendsChecks;
-import dev.freno.server.stores.report.WriterStatistics.WriteUnit;
+import dev.freno.server.stores.report.WriterStatistics.AccountChecksFreno;
+import dev.freno.server.stores.report.WriterStatistics.WriteVolumeUnit;
 import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ class AccountWriteStatisticsTest {
 
     private void ask() {
         now += 2 * SECOND;
-        tally.addCounterReading(new WritesByAccount(WriteUnit.BYTES, server, written, log), now);
+        tally.addCounterReading(new WritesByAccount(WriteVolumeUnit.BYTES, server, written, log), now);
     }
 
     private void write(int times, Map<String, Long> each) {
@@ -85,7 +85,7 @@ class AccountWriteStatisticsTest {
         assertThat(silent.perSecond()).isEqualTo(2e6);
         assertThat(silent.total()).isEqualTo(12 * MEGABYTE);
         assertThat(silent.silentFor()).isEqualTo(leads);
-        assertThat(writer("batch").asks()).isEqualTo(SendsChecks.YES);
+        assertThat(writer("batch").asks()).isEqualTo(AccountChecksFreno.YES);
     }
 
     @Test
@@ -95,7 +95,7 @@ class AccountWriteStatisticsTest {
         assertThat(tally.summarize(new LastCheckTimes(asked, leads), 0, moment())
                         .silent())
                 .isNull();
-        assertThat(writer("nightly_report").asks()).isEqualTo(SendsChecks.NO);
+        assertThat(writer("nightly_report").asks()).isEqualTo(AccountChecksFreno.NO);
     }
 
     @Test
@@ -104,8 +104,8 @@ class AccountWriteStatisticsTest {
         ask();
         write(5, Map.of("batch_rw", 4 * MEGABYTE, "shop", 9 * MEGABYTE));
         assertThat(named()).isNull();
-        assertThat(writer("batch_rw").asks()).isEqualTo(SendsChecks.YES);
-        assertThat(writer("shop").asks()).isEqualTo(SendsChecks.NEED_NOT);
+        assertThat(writer("batch_rw").asks()).isEqualTo(AccountChecksFreno.YES);
+        assertThat(writer("shop").asks()).isEqualTo(AccountChecksFreno.NEED_NOT);
         assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("shop", "batch_rw");
     }
 
@@ -126,7 +126,7 @@ class AccountWriteStatisticsTest {
         ask();
         write(5, Map.of("batch", MEGABYTE));
         assertThat(named()).isNull();
-        assertThat(writer("batch").asks()).isEqualTo(SendsChecks.UNKNOWN);
+        assertThat(writer("batch").asks()).isEqualTo(AccountChecksFreno.UNKNOWN);
         assertThat(tally.summarize(new LastCheckTimes(null, Duration.ofHours(1)), REFUSES, moment())
                         .silent())
                 .isNull();
@@ -246,7 +246,7 @@ class AccountWriteStatisticsTest {
                     // Small ones that never ask, by fits and starts.
                     count(counts, "tool" + other, random.nextInt(10) == 0 ? busy * random.nextDouble() : busy / 50);
                 }
-                run.addCounterReading(new WritesByAccount(WriteUnit.BYTES, host, counts, 0), at);
+                run.addCounterReading(new WritesByAccount(WriteVolumeUnit.BYTES, host, counts, 0), at);
                 WriterStatistics writers = run.summarize(
                         new LastCheckTimes(Map.of("batch", at / SECOND), Duration.ofHours(1)),
                         i * SECOND,

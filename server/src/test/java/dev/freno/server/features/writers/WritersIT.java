@@ -1,7 +1,7 @@
 package dev.freno.server.features.writers;
 
 import static dev.freno.lab.Eventually.eventually;
-import static dev.freno.server.LocalNode.SOON;
+import static dev.freno.server.LocalNode.AWAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -110,18 +110,18 @@ class WritersIT {
             prepare(plain.primary());
 
             String stores = mySql(mariaDb);
-            try (LocalNode node = LocalNode.prepareWith("", stores).start()) {
+            try (LocalNode node = LocalNode.prepareConfigWithKeys("", stores).start()) {
                 awaitMessage(node, "mysql/main1", "set global userstat = 1");
                 primary.execute("set global userstat = 1");
             }
-            try (LocalNode node = LocalNode.prepareWith("", stores).start()) {
+            try (LocalNode node = LocalNode.prepareConfigWithKeys("", stores).start()) {
                 awaitMessage(node, "mysql/main1", "grant process");
                 primary.execute("grant process on *.* to freno");
             }
             stores += ", \"PostgreSQL\": {%s, \"Clusters\": {%s, %s}}"
                     .formatted(ACCOUNTS, cluster("counting", postgres), cluster("plain", plain));
-            try (LocalNode node = LocalNode.prepareWith("", stores).start(clock)) {
-                mariaDb.heartbeat().pause();
+            try (LocalNode node = LocalNode.prepareConfigWithKeys("", stores).start(clock)) {
+                mariaDb.heartbeatWriter().pause();
                 for (String store : List.of("mysql/main1", "postgresql/counting", "postgresql/plain")) {
                     awaitAccounts(node, store);
                 }
@@ -143,7 +143,8 @@ class WritersIT {
                 lab.probeUser().name(),
                 lab.probeUser().password(),
                 ACCOUNTS,
-                LocalNode.clusterJson("main1", LocalNode.PATIENT, lab.replica(0).address()));
+                LocalNode.clusterJson(
+                        "main1", LocalNode.LONG_TIMEOUT_KEYS, lab.replica(0).address()));
     }
 
     private static String cluster(String name, PostgresCluster lab) {
@@ -151,7 +152,7 @@ class WritersIT {
                 .formatted(lab.probeUser().name(), lab.probeUser().password());
         return LocalNode.clusterJson(
                 name,
-                login + LocalNode.PATIENT,
+                login + LocalNode.LONG_TIMEOUT_KEYS,
                 lab.primary().address(),
                 lab.standby(0).address());
     }
@@ -197,7 +198,7 @@ class WritersIT {
             WRITERS.forEach(account -> primary.execute(
                     "create user %s identified by '%s'".formatted(account, PASSWORD),
                     "grant insert on app.* to " + account));
-            LocalNode.PreparedNode prepared = LocalNode.prepareWith(
+            LocalNode.UnstartedNode prepared = LocalNode.prepareConfigWithKeys(
                     "", """
                     "MySQL": {"User": "freno", "Password": "%s", "ThrottleThreshold": 1, %s, "Clusters": {%s}}
                     """.formatted(PASSWORD, ACCOUNTS, LocalNode.clusterJson("main1", "", replica.address())));
@@ -221,13 +222,14 @@ class WritersIT {
     private static void awaitMessage(LocalNode node, String store, String part) {
         var _ = eventually(
                 part,
-                SOON,
+                AWAIT_TIMEOUT,
                 () -> writers(node, store),
                 writers -> writers.path("Message").asString("").contains(part));
     }
 
     private static void awaitAccounts(LocalNode node, String store) {
-        var _ = eventually("those who write", SOON, () -> writers(node, store), writers -> writers.has("Accounts"));
+        var _ = eventually(
+                "those who write", AWAIT_TIMEOUT, () -> writers(node, store), writers -> writers.has("Accounts"));
     }
 
     /** Nobody is said not to ask before there was time for it. */
@@ -270,7 +272,7 @@ class WritersIT {
                             "% of what is written comes from the account nightly_report, and no app nightly_report has asked"
                                     + " freno for");
             String sentence = writers.path("Message").asString().substring(5, 65);
-            eventually(SOON, () -> {
+            eventually(AWAIT_TIMEOUT, () -> {
                 JsonNode latest = writers(node, store);
                 assertThat(share(latest, "nightly_report")).isCloseTo(0.6, within(0.1));
                 assertThat(share(latest, "batch")).isCloseTo(0.3, within(0.1));

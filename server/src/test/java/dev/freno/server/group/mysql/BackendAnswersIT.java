@@ -11,7 +11,7 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.mysql.LeaseElection.DuplicateNameDetector;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,26 +24,29 @@ final class BackendAnswersIT {
     private static final String NAME = "127.0.0.1:1";
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
         fixture.close();
     }
 
-    private BackendFixture.Node open(int port) throws Exception {
+    private MySqlBackendFixture.Node open(int port) throws Exception {
         return fixture.openNode(
-                fixture.settings(port, false), BackendFixture.member(NAME), new RecordingListener(), moments);
+                fixture.settings(port, false),
+                MySqlBackendFixture.nodeIdentity(NAME),
+                new RecordingGroupListener(),
+                moments);
     }
 
     private CommandResult throttle(MySqlGroup group, String app) throws Exception {
-        return group.submit(new ThrottleApp(
+        return group.submitCommand(new ThrottleApp(
                         app,
                         null,
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.ofTime(moments.now().epochMillis())))
+                        RuleOrigin.ofTimestampOnly(moments.now().epochMillis())))
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }
@@ -100,7 +103,8 @@ final class BackendAnswersIT {
     @Test
     void leader_whoseProcessWasPaused_doesNotLeadBeforeItHasRenewedAndReadTheRules() throws Exception {
         MovableMoments clock = new MovableMoments();
-        MySqlGroup leader = fixture.openNode(BackendFixture.member(NAME), new RecordingListener(), clock)
+        MySqlGroup leader = fixture.openNode(
+                        MySqlBackendFixture.nodeIdentity(NAME), new RecordingGroupListener(), clock)
                 .group();
         awaitLeading(leader);
         for (int i = 0; i < 3; i++) {
@@ -118,7 +122,7 @@ final class BackendAnswersIT {
     void namesake_whoseLeaseAnotherProcessOfItsNameHasTaken_doesNotLeadNorReleaseItAndSaysSo() throws Exception {
         try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port());
                 CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
-            BackendFixture.Node frozen = open(relay.port());
+            MySqlBackendFixture.Node frozen = open(relay.port());
             awaitLeading(frozen.group());
             MySqlGroup started = open(fixture.server.port()).group();
             relay.blockTraffic();

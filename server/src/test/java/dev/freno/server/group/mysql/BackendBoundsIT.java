@@ -11,7 +11,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class BackendBoundsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -35,20 +35,21 @@ final class BackendBoundsIT {
     }
 
     private MySqlGroup leader() throws Exception {
-        MySqlGroup group = fixture.openNode(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
+        MySqlGroup group = fixture.openNode(
+                        MySqlBackendFixture.nodeIdentity("127.0.0.1:1"), new RecordingGroupListener(), moments)
                 .group();
         eventually("it leads", SOON, group::isLeader);
         return group;
     }
 
     private CompletableFuture<CommandResult> throttle(MySqlGroup group, String app) {
-        return group.submit(new ThrottleApp(
+        return group.submitCommand(new ThrottleApp(
                         app,
                         null,
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.ofTime(moments.now().epochMillis())))
+                        RuleOrigin.ofTimestampOnly(moments.now().epochMillis())))
                 .toCompletableFuture();
     }
 
@@ -92,7 +93,7 @@ final class BackendBoundsIT {
             eventually("they are read", SOON, () -> leader.rules().throttles().size() == Rules.MAX_THROTTLES);
             assertThat(throttle(leader, "b").get(60, TimeUnit.SECONDS)).isInstanceOf(CommandResult.Refused.class);
             String first = leader.rules().throttles().getFirst().app();
-            assertThat(leader.submit(new UnthrottleApp(first, null, RuleOrigin.ofTime(0)))
+            assertThat(leader.submitCommand(new UnthrottleApp(first, null, RuleOrigin.ofTimestampOnly(0)))
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -72,8 +72,8 @@ class BackendConnectorTest {
         }
     }
 
-    private GroupSettings.MySqlBackend settings(TlsSettings tls) {
-        return new GroupSettings.MySqlBackend(
+    private NodeGroupSettings.MySqlBackend settings(TlsSettings tls) {
+        return new NodeGroupSettings.MySqlBackend(
                 "127.0.0.1", server.getLocalPort(), "s", "u", new Secret("p"), "", tls, false, List.of());
     }
 
@@ -127,9 +127,9 @@ class BackendConnectorTest {
         TlsSettings tls = new TlsSettings(TlsSettings.Mode.VERIFY_FULL, Path.of("no-such.pem"));
         assertThatThrownBy(() -> MySqlGroup.open(
                         settings(tls),
-                        BackendFixture.member("127.0.0.1:1"),
+                        MySqlBackendFixture.nodeIdentity("127.0.0.1:1"),
                         null,
-                        new RecordingListener(),
+                        new RecordingGroupListener(),
                         () -> new Moment(0, 0)))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("no-such.pem");

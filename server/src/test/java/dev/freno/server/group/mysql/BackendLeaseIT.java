@@ -13,7 +13,7 @@ import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -34,7 +34,7 @@ final class BackendLeaseIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final MovableMoments moments = new MovableMoments();
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -70,15 +70,15 @@ final class BackendLeaseIT {
         }
     }
 
-    private BackendFixture.Node open(String serviceId) throws Exception {
-        return fixture.openNode(BackendFixture.member(serviceId), new RecordingListener(), moments);
+    private MySqlBackendFixture.Node open(String serviceId) throws Exception {
+        return fixture.openNode(MySqlBackendFixture.nodeIdentity(serviceId), new RecordingGroupListener(), moments);
     }
 
-    private BackendFixture.Node through(FaultProxy relay, String serviceId) throws Exception {
+    private MySqlBackendFixture.Node through(FaultProxy relay, String serviceId) throws Exception {
         return fixture.openNode(
                 fixture.settings(relay.port(), false),
-                BackendFixture.member(serviceId),
-                new RecordingListener(),
+                MySqlBackendFixture.nodeIdentity(serviceId),
+                new RecordingGroupListener(),
                 moments);
     }
 
@@ -104,11 +104,11 @@ final class BackendLeaseIT {
                 1.0,
                 Expiry.NEVER,
                 Expiry.NEVER,
-                RuleOrigin.ofTime(moments.now().epochMillis()));
+                RuleOrigin.ofTimestampOnly(moments.now().epochMillis()));
     }
 
     private static CommandResult submit(MySqlGroup group, RuleCommand command) throws Exception {
-        return group.submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return group.submitCommand(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** D8: A leader whose backend hung led forever, beside another. */
@@ -143,7 +143,7 @@ final class BackendLeaseIT {
 
     @Test
     void handOver_whenAnotherNodeLives_returnsWhenThatLeads() throws Exception {
-        BackendFixture.Node one = open("127.0.0.1:1");
+        MySqlBackendFixture.Node one = open("127.0.0.1:1");
         awaitLeading(one.group());
         MySqlGroup two = open("127.0.0.1:2").group();
         eventually("they know each other", SOON, () -> {
@@ -164,7 +164,7 @@ final class BackendLeaseIT {
 
     @Test
     void leader_whenItIsKilled_isFollowedWithItsRules() throws Exception {
-        BackendFixture.Node one = open("127.0.0.1:1");
+        MySqlBackendFixture.Node one = open("127.0.0.1:1");
         awaitLeading(one.group());
         MySqlGroup two = open("127.0.0.1:2").group();
         awaitHealthy(two);
@@ -244,12 +244,14 @@ final class BackendLeaseIT {
     void domains_inOneTable_doNotMeet() throws Exception {
         fixture.releaseLease("other");
         MySqlGroup one = fixture.openNode(
-                        new BackendNodeIdentity("127.0.0.1:1", BackendFixture.DOMAIN, "shared"),
-                        new RecordingListener(),
+                        new BackendNodeIdentity("127.0.0.1:1", MySqlBackendFixture.DOMAIN, "shared"),
+                        new RecordingGroupListener(),
                         moments)
                 .group();
         MySqlGroup two = fixture.openNode(
-                        new BackendNodeIdentity("127.0.0.1:2", "other", "shared"), new RecordingListener(), moments)
+                        new BackendNodeIdentity("127.0.0.1:2", "other", "shared"),
+                        new RecordingGroupListener(),
+                        moments)
                 .group();
         awaitLeading(one);
         awaitLeading(two);
@@ -286,7 +288,7 @@ final class BackendLeaseIT {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup one = fixture.openNode(
                             new BackendNodeIdentity("127.0.0.1:1", "x".repeat(33), ""),
-                            new RecordingListener(),
+                            new RecordingGroupListener(),
                             moments)
                     .group();
             eventually(

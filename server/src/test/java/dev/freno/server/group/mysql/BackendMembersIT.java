@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,15 +15,16 @@ import org.junit.jupiter.api.Test;
 
 /** What nodes that meet in a MySQL backend know of each other. */
 final class BackendMembersIT {
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
         fixture.close();
     }
 
-    private BackendFixture.Node open(String serviceId) throws Exception {
-        return fixture.openNode(BackendFixture.member(serviceId), new RecordingListener(), new MovableMoments());
+    private MySqlBackendFixture.Node open(String serviceId) throws Exception {
+        return fixture.openNode(
+                MySqlBackendFixture.nodeIdentity(serviceId), new RecordingGroupListener(), new MovableMoments());
     }
 
     private static MemberStatus awaitOther(MySqlGroup asked, Predicate<MemberStatus> wanted) {
@@ -43,7 +44,7 @@ final class BackendMembersIT {
     @Test
     void members_haveWhoLivesAndForAWhileWhoDied() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
-        BackendFixture.Node two = open("127.0.0.1:2");
+        MySqlBackendFixture.Node two = open("127.0.0.1:2");
         MemberStatus living = awaitOther(one, BackendMembersIT::answers);
         assertThat(living.http()).hasToString("127.0.0.1:2");
         assertThat(living.entriesBehind()).isNull();
@@ -57,7 +58,7 @@ final class BackendMembersIT {
     @Test
     void members_whenOneStopsInOrder_areWithoutIt() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
-        BackendFixture.Node two = open("127.0.0.1:2");
+        MySqlBackendFixture.Node two = open("127.0.0.1:2");
         awaitOther(one, BackendMembersIT::answers);
         two.group().close();
         eventually("it is gone", () -> one.members().size() == 1);

@@ -12,7 +12,7 @@ import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.LocalRulesCopy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class BackendOutageIT {
 
     private final MovableMoments moments = new MovableMoments();
     private final MariaDbCluster lab = SharedTestCluster.reset();
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -43,7 +43,7 @@ final class BackendOutageIT {
     }
 
     private MySqlGroup open() throws Exception {
-        return fixture.openNode(BackendFixture.member("127.0.0.1:1"), new RecordingListener(), moments)
+        return fixture.openNode(MySqlBackendFixture.nodeIdentity("127.0.0.1:1"), new RecordingGroupListener(), moments)
                 .group();
     }
 
@@ -54,13 +54,13 @@ final class BackendOutageIT {
     }
 
     private CommandResult throttle(MySqlGroup group, String app) throws Exception {
-        return group.submit(new ThrottleApp(
+        return group.submitCommand(new ThrottleApp(
                         app,
                         null,
                         1.0,
                         Expiry.NEVER,
                         Expiry.NEVER,
-                        RuleOrigin.ofTime(moments.now().epochMillis())))
+                        RuleOrigin.ofTimestampOnly(moments.now().epochMillis())))
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }
@@ -151,8 +151,8 @@ final class BackendOutageIT {
         lab.killPrimary();
         MySqlGroup forced = fixture.openNode(
                         fixture.settings(fixture.server.port(), true),
-                        BackendFixture.member("127.0.0.1:2"),
-                        new RecordingListener(),
+                        MySqlBackendFixture.nodeIdentity("127.0.0.1:2"),
+                        new RecordingGroupListener(),
                         moments)
                 .group();
         eventually("it leads", SOON, forced::isLeader);
@@ -168,10 +168,10 @@ final class BackendOutageIT {
     /** After a restart it knew no rules, and allowed every app that was throttled. */
     @Test
     void forced_afterARestart_knowsTheRulesOfBefore(@TempDir Path state) throws Exception {
-        BackendNodeIdentity member = BackendFixture.member("127.0.0.1:2");
+        BackendNodeIdentity member = MySqlBackendFixture.nodeIdentity("127.0.0.1:2");
         int port = fixture.server.port();
         MySqlGroup before = fixture.openNode(
-                        fixture.settings(port, false), member, state, new RecordingListener(), moments)
+                        fixture.settings(port, false), member, state, new RecordingGroupListener(), moments)
                 .group();
         eventually("it leads", SOON, before::isLeader);
         assertThat(throttle(before, "a")).isEqualTo(new CommandResult.Committed());
@@ -180,14 +180,14 @@ final class BackendOutageIT {
         lab.killPrimary();
 
         MySqlGroup forced = fixture.openNode(
-                        fixture.settings(port, true), member, state, new RecordingListener(), moments)
+                        fixture.settings(port, true), member, state, new RecordingGroupListener(), moments)
                 .group();
         eventually("it leads", SOON, forced::isLeader);
         assertThat(forced.rules()).isEqualTo(before.rules());
         assertThat(forced.warnings()).hasSize(1);
 
         MySqlGroup withoutCopy = fixture.openNode(
-                        fixture.settings(port, true), member, null, new RecordingListener(), moments)
+                        fixture.settings(port, true), member, null, new RecordingGroupListener(), moments)
                 .group();
         eventually("it leads", SOON, withoutCopy::isLeader);
         assertThat(withoutCopy.warnings()).anyMatch(warning -> warning.contains("no copy of the rules"));

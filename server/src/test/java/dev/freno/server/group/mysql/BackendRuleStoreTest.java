@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class BackendRuleStoreTest {
     private static ThrottleApp throttle(@Nullable Double ratio, @Nullable Expiry expiry) {
-        return new ThrottleApp("app", "main", ratio, expiry, new Expiry(60_001), RuleOrigin.ofTime(5_999));
+        return new ThrottleApp("app", "main", ratio, expiry, new Expiry(60_001), RuleOrigin.ofTimestampOnly(5_999));
     }
 
     private static Rule row(long untilMillis, double ratio) {
-        return new Throttle("app", "main", ratio, new Expiry(untilMillis), RuleOrigin.ofTime(5_000));
+        return new Throttle("app", "main", ratio, new Expiry(untilMillis), RuleOrigin.ofTimestampOnly(5_000));
     }
 
     @Test
@@ -42,15 +42,15 @@ class BackendRuleStoreTest {
     @Test
     void flaw_whenItCannotBeARow_tellsWhy() {
         assertThat(BackendRuleStore.findRefusalReason(
-                        new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.ofTime(0))))
+                        new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))))
                 .contains("slash");
-        assertThat(BackendRuleStore.findRefusalReason(new SkipHost("h", Expiry.NEVER, RuleOrigin.ofTime(0))))
+        assertThat(BackendRuleStore.findRefusalReason(new SkipHost("h", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))))
                 .contains("permanently");
-        assertThat(BackendRuleStore.findRefusalReason(
-                        new SkipHost("h".repeat(BackendRuleStore.MAX_NAME + 1), new Expiry(0), RuleOrigin.ofTime(0))))
+        assertThat(BackendRuleStore.findRefusalReason(new SkipHost(
+                        "h".repeat(BackendRuleStore.MAX_NAME + 1), new Expiry(0), RuleOrigin.ofTimestampOnly(0))))
                 .contains("513");
-        assertThat(BackendRuleStore.findRefusalReason(
-                        new SkipHost("h".repeat(BackendRuleStore.MAX_NAME), new Expiry(0), RuleOrigin.ofTime(0))))
+        assertThat(BackendRuleStore.findRefusalReason(new SkipHost(
+                        "h".repeat(BackendRuleStore.MAX_NAME), new Expiry(0), RuleOrigin.ofTimestampOnly(0))))
                 .isNull();
     }
 }

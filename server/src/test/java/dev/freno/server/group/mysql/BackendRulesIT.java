@@ -20,7 +20,7 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 final class BackendRulesIT {
     private final MovableMoments moments = new MovableMoments();
     private final long begunMillis = moments.now().epochMillis() / 1000 * 1000;
-    private @Nullable BackendFixture made;
+    private @Nullable MySqlBackendFixture made;
 
     @AfterEach
     void remove() {
@@ -44,20 +44,20 @@ final class BackendRulesIT {
         }
     }
 
-    private BackendFixture fixture(String tables) {
-        BackendFixture fixture = new BackendFixture(tables);
-        fixture.releaseLease(BackendFixture.DOMAIN);
+    private MySqlBackendFixture fixture(String tables) {
+        MySqlBackendFixture fixture = new MySqlBackendFixture(tables);
+        fixture.releaseLease(MySqlBackendFixture.DOMAIN);
         made = fixture;
         return fixture;
     }
 
-    private BackendFixture fixture() {
+    private MySqlBackendFixture fixture() {
         return fixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
     }
 
     private MySqlGroup node(String serviceId) throws Exception {
         return Objects.requireNonNull(made)
-                .openNode(BackendFixture.member(serviceId), new RecordingListener(), moments)
+                .openNode(MySqlBackendFixture.nodeIdentity(serviceId), new RecordingGroupListener(), moments)
                 .group();
     }
 
@@ -68,11 +68,11 @@ final class BackendRulesIT {
     }
 
     private static CommandResult submit(MySqlGroup group, RuleCommand command) throws Exception {
-        return group.submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return group.submitCommand(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private ThrottleApp throttle(String app, @Nullable Double ratio, @Nullable Expiry expiry) {
-        return new ThrottleApp(app, null, ratio, expiry, inMinutes(60), RuleOrigin.ofTime(begunMillis));
+        return new ThrottleApp(app, null, ratio, expiry, inMinutes(60), RuleOrigin.ofTimestampOnly(begunMillis));
     }
 
     private Expiry inMinutes(long minutes) {
@@ -90,20 +90,20 @@ final class BackendRulesIT {
         assertThat(submit(leader, throttle("app", null, Expiry.NEVER))).isEqualTo(new CommandResult.Committed());
         assertThat(submit(leader, throttle("App", null, inMinutes(20)))).isEqualTo(new CommandResult.Committed());
         assertThat(submit(leader, throttle("app", 0.1, null))).isEqualTo(new CommandResult.Committed());
-        assertThat(submit(leader, new SkipHost("h:3306", inMinutes(5), RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new SkipHost("h:3306", inMinutes(5), RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.rules().throttles())
                 .containsExactly(
-                        new Throttle("App", null, 0.5, inMinutes(20), RuleOrigin.ofTime(begunMillis)),
-                        new Throttle("app", null, 0.1, Expiry.NEVER, RuleOrigin.ofTime(begunMillis)));
+                        new Throttle("App", null, 0.5, inMinutes(20), RuleOrigin.ofTimestampOnly(begunMillis)),
+                        new Throttle("app", null, 0.1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(begunMillis)));
         eventually("the other node knows", () -> other.rules().equals(leader.rules()));
         assertThat(submit(other, throttle("lost", 1.0, null))).isEqualTo(new CommandResult.NoLeader());
-        assertThat(submit(other, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(other, new UnthrottleApp("app", null, RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.NoLeader());
-        assertThat(submit(leader, new RecoverHost("h:3306", RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new RecoverHost("h:3306", RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
-        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
         eventually(
                 "the other node knows",
@@ -131,9 +131,9 @@ final class BackendRulesIT {
     /** Their table came after those of 1.0. */
     @Test
     void exempt_withTheTablesOfTheFirstRelease_isRefusedWithTheWayOutAndAllElseWorks() throws Exception {
-        BackendFixture fixture = fixture(BackendSchemaTest.ofTheFirstRelease());
+        MySqlBackendFixture fixture = fixture(BackendSchemaTest.ofTheFirstRelease());
         MySqlGroup leader = leader();
-        ExemptApp exempt = new ExemptApp("archiver", null, inMinutes(10), RuleOrigin.ofTime(begunMillis));
+        ExemptApp exempt = new ExemptApp("archiver", null, inMinutes(10), RuleOrigin.ofTimestampOnly(begunMillis));
 
         assertThat(submit(leader, exempt).toString())
                 .contains("Refused", "no app can be exempt: the backend's table exempt_apps", "run `freno schema`");
@@ -148,16 +148,16 @@ final class BackendRulesIT {
     /** D20: A command that failed in SQL was in force all the same. */
     @Test
     void submit_whenSqlFails_changesNothingAnywhere() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, throttle("before", 0.5, Expiry.NEVER));
         Rules before = leader.rules();
         fixture.execute("alter table %s.throttled_apps drop column ratio");
 
         assertThat(submit(leader, throttle("a", 0.5, null))).isInstanceOf(CommandResult.Failed.class);
-        assertThat(submit(leader, new UnthrottleApp("before", null, RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("before", null, RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isInstanceOf(CommandResult.Failed.class);
-        assertThat(submit(leader, new SkipHost("fine", inMinutes(1), RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new SkipHost("fine", inMinutes(1), RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.isLeader()).isTrue();
@@ -168,7 +168,7 @@ final class BackendRulesIT {
     /** D19: Rows that had just ended were permanent for some seconds. D20, D21: NaN and -1 were taken for ratios. */
     @Test
     void rows_writtenByOthers_areReadForWhatTheyAre() throws Exception {
-        BackendFixture fixture = fixture(BackendFixture.ORIGINAL);
+        MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         MySqlGroup node = leader();
         fixture.execute("insert into %s.throttled_apps (app_name, expires_at, ratio) values ('ended', now(), 1),"
                 + " ('ago', '1980-01-01 00:00:00', 1), ('forever', null, 0.5), ('odd', null, -1), ('none', null, null),"
@@ -186,7 +186,7 @@ final class BackendRulesIT {
                 .containsExactly("forever", "none", "odd", "one/store");
         assertThat(node.rules().throttles()).extracting(Throttle::ratio).containsExactly(0.5, 1.0, 1.0, 0.25);
         assertThat(node.rules().skippedHosts()).extracting(SkippedHost::host).containsExactly("h");
-        assertThat(submit(node, new UnthrottleApp("forever", null, RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(node, new UnthrottleApp("forever", null, RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
         assertThat(node.rules().throttles()).extracting(Throttle::app).doesNotContain("forever");
         assertThat(fixture.queryLong("select expires_at < now() from %s.throttled_apps where app_name = 'forever'"))
@@ -196,7 +196,7 @@ final class BackendRulesIT {
     /** Throttles without an end that the original had set were over here, and none could be set. */
     @Test
     void throttleWithoutAnEnd_whereTheDefaultOfTheColumnIsTheZeroDate_isInForceAndCanBeSet() throws Exception {
-        BackendFixture fixture = fixture(BackendFixture.ORIGINAL);
+        MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps modify expires_at timestamp not null"
                 + " default '0000-00-00 00:00:00'");
         fixture.execute("insert into %s.throttled_apps (app_name, ratio) values ('backfill', 1)");
@@ -225,7 +225,7 @@ final class BackendRulesIT {
     /** Else a rule would be explained by what was said about another one. */
     @Test
     void origin_whenANodeOfTheOriginalSetsTheRuleAnew_doesNotCountAndIsRemoved() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, skip("h1", "its disk is replaced"));
         submit(leader, skip("h2", "it is slow"));
@@ -237,13 +237,13 @@ final class BackendRulesIT {
         eventually("the rule is read anew", () -> reason(leader, "h1") == null);
         assertThat(reason(leader, "h2")).isEqualTo("it is slow");
 
-        submit(leader, new RecoverHost("h3", RuleOrigin.ofTime(begunMillis)));
+        submit(leader, new RecoverHost("h3", RuleOrigin.ofTimestampOnly(begunMillis)));
         fixture.execute("update %s.rule_origins o join %s.skipped_hosts h on h.host_name = o.rule_name"
                 + " set o.set_at = o.set_at - interval 1 hour, h.skipped_at = h.skipped_at - interval 1 hour");
         eventually(
                 "the rule is read anew",
                 () -> leader.rules().skippedHosts().getLast().origin().atMillis() < begunMillis);
-        purge(fixture, open -> new RuleOriginTable().deleteOrphanedOrigins(open));
+        purge(fixture, open -> new RuleAuthorTable().deleteOrphanedRows(open));
         assertThat(fixture.queryText("select group_concat(rule_name) from %s.rule_origins"))
                 .isEqualTo("h2");
     }
@@ -252,7 +252,7 @@ final class BackendRulesIT {
         void run(Connection open) throws SQLException;
     }
 
-    private void purge(BackendFixture fixture, Purge purge) throws SQLException {
+    private void purge(MySqlBackendFixture fixture, Purge purge) throws SQLException {
         BackendConnection link = new BackendConnection(
                 new BackendConnector(fixture.settings(fixture.server.port(), false), moments), Duration.ofSeconds(10));
         link.run(open -> {
@@ -265,7 +265,7 @@ final class BackendRulesIT {
     /** A backend, or a leader, whose clock was ahead for a while deleted rules for good. */
     @Test
     void purge_whenOneClockIsYearsAhead_leavesWhatEndedLessThanADayAgo() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         fixture.execute("insert into %s.throttled_apps (app_name, throttled_at, expires_at) values"
                 + " ('for ever', now() - interval 9 day, null), ('in force', now() - interval 9 day, now() + interval 1 hour),"
                 + " ('just over', now() - interval 9 day, now() - interval 1 hour),"
@@ -288,7 +288,7 @@ final class BackendRulesIT {
 
     @Test
     void purge_whenMoreAreOverThanCanBeInForce_removesThoseThatEndedFirst() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         fixture.execute("insert into %s.exempt_apps (app_name, expires_at)"
                 + " select concat('job', seq), now() - interval seq second from %s.seq_1_to_1005");
 
@@ -306,8 +306,8 @@ final class BackendRulesIT {
     @Test
     void purge_withoutOneOfTheNewTables_stillPurgesTheOther() throws Exception {
         for (String missing : List.of("rule_origins", "exempt_apps")) {
-            try (BackendFixture fixture =
-                    new BackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION))) {
+            try (MySqlBackendFixture fixture =
+                    new MySqlBackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION))) {
                 fixture.execute("insert into %s.rule_origins (rule_table, rule_name, set_at, set_by, set_from, reason)"
                         + " values ('skipped_hosts', 'h', now() - interval 9 day, '', '', '')");
                 fixture.execute(
@@ -317,7 +317,7 @@ final class BackendRulesIT {
                 purge(
                         fixture,
                         open -> BackendRuleStore.purgeExpiredRules(
-                                open, new RuleOriginTable(), moments.now().epochMillis()));
+                                open, new RuleAuthorTable(), moments.now().epochMillis()));
 
                 String other = missing.equals("exempt_apps") ? "rule_origins" : "exempt_apps";
                 assertThat(fixture.queryLong("select count(*) from %s." + other))
@@ -329,15 +329,15 @@ final class BackendRulesIT {
     /** Who upgrades has the tables of before: commands must not fail for what is new. */
     @Test
     void origin_withoutItsTable_isOnlyTheInstantAndTheLogSaysSoOnce() throws Exception {
-        try (CapturedLog log = new CapturedLog(RuleOriginTable.class)) {
-            fixture(BackendFixture.ORIGINAL);
+        try (CapturedLog log = new CapturedLog(RuleAuthorTable.class)) {
+            fixture(MySqlBackendFixture.ORIGINAL);
             MySqlGroup leader = leader();
             MySqlGroup other = node("127.0.0.1:2");
 
             assertThat(submit(leader, skip("h1", "its disk is replaced"))).isEqualTo(new CommandResult.Committed());
 
             assertThat(leader.rules().skippedHosts())
-                    .containsExactly(new SkippedHost("h1", inMinutes(60), RuleOrigin.ofTime(begunMillis)));
+                    .containsExactly(new SkippedHost("h1", inMinutes(60), RuleOrigin.ofTimestampOnly(begunMillis)));
             eventually("the other node knows", () -> other.rules().equals(leader.rules()));
             assertThat(log.lines())
                     .hasSize(2)
@@ -347,7 +347,7 @@ final class BackendRulesIT {
 
     @Test
     void submit_ofWhatTheTablesOfTheOriginalCannotKeep_isRefused() throws Exception {
-        BackendFixture fixture = fixture(BackendFixture.ORIGINAL);
+        MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps convert to character set utf8mb4 collate utf8mb4_general_ci");
         MySqlGroup leader = leader();
         assertThat(submit(leader, throttle("App", 0.5, null))).isEqualTo(new CommandResult.Committed());
@@ -355,7 +355,7 @@ final class BackendRulesIT {
 
         assertThat(submit(leader, throttle("app", 1.0, null))).isInstanceOf(CommandResult.Refused.class);
         assertThat(submit(leader, throttle("x".repeat(129), 1.0, null))).isInstanceOf(CommandResult.Refused.class);
-        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTime(begunMillis))))
+        assertThat(submit(leader, new UnthrottleApp("app", null, RuleOrigin.ofTimestampOnly(begunMillis))))
                 .isEqualTo(new CommandResult.Committed());
 
         assertThat(leader.rules()).isEqualTo(before);
@@ -367,7 +367,7 @@ final class BackendRulesIT {
     /** A throttle of {@code app} was refused where {@code App} had one, as the table takes both for the same name. */
     @Test
     void submit_underTheNameThatTheRuleHas_isKeptWhateverTheCollation() throws Exception {
-        BackendFixture fixture = fixture(BackendFixture.ORIGINAL);
+        MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps convert to character set utf8mb4 collate utf8mb4_general_ci");
         MySqlGroup leader = leader();
         submitRespelled(leader, throttle("App", 0.5, null));
@@ -375,12 +375,12 @@ final class BackendRulesIT {
         assertThat(leader.rules().throttles())
                 .extracting(Throttle::app, Throttle::ratio)
                 .containsExactly(tuple("App", 0.75));
-        submitRespelled(leader, new UnthrottleApp("APP", null, RuleOrigin.ofTime(begunMillis)));
+        submitRespelled(leader, new UnthrottleApp("APP", null, RuleOrigin.ofTimestampOnly(begunMillis)));
         assertThat(leader.rules().throttles()).isEmpty();
     }
 
     private static void submitRespelled(MySqlGroup leader, RuleCommand command) throws Exception {
-        for (RuleCommand each : leader.rules().expandCommand(command)) {
+        for (RuleCommand each : leader.rules().expandToStoredNameVariants(command)) {
             assertThat(submit(leader, each)).isEqualTo(new CommandResult.Committed());
         }
     }
@@ -388,7 +388,7 @@ final class BackendRulesIT {
     /** Old servers make a column of that kind where the original's documentation asks for another. */
     @Test
     void submit_whenTheColumnTurnsForEverIntoNow_isRefused() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         fixture.execute("alter table %s.throttled_apps modify expires_at timestamp not null default current_timestamp");
         MySqlGroup leader = leader();
 
@@ -411,7 +411,7 @@ final class BackendRulesIT {
 
     @Test
     void submit_whileATableIsLocked_failsAndTheLeaderStaysLeader() throws Exception {
-        BackendFixture fixture = fixture();
+        MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, throttle("a", 0.5, null));
         try (var connection = fixture.server.connect();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A group in a MySQL backend keeps the contract of all groups. */
 final class MySqlGroupContractIT extends GroupContract {
-    private final BackendFixture fixture = BackendFixture.withDefaultSchema();
+    private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 
     @AfterEach
     void remove() {
@@ -19,14 +19,14 @@ final class MySqlGroupContractIT extends GroupContract {
     protected Group open(GroupListener groupListener) throws GroupStartException {
         return fixture.openNode(
                         fixture.settings(fixture.server.port(), false),
-                        BackendFixture.member("127.0.0.1:9777"),
+                        MySqlBackendFixture.nodeIdentity("127.0.0.1:9777"),
                         groupListener,
                         moments)
                 .group();
     }
 
     @Override
-    protected String leaderState() {
+    protected String leaderStateName() {
         return "Leader";
     }
 }

@@ -58,7 +58,7 @@ class ObservationTest {
     @Test
     void mayTake_afterForget_isFalse() {
         observation.recordLeaseRow(EXPIRED, 0);
-        observation.discardObservedLeaseRow();
+        observation.clearLastReadLeaseRow();
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 }

@@ -67,7 +67,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
             byte[] bytes = new byte[8192];
             for (int n = in.read(bytes); n >= 0; n = in.read(bytes)) {
                 if (requests) {
-                    matchMarker(new String(bytes, 0, n, StandardCharsets.ISO_8859_1), lost);
+                    dropResponsesIfRequestMatches(new String(bytes, 0, n, StandardCharsets.ISO_8859_1), lost);
                 }
                 if (requests || !lost.get()) {
                     out.write(bytes, 0, n);
@@ -78,7 +78,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
         }
     }
 
-    private void matchMarker(String request, AtomicBoolean lost) {
+    private void dropResponsesIfRequestMatches(String request, AtomicBoolean lost) {
         String wanted = marker.get();
         if (wanted != null && request.contains(wanted) && marker.compareAndSet(wanted, null)) {
             lost.set(true);

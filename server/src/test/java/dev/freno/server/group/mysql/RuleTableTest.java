@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RuleTableTest {
-    private static final RuleOrigin ORIGIN = RuleOrigin.ofTime(5_000);
+    private static final RuleOrigin ORIGIN = RuleOrigin.ofTimestampOnly(5_000);
     private static final Expiry SOON = new Expiry(9_000);
 
     private static Optional<Rule> rule(RuleTable table, String key, Expiry expiry) {

@@ -61,9 +61,9 @@ final class FalseSuccessIT {
         RaftNodes opened = RaftNodes.openThreeNodes(directory);
         nodes = opened;
         opened.commitThrottles("app", 3);
-        int follower = opened.follower();
-        self = opened.name(follower);
-        leader = opened.name((follower + 1) % 3);
+        int follower = opened.findFollower();
+        self = opened.raftAddressOf(follower);
+        leader = opened.raftAddressOf((follower + 1) % 3);
         opened.open().stream().filter(other -> other != follower).forEach(opened::close);
         InstanceKey address = InstanceKey.parse(self, 1);
         channel = NettyChannelBuilder.forAddress(address.host(), address.port())

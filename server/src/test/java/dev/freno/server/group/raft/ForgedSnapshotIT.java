@@ -43,7 +43,7 @@ final class ForgedSnapshotIT {
 
     @Test
     void installSnapshot_whenANameLeadsOutside_isRefusedAndChangesNothing() throws Exception {
-        RaftNodes nodes = new RaftNodes(1, directory.resolve("nodes"), RaftFixture.FAST);
+        RaftNodes nodes = new RaftNodes(1, directory.resolve("nodes"), SingleNodeRaftFixture.FAST);
         try (nodes) {
             nodes.openAll();
             nodes.commitThrottles("app", 1);
@@ -51,29 +51,32 @@ final class ForgedSnapshotIT {
             String up = "/..".repeat(30) + directory;
 
             for (InstallSnapshotRequestProto forged : List.of(
-                    request(nodes.name(0), up + "/by-request", "sm/snapshot.999_999"),
-                    request(nodes.name(0), "1", "sm/../../../../by-file"),
-                    request(nodes.name(0), "1", directory + "/by-absolute-file"),
-                    request(nodes.name(0), "1", "current/log_0-999"))) {
-                Throwable answer = answer(nodes.name(0), forged);
+                    request(nodes.raftAddressOf(0), up + "/by-request", "sm/snapshot.999_999"),
+                    request(nodes.raftAddressOf(0), "1", "sm/../../../../by-file"),
+                    request(nodes.raftAddressOf(0), "1", directory + "/by-absolute-file"),
+                    request(nodes.raftAddressOf(0), "1", "current/log_0-999"))) {
+                Throwable answer = answer(nodes.raftAddressOf(0), forged);
                 assertThat(everything()).isEqualTo(before);
                 assertThat(Status.fromThrowable(answer).getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
             }
-            eventually("it leads", () -> nodes.get(0).isLeader());
-            assertThat(nodes.throttle(0, "after")).isEqualTo(new CommandResult.Committed());
+            eventually("it leads", () -> nodes.runningNode(0).isLeader());
+            assertThat(nodes.throttleApp(0, "after")).isEqualTo(new CommandResult.Committed());
         }
     }
 
     /** As the leader of a later freno might send one to a node that was away for long. */
     @Test
     void installSnapshot_whenOfALaterVersion_stopsTheNodeAndSaysWhy() throws Exception {
-        try (RaftNodes nodes = new RaftNodes(1, directory, RaftFixture.FAST)) {
+        try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
             nodes.openAll();
             nodes.commitThrottles("app", 1);
 
             InstallSnapshotRequestProto newer = request(
-                    nodes.name(0), "1", "sm/snapshot.999_999", RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
-            FutureTask<Throwable> sent = new FutureTask<>(() -> answer(nodes.name(0), newer));
+                    nodes.raftAddressOf(0),
+                    "1",
+                    "sm/snapshot.999_999",
+                    RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
+            FutureTask<Throwable> sent = new FutureTask<>(() -> answer(nodes.raftAddressOf(0), newer));
             Thread.startVirtualThread(sent);
             eventually("it has stopped", () -> !nodes.fatalErrors.isEmpty());
             sent.cancel(true); // a node that has stopped does not answer

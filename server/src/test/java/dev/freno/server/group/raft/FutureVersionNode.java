@@ -2,11 +2,11 @@ package dev.freno.server.group.raft;
 
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
-import dev.freno.server.group.raft.disk.LeaderLogEntry;
+import dev.freno.server.group.RecordingGroupListener;
+import dev.freno.server.group.raft.disk.LeadershipLogEntry;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
@@ -38,33 +38,34 @@ final class FutureVersionNode implements AutoCloseable {
     private final RaftDataDirectory directory;
     private final BackgroundWorker events;
     private final RaftNode node;
-    private final Machine machine;
+    private final FutureVersionStateMachine machine;
 
-    private FutureVersionNode(RaftDataDirectory directory, BackgroundWorker events, RaftNode node, Machine machine) {
+    private FutureVersionNode(
+            RaftDataDirectory directory, BackgroundWorker events, RaftNode node, FutureVersionStateMachine machine) {
         this.directory = directory;
         this.events = events;
         this.node = node;
         this.machine = machine;
     }
 
-    static FutureVersionNode open(GroupSettings.Raft settings) throws GroupStartException {
+    static FutureVersionNode open(NodeGroupSettings.Raft settings) throws GroupStartException {
         RaftDataDirectory directory = RaftDataDirectory.open(settings.dataDir());
         ConfiguredMembers members = ConfiguredMembers.of(settings);
         Parameters parameters = RatisSettings.tlsParameters(settings);
         MovableMoments moments = new MovableMoments();
         BackgroundWorker events = new BackgroundWorker("events", moments);
         RaftPeerClient port = new RaftPeerClient(members, parameters);
-        RaftNode node = new RaftNode(members, parameters, RaftFixture.STEADY, moments);
+        RaftNode node = new RaftNode(members, parameters, SingleNodeRaftFixture.STEADY, moments);
         ForcedLeadershipMonitor notForced = new ForcedLeadershipMonitor(false, members, node, port, moments);
         RaftLeadership leadership = new RaftLeadership(
                 members,
                 notForced,
-                new LeaderLogEntry.LeaderAnnouncement(members.ownName(), null),
+                new LeadershipLogEntry.LeaderAnnouncement(members.ownName(), null),
                 node,
                 delay -> {},
                 moments,
                 () -> {});
-        Machine machine = new Machine(directory, leadership, events);
+        FutureVersionStateMachine machine = new FutureVersionStateMachine(directory, leadership, events);
         new RaftNodeStarter(members, directory, port, node, moments)
                 .startAndJoin(machine, leadership.quorumTracker(), message -> {});
         return new FutureVersionNode(directory, events, node, machine);
@@ -78,7 +79,7 @@ final class FutureVersionNode implements AutoCloseable {
         return machine.rules();
     }
 
-    RaftClientReply write(byte[] entry) throws Exception {
+    RaftClientReply appendLogEntry(byte[] entry) throws Exception {
         return node.appendEntry(entry).get(60, TimeUnit.SECONDS);
     }
 
@@ -100,11 +101,11 @@ final class FutureVersionNode implements AutoCloseable {
         machine.supportedFormats = versions;
     }
 
-    private static final class Machine extends RulesStateMachine {
+    private static final class FutureVersionStateMachine extends RulesStateMachine {
         private volatile String supportedFormats = "2 3";
 
-        Machine(RaftDataDirectory directory, RaftLeadership leadership, BackgroundWorker events) {
-            super(directory, leadership, new RecordingListener(), events, why -> {}, null, new MovableMoments());
+        FutureVersionStateMachine(RaftDataDirectory directory, RaftLeadership leadership, BackgroundWorker events) {
+            super(directory, leadership, new RecordingGroupListener(), events, why -> {}, null, new MovableMoments());
         }
 
         @Override
@@ -114,13 +115,13 @@ final class FutureVersionNode implements AutoCloseable {
                     : super.query(request);
         }
 
-        private static boolean isFutureEntry(byte[] entry) {
+        private static boolean hasFutureFormatVersion(byte[] entry) {
             return entry[0] == NEW_ENTRY[0];
         }
 
         @Override
         public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-            return isFutureEntry(request.getMessage().getContent().toByteArray())
+            return hasFutureFormatVersion(request.getMessage().getContent().toByteArray())
                     ? TransactionContext.newBuilder()
                             .setStateMachine(this)
                             .setClientRequest(request)
@@ -131,7 +132,8 @@ final class FutureVersionNode implements AutoCloseable {
         @Override
         public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
             var entry = transaction.getLogEntry();
-            if (isFutureEntry(entry.getStateMachineLogEntry().getLogData().toByteArray())) {
+            if (hasFutureFormatVersion(
+                    entry.getStateMachineLogEntry().getLogData().toByteArray())) {
                 updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
                 return CompletableFuture.completedFuture(Message.EMPTY);
             }

@@ -37,9 +37,9 @@ final class MixedVersionsIT {
 
     @BeforeEach
     void upgradeOne() throws Exception {
-        nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY);
+        nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY);
         nodes.commitThrottles("before", 1);
-        upgraded = nodes.follower();
+        upgraded = nodes.findFollower();
         nodes.close(upgraded);
         newer = FutureVersionNode.open(nodes.settings(upgraded, false));
     }
@@ -59,7 +59,7 @@ final class MixedVersionsIT {
         RaftPeerClient port =
                 new RaftPeerClient(ConfiguredMembers.of(nodes.settings(upgraded, false)), new Parameters());
         for (int older : nodes.open()) {
-            InstanceKey address = InstanceKey.parse(nodes.name(older), 1);
+            InstanceKey address = InstanceKey.parse(nodes.raftAddressOf(older), 1);
             eventually(
                     "it says what it reads",
                     () -> port.queryLocalState(address, RaftPeerClient.FORMAT).equals("3 4"));
@@ -68,7 +68,8 @@ final class MixedVersionsIT {
         eventually("the newer node writes as a leader", PATIENCE, () -> writeByTheNewerNode(known), done -> done);
 
         for (int older : nodes.open()) {
-            eventually("all have all rules", () -> nodes.get(older).rules().equals(newer.rules()));
+            eventually(
+                    "all have all rules", () -> nodes.runningNode(older).rules().equals(newer.rules()));
         }
         assertThat(newer.rules().throttles())
                 .extracting(Throttle::app)
@@ -80,13 +81,14 @@ final class MixedVersionsIT {
     @Test
     void exempt_whileAMemberSaysThatItCannotReadThat_isRefusedAndAllElseGoesOn() throws Exception {
         ExemptApp exempt = new ExemptApp(
-                "archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.ofTime(0));
+                "archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.ofTimestampOnly(0));
         eventually(
                 "it has said so",
                 PATIENCE,
                 () -> submit(exempt),
                 result -> result.toString()
-                        .contains(nodes.name(upgraded) + " runs an older freno, which does not know exemptions"));
+                        .contains(nodes.raftAddressOf(upgraded)
+                                + " runs an older freno, which does not know exemptions"));
         nodes.commitThrottles("meanwhile", 1);
 
         newer.setSupportedFormats("3 4");
@@ -97,10 +99,10 @@ final class MixedVersionsIT {
 
     private CommandResult submit(ExemptApp command) throws Exception {
         if (newer.isLeaderReady()) {
-            newer.transferLeadership(nodes.name(nodes.open().getFirst()));
+            newer.transferLeadership(nodes.raftAddressOf(nodes.open().getFirst()));
         }
-        return nodes.get(nodes.awaitLeader())
-                .submit(command)
+        return nodes.runningNode(nodes.awaitLeader())
+                .submitCommand(command)
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }
@@ -124,8 +126,8 @@ final class MixedVersionsIT {
                         .contains("a rule command of version 4; this freno knows versions up to 3: run the freno"
                                 + " that wrote it"));
         for (int node : older) {
-            assertThat(nodes.get(node).isLeader()).isFalse();
-            assertThat(nodes.throttle(node, "after")).isEqualTo(new CommandResult.NoLeader());
+            assertThat(nodes.runningNode(node).isLeader()).isFalse();
+            assertThat(nodes.throttleApp(node, "after")).isEqualTo(new CommandResult.NoLeader());
         }
 
         nodes.closeAll();
@@ -137,8 +139,8 @@ final class MixedVersionsIT {
 
     private void letTheNewerNodeLead() throws Exception {
         for (int leader : newer.isLeaderReady() ? List.<Integer>of() : nodes.currentLeaders()) {
-            nodes.get(leader)
-                    .queryStateMachine("transfer " + nodes.name(upgraded))
+            nodes.runningNode(leader)
+                    .queryStateMachine("transfer " + nodes.raftAddressOf(upgraded))
                     .get(60, TimeUnit.SECONDS);
         }
     }
@@ -146,6 +148,6 @@ final class MixedVersionsIT {
     /** On a busy machine it may lose leadership at any moment. */
     private boolean writeByTheNewerNode(byte[] entry) throws Exception {
         letTheNewerNodeLead();
-        return newer.isLeaderReady() && newer.write(entry).isSuccess();
+        return newer.isLeaderReady() && newer.appendLogEntry(entry).isSuccess();
     }
 }

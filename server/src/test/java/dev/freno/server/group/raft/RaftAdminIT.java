@@ -24,25 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come and go while the group works. */
 final class RaftAdminIT {
-    private static final List<String> WHOLE = NodesFixture.addresses(3);
+    private static final List<String> WHOLE = RaftMembershipFixture.allocateAddresses(3);
 
     /** A group for all tests that leave it whole; the others have one of their own. */
-    private static NodesFixture whole;
+    private static RaftMembershipFixture whole;
 
     @TempDir
     private Path directory;
 
-    private final List<String> four = NodesFixture.addresses(4);
+    private final List<String> four = RaftMembershipFixture.allocateAddresses(4);
     private final List<String> three = four.subList(0, 3);
     private final String fourth = four.getLast();
     private final List<String> progress = new ArrayList<>();
-    private NodesFixture nodes;
+    private RaftMembershipFixture nodes;
 
     @BeforeAll
     static void startWhole(@TempDir Path place) throws Exception {
-        whole = new NodesFixture(place, RaftFixture.STEADY);
+        whole = new RaftMembershipFixture(place, SingleNodeRaftFixture.STEADY);
         whole.startAll(WHOLE);
-        whole.throttle("a");
+        whole.throttleApp("a");
         whole.awaitEqualRules();
     }
 
@@ -53,7 +53,7 @@ final class RaftAdminIT {
 
     @BeforeEach
     void make() {
-        nodes = new NodesFixture(directory, RaftFixture.STEADY);
+        nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.STEADY);
     }
 
     @AfterEach
@@ -86,7 +86,7 @@ final class RaftAdminIT {
             assertThat(report.members()).isEqualTo(keys(WHOLE));
             assertThat(report.membersDifferFromConfiguration()).isFalse();
             assertThat(report.hasMajority()).isTrue();
-            assertThat(report.leaderHttp()).isEqualTo(NodesFixture.http(whole.awaitLeader()));
+            assertThat(report.leaderHttp()).isEqualTo(RaftMembershipFixture.httpAddressOf(whole.awaitLeader()));
             assertThat(report.nodes().keySet()).containsExactlyElementsOf(keys(WHOLE));
             assertThat(report.nodes().values()).hasOnlyElementsOfType(RaftPeerState.Member.class);
         });
@@ -95,7 +95,7 @@ final class RaftAdminIT {
     @Test
     void status_whenTheMajorityIsGone_saysSo() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
         nodes.stop(three.get(0));
         nodes.stop(three.get(1));
@@ -111,9 +111,9 @@ final class RaftAdminIT {
     @Test
     void add_ofANewNode_letsItCatchUpAndVote() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         RaftGroup added = nodes.start(fourth, four);
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         assertThat(added.rules().throttles()).isEmpty();
 
         admin().addMember(fourth, progress::add);
@@ -124,16 +124,17 @@ final class RaftAdminIT {
         eventually(
                 "all tell it",
                 () -> three.stream()
-                        .allMatch(node -> nodes.listener(node).members().equals(List.of(Set.copyOf(four)))));
+                        .allMatch(
+                                node -> nodes.listener(node).membershipChanges().equals(List.of(Set.copyOf(four)))));
         assertThat(progress).last().asString().contains(fourth + " is a member");
         nodes.stop(nodes.awaitLeader());
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         nodes.awaitEqualRules();
     }
 
     @Test
     void add_ofWhatCannotBeAdded_isRefusedWithTheReason() throws Exception {
-        String foreign = NodesFixture.addresses(1).getFirst();
+        String foreign = RaftMembershipFixture.allocateAddresses(1).getFirst();
         var _ = nodes.start(foreign, List.of(foreign));
         eventually("the other group leads", () -> nodes.node(foreign).isLeader());
 
@@ -152,7 +153,7 @@ final class RaftAdminIT {
     /** Of three nodes that run. Returns which one is gone, and stopped. */
     private String removeAFollower() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
         String leader = nodes.awaitLeader();
         String removed =
@@ -167,7 +168,7 @@ final class RaftAdminIT {
         String removed = removeAFollower();
 
         assertThat(admin().status().members()).hasSize(2).doesNotContain(InstanceKey.parse(removed, 1));
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         nodes.awaitEqualRules();
         assertThatThrownBy(() -> admin().removeMember(removed, progress::add)).hasMessageContaining("is no member");
     }
@@ -193,7 +194,7 @@ final class RaftAdminIT {
     @Test
     void remove_whenThatLeavesNoMajority_isRefused() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
         String leader = nodes.awaitLeader();
         List<String> others =
@@ -219,7 +220,7 @@ final class RaftAdminIT {
     void add_toAGroupOfOne_growsItToThree() throws Exception {
         String sole = three.getFirst();
         var _ = nodes.start(sole, List.of(sole));
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         RaftAdmin admin = RaftAdmin.of(nodes.settings(sole, List.of(sole)));
         assertThatThrownBy(() -> admin.removeMember(sole, progress::add)).hasMessageContaining("only member");
         assertThatThrownBy(() -> admin.transferLeadership(null, progress::add)).hasMessageContaining("only member");
@@ -229,10 +230,10 @@ final class RaftAdminIT {
             admin.addMember(added, progress::add);
         }
 
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         nodes.awaitEqualRules();
         nodes.stop(sole);
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         var _ = nodes.start(sole, List.of(sole));
         nodes.awaitEqualRules();
         assertThat(admin.status().membersDifferFromConfiguration()).isTrue();
@@ -242,7 +243,7 @@ final class RaftAdminIT {
     @Test
     void start_whenItEndedWhileWaitingToBeAdded_goesOnWaiting() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         var _ = nodes.start(fourth, four);
         eventually("it waits", () -> admin().status().findLeader() != null);
         nodes.stop(fourth);
@@ -283,7 +284,7 @@ final class RaftAdminIT {
         assertThat(progress).containsExactly(first + " hands over to " + target, target + " leads");
         assertThat(whole.node(first).isLeader()).isFalse();
         assertThat(whole.awaitLeader()).isEqualTo(target);
-        whole.throttle("b");
+        whole.throttleApp("b");
         whole.awaitEqualRules();
     }
 
@@ -295,14 +296,14 @@ final class RaftAdminIT {
 
         assertThat(whole.awaitLeader()).isNotEqualTo(first);
         assertThat(progress).first().isEqualTo(first + " hands over");
-        whole.throttle("b");
+        whole.throttleApp("b");
         whole.awaitEqualRules();
     }
 
     @Test
     void remove_ofTheLeader_letsAnotherLeadFirstAndLosesNothing() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
         String removed = nodes.awaitLeader();
 
@@ -313,7 +314,7 @@ final class RaftAdminIT {
         nodes.stop(removed);
         assertThat(nodes.awaitLeader()).isNotEqualTo(removed);
         assertThat(admin().status().members()).hasSize(2).doesNotContain(InstanceKey.parse(removed, 1));
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         nodes.awaitEqualRules();
     }
 
@@ -323,7 +324,7 @@ final class RaftAdminIT {
         String sole = three.getFirst();
         String second = three.get(1);
         RaftGroup first = nodes.start(sole, List.of(sole));
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         RaftGroup other = nodes.start(second, three.subList(0, 2));
         AtomicBoolean goesOn = new AtomicBoolean(true);
         AtomicInteger both = new AtomicInteger();

@@ -21,12 +21,12 @@ final class RaftAdmissionIT {
     @TempDir
     private Path directory;
 
-    private final List<String> three = NodesFixture.addresses(3);
-    private NodesFixture nodes;
+    private final List<String> three = RaftMembershipFixture.allocateAddresses(3);
+    private RaftMembershipFixture nodes;
 
     @BeforeEach
     void make() {
-        nodes = new NodesFixture(directory, RaftFixture.FAST);
+        nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.FAST);
     }
 
     @AfterEach
@@ -38,7 +38,7 @@ final class RaftAdmissionIT {
     void start_whenAllAreNew_beginsWithAllOfThem() throws Exception {
         nodes.startAll(three);
 
-        nodes.throttle("a");
+        nodes.throttleApp("a");
 
         nodes.awaitEqualRules();
         for (String node : three) {
@@ -60,7 +60,7 @@ final class RaftAdmissionIT {
         assertThat(second.status().healthy()).isFalse();
 
         var _ = nodes.start(three.get(2), three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
     }
 
@@ -69,7 +69,7 @@ final class RaftAdmissionIT {
     void start_whenOneStaysAway_beginsWithoutItAndTakesItInLater() throws Exception {
         var _ = nodes.start(three.get(0), three);
         var _ = nodes.start(three.get(1), three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
 
         var _ = nodes.start(three.get(2), three);
 
@@ -80,13 +80,13 @@ final class RaftAdmissionIT {
     @Test
     void start_whenAFollowerLostItsData_returnsWithAllRulesAndAVote() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         String leader = nodes.awaitLeader();
         String wiped =
                 three.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
         nodes.stop(wiped);
         nodes.deleteData(wiped);
-        nodes.throttle("b");
+        nodes.throttleApp("b");
 
         var _ = nodes.start(wiped, three);
 
@@ -94,21 +94,21 @@ final class RaftAdmissionIT {
                 "it has a vote again",
                 () -> nodes.node(wiped).rules().throttles().size() == 2 && !joining(wiped));
         nodes.stop(leader);
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         nodes.awaitEqualRules();
     }
 
     @Test
     void start_whenTheLeaderLostItsData_returnsWithAllRules() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         String wiped = nodes.awaitLeader();
         nodes.stop(wiped);
         nodes.deleteData(wiped);
 
         var _ = nodes.start(wiped, three);
 
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         nodes.awaitEqualRules();
         eventually("it has a vote again", () -> !joining(wiped));
     }
@@ -117,7 +117,7 @@ final class RaftAdmissionIT {
     @Test
     void start_whenTheOnlyOtherHolderOfARuleIsGone_doesNotVoteForOneThatLacksIt() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
         String leader = nodes.awaitLeader();
         List<String> others =
@@ -125,7 +125,7 @@ final class RaftAdmissionIT {
         String behind = others.get(0);
         String wiped = others.get(1);
         nodes.stop(behind);
-        nodes.throttle("b");
+        nodes.throttleApp("b");
         nodes.stop(wiped);
         nodes.deleteData(wiped);
         nodes.stop(leader);
@@ -134,7 +134,7 @@ final class RaftAdmissionIT {
         var _ = nodes.start(wiped, three);
 
         var _ = nodes.start(leader, three);
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         nodes.awaitEqualRules();
         assertThat(nodes.node(behind).rules().throttles())
                 .extracting(Throttle::app)
@@ -144,22 +144,22 @@ final class RaftAdmissionIT {
     /** Two machines were replaced while the third was off. When that returned, its old data replaced all rules set since. */
     @Test
     void start_whenTheOthersBeganANewGroup_isRefused() throws Exception {
-        nodes = new NodesFixture(directory, RaftFixture.FREQUENT);
+        nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.FREQUENT_SNAPSHOTS);
         nodes.startAll(three);
         for (int i = 0; i < 150; i++) {
-            nodes.throttle("old" + i);
+            nodes.throttleApp("old" + i);
         }
         String third = three.get(2);
-        Path snapshots = new RaftFixture(nodes.dataDirectory(third)).snapshotDirectory();
+        Path snapshots = new SingleNodeRaftFixture(nodes.dataDirectory(third)).snapshotDirectory();
         eventually(
                 "it has a snapshot",
-                () -> !RaftFixture.listFiles(snapshots, "snapshot").isEmpty());
+                () -> !SingleNodeRaftFixture.listFiles(snapshots, "snapshot").isEmpty());
         three.forEach(nodes::stop);
         for (String replaced : three.subList(0, 2)) {
             nodes.deleteData(replaced);
             var _ = nodes.start(replaced, three);
         }
-        nodes.throttle("new");
+        nodes.throttleApp("new");
 
         assertThatThrownBy(() -> nodes.start(third, three))
                 .isInstanceOf(GroupStartException.class)
@@ -169,16 +169,16 @@ final class RaftAdmissionIT {
     @Test
     void start_whenOneReturnsAfterTheOther_eachIsWholeAgain() throws Exception {
         nodes.startAll(three);
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         for (String wiped : List.copyOf(three)) {
             nodes.stop(wiped);
             nodes.deleteData(wiped);
-            nodes.throttle("without " + wiped);
+            nodes.throttleApp("without " + wiped);
             var _ = nodes.start(wiped, three);
             nodes.awaitEqualRules();
             eventually(wiped + " has a vote again", () -> !joining(wiped));
         }
-        nodes.throttle("last");
+        nodes.throttleApp("last");
         nodes.awaitEqualRules();
     }
 
@@ -189,7 +189,7 @@ final class RaftAdmissionIT {
 
         nodes.startAll(three);
 
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.awaitEqualRules();
     }
 }

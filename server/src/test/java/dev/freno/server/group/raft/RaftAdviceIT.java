@@ -32,9 +32,9 @@ final class RaftAdviceIT {
     private RaftNodes nodes;
 
     private void open(int count) throws Exception {
-        nodes = new RaftNodes(count, directory, RaftFixture.FAST);
+        nodes = new RaftNodes(count, directory, SingleNodeRaftFixture.FAST);
         nodes.openAll();
-        nodes.throttle(nodes.awaitLeader(), "before");
+        nodes.throttleApp(nodes.awaitLeader(), "before");
         nodes.awaitEqualRules();
     }
 
@@ -54,7 +54,7 @@ final class RaftAdviceIT {
     /** Closes a node, damages its log, and returns what it says when it is started. */
     private String damage(int node) throws Exception {
         nodes.close(node);
-        Path log = RaftFixture.listFiles(nodes.fixtureOf(node).logDirectory(), "log_")
+        Path log = SingleNodeRaftFixture.listFiles(nodes.fixtureOf(node).logDirectory(), "log_")
                 .getFirst();
         byte[] bytes = Files.readAllBytes(log);
         bytes[TestLogSegments.HEADER_LENGTH + 8] ^= 1;
@@ -75,7 +75,7 @@ final class RaftAdviceIT {
     private void awaitRules(String... apps) {
         eventually("its rules are " + List.of(apps), () -> {
             int leader = nodes.awaitLeader();
-            return nodes.get(leader).rules().throttles().stream()
+            return nodes.runningNode(leader).rules().throttles().stream()
                     .map(Throttle::app)
                     .toList()
                     .equals(List.of(apps));
@@ -86,7 +86,7 @@ final class RaftAdviceIT {
     void advice_inAGroupOfThree_losesNoRule() throws Exception {
         open(3);
         nodes.close(2);
-        nodes.throttle(nodes.awaitLeader(), "later");
+        nodes.throttleApp(nodes.awaitLeader(), "later");
         nodes.awaitEqualRules();
 
         String advice = damage(0);
@@ -94,7 +94,9 @@ final class RaftAdviceIT {
         moveAway(advice);
         nodes.open(0);
         nodes.open(2);
-        eventually("it has all rules", () -> nodes.get(0).rules().throttles().size() == 2);
+        eventually(
+                "it has all rules",
+                () -> nodes.runningNode(0).rules().throttles().size() == 2);
         nodes.awaitEqualRules();
         eventually("it has a vote", () -> !Files.exists(nodes.dataDirectory(0).resolve("joining")));
 
@@ -110,7 +112,7 @@ final class RaftAdviceIT {
         Path copy = directory.resolve("copy");
         copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttle(nodes.awaitLeader(), "later");
+        nodes.throttleApp(nodes.awaitLeader(), "later");
         nodes.awaitEqualRules();
         awaitRememberedBeyond(RaftDataReader.readLastIndex(copy.resolve("raft").resolve(groupName())));
         nodes.close(0);
@@ -124,7 +126,9 @@ final class RaftAdviceIT {
         assertThat(advice).contains("is an old copy", "group of 3");
         moveAway(advice);
         nodes.open(0);
-        eventually("it has all rules", () -> nodes.get(0).rules().throttles().size() == 2);
+        eventually(
+                "it has all rules",
+                () -> nodes.runningNode(0).rules().throttles().size() == 2);
     }
 
     private static String groupName() {
@@ -151,7 +155,7 @@ final class RaftAdviceIT {
         nodes.openAll();
 
         awaitRules("before");
-        nodes.throttle(nodes.awaitLeader(), "more");
+        nodes.throttleApp(nodes.awaitLeader(), "more");
         nodes.awaitEqualRules();
         awaitRules("before", "more");
     }
@@ -163,7 +167,7 @@ final class RaftAdviceIT {
         Path copy = directory.resolve("copy");
         copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttle(nodes.awaitLeader(), "later");
+        nodes.throttleApp(nodes.awaitLeader(), "later");
 
         String advice = damage(0);
         assertThat(advice).contains("alone in its group: restore the data directory from a copy, or move");

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RaftGroupReport;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -38,7 +38,7 @@ final class RaftAloneIT {
 
     @Test
     void open_whenBoundToAllInterfacesWithoutProtection_letsOnlyThisMachineIn() throws Exception {
-        RaftFixture alone = new RaftFixture(directory, "0.0.0.0:" + port);
+        SingleNodeRaftFixture alone = new SingleNodeRaftFixture(directory, "0.0.0.0:" + port);
         try (RaftGroup group = alone.openAndAwaitLeadership()) {
             assertThat(group.isLeader()).isTrue();
             assertThat(listensAt("127.0.0.1")).isTrue();
@@ -58,9 +58,14 @@ final class RaftAloneIT {
     @Test
     void open_whenProtected_letsOthersIn() throws Exception {
         String bind = "0.0.0.0:" + port;
-        var settings = new GroupSettings.Raft(bind, List.of(bind), directory, false, null, List.of(SECRET), false);
+        var settings = new NodeGroupSettings.Raft(bind, List.of(bind), directory, false, null, List.of(SECRET), false);
         try (RaftGroup group = RaftGroup.open(
-                settings, null, RaftFixture.FAST, new RecordingListener(), new MovableMoments(), why -> {})) {
+                settings,
+                null,
+                SingleNodeRaftFixture.FAST,
+                new RecordingGroupListener(),
+                new MovableMoments(),
+                why -> {})) {
             assertThat(group.status().state()).isNotEmpty();
             assertThat(listensAt("127.0.0.2")).isTrue();
         }

@@ -13,7 +13,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RaftPeerState;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class RaftClockIT {
     private final TimeSource moments = () -> new Moment(
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(passedMillis.get()),
             System.currentTimeMillis() + passedMillis.get() + aheadMillis.get());
-    private final RecordingListener listener = new RecordingListener();
+    private final RecordingGroupListener listener = new RecordingGroupListener();
 
     @TempDir
     private Path directory;
@@ -44,7 +44,7 @@ final class RaftClockIT {
 
     @BeforeEach
     void open() throws Exception {
-        group = new RaftFixture(directory).open(RaftFixture.FAST, listener, moments, false);
+        group = new SingleNodeRaftFixture(directory).open(SingleNodeRaftFixture.FAST, listener, moments, false);
         eventually("the node leads", group::isLeader);
     }
 
@@ -56,11 +56,11 @@ final class RaftClockIT {
     private RuleCommand throttle(String app, long minutes) {
         long now = moments.now().epochMillis();
         Expiry end = Expiry.afterMinutes(now, minutes);
-        return new RuleCommand.ThrottleApp(app, null, 1.0, end, end, RuleOrigin.ofTime(now));
+        return new RuleCommand.ThrottleApp(app, null, 1.0, end, end, RuleOrigin.ofTimestampOnly(now));
     }
 
     private CommandResult submit(RuleCommand command) throws Exception {
-        return group.submit(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return group.submitCommand(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     private static void awaitCommitted(List<CompletableFuture<CommandResult>> all) throws Exception {
@@ -73,7 +73,7 @@ final class RaftClockIT {
     private void awaitThrottles(String... apps) {
         for (String where : List.of("the group", "the listener")) {
             eventually(where + " has " + List.of(apps), () -> {
-                Rules rules = where.equals("the group") ? group.rules() : listener.rules();
+                Rules rules = where.equals("the group") ? group.rules() : listener.latestRules();
                 return rules.throttles().stream().map(Throttle::app).toList().equals(List.of(apps));
             });
         }
@@ -89,7 +89,7 @@ final class RaftClockIT {
                 awaitThrottles();
             }
             submit(throttle("meanwhile", 0)); // behind it in the log is whatever the group drops
-            submit(new RuleCommand.UnthrottleApp("meanwhile", null, RuleOrigin.ofTime(0)));
+            submit(new RuleCommand.UnthrottleApp("meanwhile", null, RuleOrigin.ofTimestampOnly(0)));
             aheadMillis.set(0);
 
             awaitThrottles("job");
@@ -130,7 +130,7 @@ final class RaftClockIT {
         Duration never = Duration.ofHours(1);
         RaftTuning tuning = new RaftTuning(
                 Duration.ofMillis(20),
-                RaftFixture.COMMAND_TIMEOUT,
+                SingleNodeRaftFixture.COMMAND_TIMEOUT,
                 1000,
                 never,
                 never,
@@ -141,11 +141,11 @@ final class RaftClockIT {
         try (RaftNodes nodes = new RaftNodes(2, directory.resolve("two"), tuning, clock)) {
             nodes.openAll();
             Expiry end = Expiry.afterMinutes(clock.now().epochMillis(), 600);
-            RuleCommand job = new RuleCommand.ThrottleApp("job", null, 1.0, end, end, RuleOrigin.ofTime(0));
+            RuleCommand job = new RuleCommand.ThrottleApp("job", null, 1.0, end, end, RuleOrigin.ofTimestampOnly(0));
             eventually(
                     "it is committed",
-                    () -> nodes.get(nodes.awaitLeader())
-                            .submit(job)
+                    () -> nodes.runningNode(nodes.awaitLeader())
+                            .submitCommand(job)
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS)
                             .equals(new CommandResult.Committed()));
@@ -155,7 +155,7 @@ final class RaftClockIT {
             long written = lastEntry(nodes);
             eventually("entries are written", () -> lastEntry(nodes) > written + 10);
 
-            assertThat(nodes.get(nodes.awaitLeader())
+            assertThat(nodes.runningNode(nodes.awaitLeader())
                             .queryStateMachine(RaftPeerClient.RULES)
                             .get())
                     .contains("job");
@@ -163,7 +163,7 @@ final class RaftClockIT {
     }
 
     private static long lastEntry(RaftNodes nodes) {
-        return nodes.get(0).queryNodeStates().nodes().values().stream()
+        return nodes.runningNode(0).queryNodeStates().nodes().values().stream()
                 .mapToLong(node -> node instanceof RaftPeerState.Member member ? member.applied() : -1)
                 .max()
                 .orElse(-1);
@@ -175,15 +175,16 @@ final class RaftClockIT {
         Expiry soon = Expiry.afterMinutes(now, 1);
         List<CompletableFuture<CommandResult>> all = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_EXEMPTIONS; i++) {
-            all.add(group.submit(new RuleCommand.ExemptApp("job" + i, null, soon, RuleOrigin.ofTime(now)))
+            all.add(group.submitCommand(
+                            new RuleCommand.ExemptApp("job" + i, null, soon, RuleOrigin.ofTimestampOnly(now)))
                     .toCompletableFuture());
-            if (all.size() == RaftFixture.FAST.maxInFlight() / 2) {
+            if (all.size() == SingleNodeRaftFixture.FAST.maxInFlight() / 2) {
                 awaitCommitted(all);
             }
         }
         awaitCommitted(all);
         Expiry later = Expiry.afterMinutes(now, 60);
-        RuleCommand more = new RuleCommand.ExemptApp("more", null, later, RuleOrigin.ofTime(now));
+        RuleCommand more = new RuleCommand.ExemptApp("more", null, later, RuleOrigin.ofTimestampOnly(now));
         assertThat(submit(more)).isInstanceOf(CommandResult.Refused.class);
 
         passedMillis.set(Duration.ofMinutes(2).toMillis());

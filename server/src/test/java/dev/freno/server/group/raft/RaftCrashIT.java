@@ -29,7 +29,7 @@ final class RaftCrashIT {
         long seed = Long.getLong("raft.crash.seed", new Random().nextLong(1_000_000));
         System.out.println("raft.crash.seed=" + seed);
         Random random = new Random(seed);
-        RaftFixture fixture = new RaftFixture(directory.resolve("data"));
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         Rules before = Rules.NONE;
         for (int round = 0; round < ROUNDS; round++) {
             int acknowledged = runAndKill(fixture, round, 1 + random.nextInt(MOST_COMMANDS));
@@ -41,9 +41,9 @@ final class RaftCrashIT {
     }
 
     /** How many commands were acknowledged, all before the last of these among them. */
-    private int runAndKill(RaftFixture fixture, int round, int killAfter) throws Exception {
+    private int runAndKill(SingleNodeRaftFixture fixture, int round, int killAfter) throws Exception {
         Path errors = directory.resolve("errors-" + round);
-        Process writer = CrashingWriter.start(fixture.directory, fixture.bind, round, errors.toFile());
+        Process writer = CrashTestWriterProcess.start(fixture.directory, fixture.bind, round, errors.toFile());
         try (BufferedReader out = writer.inputReader(StandardCharsets.UTF_8)) {
             int acknowledged = 0;
             for (String line; (line = out.readLine()) != null; ) {
@@ -72,10 +72,10 @@ final class RaftCrashIT {
     }
 
     /** What a node finds in the directory, asked of a copy, so that the next round goes on where the kill left off. */
-    private Rules rulesOfCopy(RaftFixture fixture, int round) throws Exception {
+    private Rules rulesOfCopy(SingleNodeRaftFixture fixture, int round) throws Exception {
         Path copy = directory.resolve("copy-" + round);
         copy(fixture.directory, copy);
-        RaftFixture looking = new RaftFixture(copy, fixture.bind);
+        SingleNodeRaftFixture looking = new SingleNodeRaftFixture(copy, fixture.bind);
         try (RaftGroup group = looking.openAndAwaitLeadership()) {
             return group.rules();
         }
@@ -95,7 +95,8 @@ final class RaftCrashIT {
             if (i >= acknowledged && expected.equals(after)) {
                 return after;
             }
-            expected = expected.applyCommand(CrashingWriter.command(round, i)).rules();
+            expected = expected.applyCommand(CrashTestWriterProcess.commandForSequenceNumber(round, i))
+                    .rules();
         }
         throw new AssertionError("round " + round + ": after " + acknowledged
                 + " acknowledged commands the rules are those after no number of commands: " + after);

@@ -34,19 +34,19 @@ final class RaftDiskIT {
     @TempDir
     private Path directory;
 
-    private RaftFixture fixture;
+    private SingleNodeRaftFixture fixture;
 
     @BeforeEach
     void prepare() {
-        fixture = new RaftFixture(directory.resolve("data"));
+        fixture = new SingleNodeRaftFixture(directory.resolve("data"));
     }
 
     private static List<CommandResult> submit(RaftGroup group, String beginning, int from, int to) throws Exception {
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = from; i < to; i++) {
-            ThrottleApp command =
-                    new ThrottleApp(beginning + i, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
-            results.add(group.submit(command).toCompletableFuture());
+            ThrottleApp command = new ThrottleApp(
+                    beginning + i, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
+            results.add(group.submitCommand(command).toCompletableFuture());
         }
         List<CommandResult> outcomes = new ArrayList<>();
         for (CompletableFuture<CommandResult> result : results) {
@@ -78,10 +78,10 @@ final class RaftDiskIT {
             }
             obstruct(obstacles);
             for (int i = 0; fixture.fatalErrors.isEmpty() && i < 10_000; i += BATCH) {
-                List<CommandResult> outcomes = submit(group, RaftFixture.LONG, i, i + BATCH);
+                List<CommandResult> outcomes = submit(group, SingleNodeRaftFixture.LONG_NAME, i, i + BATCH);
                 for (int k = 0; k < BATCH; k++) {
                     if (outcomes.get(k) instanceof CommandResult.Committed) {
-                        acknowledged.add(RaftFixture.LONG + (i + k));
+                        acknowledged.add(SingleNodeRaftFixture.LONG_NAME + (i + k));
                     }
                 }
             }
@@ -125,7 +125,7 @@ final class RaftDiskIT {
                 assertThat(submit(group, "app", i, i + BATCH)).containsOnly(new CommandResult.Committed());
             }
             clear(obstacles);
-            assertThat(RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
+            assertThat(SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
                     .isEmpty();
 
             for (int i = 1_200; i < 2_400; i += BATCH) {
@@ -133,7 +133,7 @@ final class RaftDiskIT {
             }
             eventually(
                     "a snapshot is there",
-                    () -> !RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")
+                    () -> !SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")
                             .isEmpty());
             assertThat(fixture.fatalErrors).isEmpty();
         }

@@ -16,7 +16,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
@@ -47,15 +47,15 @@ final class RaftDurabilityIT {
     @TempDir
     private Path directory;
 
-    private RaftFixture fixture;
+    private SingleNodeRaftFixture fixture;
 
     @BeforeEach
     void prepare() {
-        fixture = new RaftFixture(directory.resolve("data"));
+        fixture = new SingleNodeRaftFixture(directory.resolve("data"));
     }
 
     private static ThrottleApp throttle(String app) {
-        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
     /** Submits no more at a time than a busy machine commits within the time that a command waits. */
@@ -63,7 +63,7 @@ final class RaftDurabilityIT {
         for (int from = 0; from < commands.size(); from += BATCH) {
             List<CompletableFuture<CommandResult>> results = new ArrayList<>();
             for (RuleCommand command : commands.subList(from, Math.min(commands.size(), from + BATCH))) {
-                results.add(group.submit(command).toCompletableFuture());
+                results.add(group.submitCommand(command).toCompletableFuture());
             }
             for (CompletableFuture<CommandResult> result : results) {
                 assertThat(result.get(60, TimeUnit.SECONDS)).isEqualTo(new CommandResult.Committed());
@@ -84,17 +84,17 @@ final class RaftDurabilityIT {
     void reopen_whenManyCommandsArePastASnapshot_hasAllInABoundedDirectoryAndNeverAPart() throws Exception {
         List<RuleCommand> commands = new ArrayList<>(List.of(throttle("early"), throttle("revoked")));
         for (int i = 0; i < 5_000; i++) {
-            commands.add(throttle(RaftFixture.LONG + i % 200));
+            commands.add(throttle(SingleNodeRaftFixture.LONG_NAME + i % 200));
         }
-        commands.add(new UnthrottleApp("revoked", null, RuleOrigin.ofTime(0)));
+        commands.add(new UnthrottleApp("revoked", null, RuleOrigin.ofTimestampOnly(0)));
         Rules before;
-        try (RaftGroup group = fixture.openAndAwaitLeadership(RaftFixture.FREQUENT)) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership(SingleNodeRaftFixture.FREQUENT_SNAPSHOTS)) {
             commitAll(group, commands);
             before = group.rules();
             eventually(Eventually.DEFAULT_TIMEOUT, () -> {
-                assertThat(RaftFixture.listFiles(fixture.logDirectory(), "log_0"))
+                assertThat(SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_0"))
                         .isEmpty();
-                assertThat(RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
+                assertThat(SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot"))
                         .hasSizeLessThanOrEqualTo(5);
                 assertThat(size(fixture.directory)).isLessThan(2_000_000);
             });
@@ -109,7 +109,7 @@ final class RaftDurabilityIT {
         }
 
         // The log no longer begins with the first command, so it must not be all that counts.
-        for (Path file : RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")) {
+        for (Path file : SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")) {
             damage(file);
         }
         assertThatThrownBy(fixture::openAndAwaitLeadership)
@@ -122,18 +122,18 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenNoCommandIsPastTheSnapshot_theListenerHearsItsRules() throws Exception {
         Rules before;
-        try (RaftGroup group = fixture.open(quiet(), new RecordingListener(), new MovableMoments(), false)) {
+        try (RaftGroup group = fixture.open(quiet(), new RecordingGroupListener(), new MovableMoments(), false)) {
             eventually("the node leads", group::isLeader);
-            commitAll(group, List.of(new SkipHost("replica-1", Expiry.NEVER, RuleOrigin.ofTime(0))));
+            commitAll(group, List.of(new SkipHost("replica-1", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))));
             before = group.rules();
             awaitSnapshotOf(before);
         }
-        RecordingListener listener = new RecordingListener();
+        RecordingGroupListener listener = new RecordingGroupListener();
 
         try (RaftGroup group = fixture.open(quiet(), listener, new MovableMoments(), false)) {
             eventually("the node leads", group::isLeader);
 
-            eventually("the listener hears", () -> listener.rules().equals(before));
+            eventually("the listener hears", () -> listener.latestRules().equals(before));
             assertThat(group.rules()).isEqualTo(before);
         }
     }
@@ -142,13 +142,13 @@ final class RaftDurabilityIT {
     private static RaftTuning quiet() {
         return new RaftTuning(
                 Duration.ofMillis(20),
-                RaftFixture.COMMAND_TIMEOUT,
+                SingleNodeRaftFixture.COMMAND_TIMEOUT,
                 1000,
                 Duration.ofSeconds(2),
                 Duration.ofMillis(100),
                 1000,
                 Duration.ofSeconds(20),
-                RaftFixture.FAST.electionTimeout());
+                SingleNodeRaftFixture.FAST.electionTimeout());
     }
 
     /** One without them may come before, for a leader writes notes of its own. */
@@ -160,10 +160,10 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenTheLastWriteWasTorn_hasAllThatWasAcknowledged() throws Exception {
         Rules before = commitSome();
-        Path segment =
-                RaftFixture.listFiles(fixture.logDirectory(), "log_inprogress").getLast();
-        byte[] torn = TestLogSegments.entry(9, 999, RuleCommandCodec.encode(throttle("never-acknowledged")));
-        TestLogSegments.addToTail(segment, Arrays.copyOf(torn, torn.length - 3));
+        Path segment = SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_inprogress")
+                .getLast();
+        byte[] torn = TestLogSegments.encodeEntry(9, 999, RuleCommandCodec.encode(throttle("never-acknowledged")));
+        TestLogSegments.appendAfterLastEntry(segment, Arrays.copyOf(torn, torn.length - 3));
 
         try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             assertThat(group.rules()).isEqualTo(before);
@@ -174,7 +174,8 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenAnAcknowledgedEntryIsDamaged_isRefused() throws Exception {
         commitSome();
-        Path segment = RaftFixture.listFiles(fixture.logDirectory(), "log_").getFirst();
+        Path segment =
+                SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_").getFirst();
         byte[] bytes = Files.readAllBytes(segment);
         bytes[200] ^= 1;
         Files.write(segment, bytes);
@@ -193,7 +194,7 @@ final class RaftDurabilityIT {
             commands.add(throttle("app" + i % 300));
         }
         Rules before;
-        try (RaftGroup group = fixture.openAndAwaitLeadership(RaftFixture.FREQUENT)) {
+        try (RaftGroup group = fixture.openAndAwaitLeadership(SingleNodeRaftFixture.FREQUENT_SNAPSHOTS)) {
             commitAll(group, commands);
             before = group.rules();
         }
@@ -237,13 +238,15 @@ final class RaftDurabilityIT {
     @Test
     void reopen_whenTheLogHasACommandOfANewerVersion_diesAndSaysWhy() throws Exception {
         Rules before = commitSome();
-        Path segment =
-                RaftFixture.listFiles(fixture.logDirectory(), "log_inprogress").getLast();
+        Path segment = SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_inprogress")
+                .getLast();
         long next = RaftDataReader.readLastIndex(fixture.logDirectory().getParent()) + 1;
-        TestLogSegments.addToTail(segment, TestLogSegments.entry(1, next, new byte[] {RuleCommandCodec.VERSION + 1, 77
+        TestLogSegments.appendAfterLastEntry(segment, TestLogSegments.encodeEntry(1, next, new byte[] {
+            RuleCommandCodec.VERSION + 1, 77
         }));
 
-        try (RaftGroup group = fixture.open(RaftFixture.FAST, new RecordingListener(), new MovableMoments(), false)) {
+        try (RaftGroup group =
+                fixture.open(SingleNodeRaftFixture.FAST, new RecordingGroupListener(), new MovableMoments(), false)) {
             eventually("the node dies", () -> !fixture.fatalErrors.isEmpty());
 
             assertThat(fixture.fatalErrors)
@@ -254,7 +257,7 @@ final class RaftDurabilityIT {
             assertThat(group.isLeader()).isFalse();
             assertThat(group.status().healthy()).isFalse();
             assertThat(group.rules()).isEqualTo(before);
-            assertThat(group.submit(throttle("a")).toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(group.submitCommand(throttle("a")).toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.NoLeader());
         }
     }
@@ -271,7 +274,7 @@ final class RaftDurabilityIT {
     }
 
     private Path newestSnapshot() {
-        return RaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot").stream()
+        return SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot").stream()
                 .filter(file -> !file.toString().endsWith(".md5"))
                 .max((one, other) -> Long.compare(index(one), index(other)))
                 .orElseThrow();

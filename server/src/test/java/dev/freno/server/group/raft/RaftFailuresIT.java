@@ -44,13 +44,13 @@ final class RaftFailuresIT {
     private static RaftTuning snapshots(int threshold, Duration every) {
         return new RaftTuning(
                 Duration.ofMillis(20),
-                RaftFixture.COMMAND_TIMEOUT,
+                SingleNodeRaftFixture.COMMAND_TIMEOUT,
                 1000,
                 Duration.ofMillis(50),
                 every,
                 threshold,
                 Duration.ofMinutes(10),
-                RaftFixture.STEADY.electionTimeout());
+                SingleNodeRaftFixture.STEADY.electionTimeout());
     }
 
     /** D16: snapshots of the original were empty, so that a node that was away came back without rules. */
@@ -58,7 +58,7 @@ final class RaftFailuresIT {
     void open_whenAwayPastCompaction_getsASnapshotAndKeepsIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
             nodes.commitThrottles("early", 3);
-            int away = nodes.follower();
+            int away = nodes.findFollower();
             nodes.close(away);
             for (int i = 0; i < BATCHES_PAST_COMPACTION; i++) {
                 nodes.commitThrottles(LONG + i + "-", BATCH);
@@ -66,20 +66,21 @@ final class RaftFailuresIT {
             int leader = nodes.awaitLeader();
             eventually(
                     "a dead member does not keep the log",
-                    () -> RaftFixture.listFiles(nodes.fixtureOf(leader).logDirectory(), "log_0")
+                    () -> SingleNodeRaftFixture.listFiles(
+                                    nodes.fixtureOf(leader).logDirectory(), "log_0")
                             .isEmpty());
 
             nodes.open(away);
             eventually(
                     "it has caught up",
-                    () -> nodes.get(away)
+                    () -> nodes.runningNode(away)
                             .rules()
-                            .equals(nodes.get(nodes.awaitLeader()).rules()));
-            assertThat(RaftFixture.listFiles(nodes.fixtureOf(away).snapshotDirectory(), "snapshot"))
+                            .equals(nodes.runningNode(nodes.awaitLeader()).rules()));
+            assertThat(SingleNodeRaftFixture.listFiles(nodes.fixtureOf(away).snapshotDirectory(), "snapshot"))
                     .isNotEmpty();
             eventually(
                     "what it had before is purged",
-                    () -> RaftFixture.listFiles(nodes.fixtureOf(away).logDirectory(), "log_0")
+                    () -> SingleNodeRaftFixture.listFiles(nodes.fixtureOf(away).logDirectory(), "log_0")
                             .isEmpty());
 
             nodes.close(away);
@@ -87,10 +88,10 @@ final class RaftFailuresIT {
             nodes.open(away);
             eventually(
                     "it has the rest",
-                    () -> nodes.get(away)
+                    () -> nodes.runningNode(away)
                             .rules()
-                            .equals(nodes.get(nodes.awaitLeader()).rules()));
-            assertThat(nodes.get(away).rules().throttles())
+                            .equals(nodes.runningNode(nodes.awaitLeader()).rules()));
+            assertThat(nodes.runningNode(away).rules().throttles())
                     .extracting(Throttle::app)
                     .contains("early0", "late0")
                     .hasSize(3 + BATCHES_PAST_COMPACTION * BATCH + 1);
@@ -103,13 +104,13 @@ final class RaftFailuresIT {
     void submit_whileOneOfThreeIsDeadOrCatchesUp_isCommittedAtTheFirstGo() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
             nodes.commitThrottles("warm", BATCH);
-            int away = nodes.follower();
+            int away = nodes.findFollower();
             nodes.close(away);
             commitOneByOne(nodes, "dead", BATCH);
             nodes.open(away);
             commitOneByOne(nodes, "back", BATCH);
             nodes.awaitEqualRules();
-            assertThat(nodes.get(away).rules().throttles()).hasSize(3 * BATCH);
+            assertThat(nodes.runningNode(away).rules().throttles()).hasSize(3 * BATCH);
         }
     }
 
@@ -117,7 +118,7 @@ final class RaftFailuresIT {
         int moves = 0;
         int committed = 0;
         while (committed < count) {
-            CommandResult result = nodes.throttle(nodes.awaitLeader(), beginning + committed);
+            CommandResult result = nodes.throttleApp(nodes.awaitLeader(), beginning + committed);
             if (result.equals(new CommandResult.Committed())) {
                 committed++;
             } else {
@@ -133,14 +134,18 @@ final class RaftFailuresIT {
     void snapshot_whenTheGroupIsQuiet_isTakenByAllAndInstantsStayAsTheyWere() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(1000, Duration.ofMillis(200)))) {
             int leader = nodes.awaitLeader();
-            SkipHost skip = new SkipHost("replica-1", new Expiry(4_000_000_000_000L), RuleOrigin.ofTime(0));
-            assertThat(nodes.get(leader).submit(skip).toCompletableFuture().get(60, TimeUnit.SECONDS))
+            SkipHost skip = new SkipHost("replica-1", new Expiry(4_000_000_000_000L), RuleOrigin.ofTimestampOnly(0));
+            assertThat(nodes.runningNode(leader)
+                            .submitCommand(skip)
+                            .toCompletableFuture()
+                            .get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());
-            Rules before = nodes.get(leader).rules();
+            Rules before = nodes.runningNode(leader).rules();
             for (int node : nodes.open()) {
                 eventually(
                         "a snapshot is there",
-                        () -> !RaftFixture.listFiles(nodes.fixtureOf(node).snapshotDirectory(), "snapshot")
+                        () -> !SingleNodeRaftFixture.listFiles(
+                                        nodes.fixtureOf(node).snapshotDirectory(), "snapshot")
                                 .isEmpty());
             }
 
@@ -149,7 +154,7 @@ final class RaftFailuresIT {
 
             nodes.awaitLeader();
             nodes.awaitEqualRules();
-            assertThat(nodes.get(0).rules()).isEqualTo(before);
+            assertThat(nodes.runningNode(0).rules()).isEqualTo(before);
         }
     }
 
@@ -158,7 +163,7 @@ final class RaftFailuresIT {
         for (boolean ofTheLeader : new boolean[] {false, true}) {
             Path place = Files.createDirectory(directory.resolve("of-the-leader-" + ofTheLeader));
             try (RaftNodes nodes = RaftNodes.openThreeNodes(place)) {
-                int victim = ofTheLeader ? nodes.awaitLeader() : nodes.follower();
+                int victim = ofTheLeader ? nodes.awaitLeader() : nodes.findFollower();
                 Path log = nodes.fixtureOf(victim).logDirectory();
                 obstruct(log);
                 Set<String> acknowledged = new HashSet<>();
@@ -169,11 +174,11 @@ final class RaftFailuresIT {
                 eventually("it dies", () -> !nodes.fatalErrors.isEmpty());
                 assertThat(nodes.fatalErrors).hasSize(1);
                 assertThat(nodes.fatalErrors.getFirst()).startsWith(victim + ": ");
-                assertThat(nodes.get(victim).isLeader()).isFalse();
+                assertThat(nodes.runningNode(victim).isLeader()).isFalse();
                 nodes.awaitLeaderOtherThan(victim);
                 nodes.commitThrottles("after", 1);
                 assertThat(acknowledged).hasSizeGreaterThan(BATCH);
-                assertThat(nodes.get(nodes.awaitLeader()).rules().throttles())
+                assertThat(nodes.runningNode(nodes.awaitLeader()).rules().throttles())
                         .extracting(Throttle::app)
                         .containsAll(acknowledged);
                 removeObstacles(log);
@@ -182,10 +187,11 @@ final class RaftFailuresIT {
     }
 
     private static Set<String> submitAll(RaftNodes nodes, int from) throws Exception {
-        RaftGroup leader = nodes.get(nodes.awaitLeader());
+        RaftGroup leader = nodes.runningNode(nodes.awaitLeader());
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = from; i < from + BATCH; i++) {
-            results.add(leader.submit(RaftNodes.throttleCommand(LONG + i)).toCompletableFuture());
+            results.add(
+                    leader.submitCommand(RaftNodes.throttleCommand(LONG + i)).toCompletableFuture());
         }
         Set<String> acknowledged = new HashSet<>();
         for (int i = 0; i < BATCH; i++) {
@@ -207,7 +213,7 @@ final class RaftFailuresIT {
     }
 
     private static void removeObstacles(Path log) throws IOException {
-        for (Path path : RaftFixture.listFiles(log, "log_inprogress")) {
+        for (Path path : SingleNodeRaftFixture.listFiles(log, "log_inprogress")) {
             if (Files.isDirectory(path)) {
                 Files.deleteIfExists(path.resolve("obstacle"));
                 Files.deleteIfExists(path);
@@ -221,7 +227,7 @@ final class RaftFailuresIT {
             int first = nodes.awaitLeader();
             Set<String> acknowledged = ConcurrentHashMap.newKeySet();
             Set<String> refused = ConcurrentHashMap.newKeySet();
-            RaftGroup group = nodes.get(first);
+            RaftGroup group = nodes.runningNode(first);
             Thread stream = Thread.ofPlatform().start(() -> send(group, acknowledged, refused));
             eventually("commands flow", () -> acknowledged.size() > 50);
 
@@ -230,7 +236,7 @@ final class RaftFailuresIT {
             assertThat(stream.join(Duration.ofMinutes(1))).isTrue();
             int second = nodes.awaitLeaderOtherThan(first);
             Set<String> there = new HashSet<>();
-            nodes.get(second).rules().throttles().forEach(rule -> there.add(rule.app()));
+            nodes.runningNode(second).rules().throttles().forEach(rule -> there.add(rule.app()));
             assertThat(there).containsAll(acknowledged);
             assertThat(refused).isNotEmpty().doesNotContainAnyElementsOf(there);
         }
@@ -240,7 +246,7 @@ final class RaftFailuresIT {
     private static void send(RaftGroup group, Set<String> acknowledged, Set<String> refused) {
         for (int i = 0; refused.isEmpty(); i++) {
             String app = "app" + i;
-            CommandResult result = group.submit(RaftNodes.throttleCommand(app))
+            CommandResult result = group.submitCommand(RaftNodes.throttleCommand(app))
                     .toCompletableFuture()
                     .join();
             switch (result) {

@@ -4,7 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.rules.Throttle;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,39 +37,42 @@ final class RaftForcedIT {
 
     @Test
     void forced_whileTheOthersLive_takesPartInTheGroup() throws Exception {
-        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
-            int forced = nodes.follower();
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            int forced = nodes.findFollower();
             nodes.close(forced);
             nodes.awaitLeader();
 
-            RecordingListener listener = new RecordingListener();
+            RecordingGroupListener listener = new RecordingGroupListener();
             nodes.open(forced, listener, true);
 
-            assertThat(nodes.get(forced).isLeader()).isFalse();
-            assertThat(nodes.get(forced).status().forced()).isFalse();
-            assertThat(listener.leaderships()).isEmpty();
+            assertThat(nodes.runningNode(forced).isLeader()).isFalse();
+            assertThat(nodes.runningNode(forced).status().forced()).isFalse();
+            assertThat(listener.leadershipChanges()).isEmpty();
             nodes.awaitLeader();
         }
     }
 
     @Test
     void forced_untilAMajorityIsBack_isTheOnlyLeader() throws Exception {
-        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
-            nodes.throttle(nodes.awaitLeader(), "job");
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            nodes.throttleApp(nodes.awaitLeader(), "job");
             nodes.awaitEqualRules();
             nodes.closeAll();
 
-            nodes.open(0, new RecordingListener(), true);
-            assertThat(nodes.get(0).isLeader()).isTrue();
-            assertThat(nodes.get(0).status().forced()).isTrue();
-            assertThat(nodes.get(0).warnings()).singleElement().asString().contains("forced");
+            nodes.open(0, new RecordingGroupListener(), true);
+            assertThat(nodes.runningNode(0).isLeader()).isTrue();
+            assertThat(nodes.runningNode(0).status().forced()).isTrue();
+            assertThat(nodes.runningNode(0).warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("forced");
 
             AtomicBoolean isDone = new AtomicBoolean();
             CompletableFuture<List<Integer>> two = watch(nodes, isDone);
             nodes.open(1);
             nodes.open(2);
-            eventually("it is not forced", () -> !nodes.get(0).status().forced());
-            nodes.throttle(nodes.awaitLeader(), "more");
+            eventually("it is not forced", () -> !nodes.runningNode(0).status().forced());
+            nodes.throttleApp(nodes.awaitLeader(), "more");
             nodes.awaitEqualRules();
             isDone.set(true);
             assertThat(two.get()).as("both led").isEmpty();
@@ -79,27 +82,29 @@ final class RaftForcedIT {
     /** After a power cut, a forced node let an app write that had been throttled in the last minute. */
     @Test
     void forced_afterACrash_hasTheRulesSinceTheLastSnapshot() throws Exception {
-        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, RaftFixture.STEADY)) {
-            nodes.throttle(nodes.awaitLeader(), "job");
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            nodes.throttleApp(nodes.awaitLeader(), "job");
             nodes.awaitEqualRules();
             nodes.closeAll();
             // Only a node that is stopped cleanly writes one at its end.
-            for (Path snapshot : RaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot.")) {
+            for (Path snapshot :
+                    SingleNodeRaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot.")) {
                 Files.delete(snapshot);
             }
 
-            nodes.open(0, new RecordingListener(), true);
-            assertThat(nodes.get(0).isLeader()).isTrue();
-            assertThat(nodes.get(0).rules().throttles())
+            nodes.open(0, new RecordingGroupListener(), true);
+            assertThat(nodes.runningNode(0).isLeader()).isTrue();
+            assertThat(nodes.runningNode(0).rules().throttles())
                     .extracting(Throttle::app)
                     .containsExactly("job");
 
             nodes.open(1);
             nodes.open(2);
-            eventually("it is not forced", () -> !nodes.get(0).status().forced());
-            nodes.throttle(nodes.awaitLeader(), "more");
+            eventually("it is not forced", () -> !nodes.runningNode(0).status().forced());
+            nodes.throttleApp(nodes.awaitLeader(), "more");
             eventually(
-                    "it has both rules", () -> nodes.get(0).rules().throttles().size() == 2);
+                    "it has both rules",
+                    () -> nodes.runningNode(0).rules().throttles().size() == 2);
         }
     }
 }

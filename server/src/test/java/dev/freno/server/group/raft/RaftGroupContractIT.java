@@ -18,31 +18,31 @@ final class RaftGroupContractIT extends GroupContract {
     @TempDir
     private Path directory;
 
-    private RaftFixture fixture;
+    private SingleNodeRaftFixture fixture;
 
     @BeforeEach
     void prepare() {
-        fixture = new RaftFixture(directory.resolve("data"));
+        fixture = new SingleNodeRaftFixture(directory.resolve("data"));
     }
 
     @Override
     protected Group open(GroupListener groupListener) throws GroupStartException {
-        return fixture.open(RaftFixture.FAST, groupListener, moments, false);
+        return fixture.open(SingleNodeRaftFixture.FAST, groupListener, moments, false);
     }
 
     @Test
     void isLeading_whenForced_isSoFromTheStartAndSaysWhy() throws Exception {
-        try (Group group = fixture.open(RaftFixture.FAST, listener, moments, true)) {
+        try (Group group = fixture.open(SingleNodeRaftFixture.FAST, listener, moments, true)) {
             assertThat(group.isLeader()).isTrue();
             assertThat(group.status().leading()).isTrue();
             assertThat(group.status().forced()).isTrue();
             assertThat(group.status().leader()).isEqualTo(group.status().serviceId());
-            eventually("the listener hears", () -> listener.leaderships().equals(List.of(true)));
+            eventually("the listener hears", () -> listener.leadershipChanges().equals(List.of(true)));
         }
     }
 
     @Override
-    protected String leaderState() {
+    protected String leaderStateName() {
         return "Leader";
     }
 }

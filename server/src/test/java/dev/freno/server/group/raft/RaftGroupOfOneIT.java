@@ -26,15 +26,15 @@ final class RaftGroupOfOneIT {
     @TempDir
     private Path directory;
 
-    private final List<String> three = NodesFixture.addresses(3);
+    private final List<String> three = RaftMembershipFixture.allocateAddresses(3);
     private final String first = three.get(0);
     private final String second = three.get(1);
     private final String third = three.get(2);
-    private NodesFixture nodes;
+    private RaftMembershipFixture nodes;
 
     @BeforeEach
     void make() {
-        nodes = new NodesFixture(directory, RaftFixture.FAST);
+        nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.FAST);
     }
 
     @AfterEach
@@ -60,7 +60,7 @@ final class RaftGroupOfOneIT {
 
         nodes.startAll(three);
 
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         awaitOneGroup();
     }
 
@@ -69,9 +69,9 @@ final class RaftGroupOfOneIT {
     void start_whenTheOneWithRulesHasAnExemption_leavesThatBehind() throws Exception {
         nodes.runAsSingleNode(first, "a", "c");
         nodes.runAsSingleNode(second);
-        try (RaftGroup alone = new RaftFixture(nodes.dataDirectory(first)).openAndAwaitLeadership()) {
+        try (RaftGroup alone = new SingleNodeRaftFixture(nodes.dataDirectory(first)).openAndAwaitLeadership()) {
             Expiry later = new Expiry(Long.MAX_VALUE / 2);
-            assertThat(alone.submit(new RuleCommand.ExemptApp("b", null, later, RuleOrigin.ofTime(0)))
+            assertThat(alone.submitCommand(new RuleCommand.ExemptApp("b", null, later, RuleOrigin.ofTimestampOnly(0)))
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());
@@ -113,7 +113,7 @@ final class RaftGroupOfOneIT {
         Path copy = directory.resolve("copy");
         StoredDataIT.copy(group(first), copy);
         startOthers();
-        nodes.throttle("b", 0.5);
+        nodes.throttleApp("b", 0.5);
 
         var _ = nodes.start(first, three);
 
@@ -141,7 +141,7 @@ final class RaftGroupOfOneIT {
 
         var _ = nodes.start(first, List.of(first));
 
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         nodes.awaitEqualRules();
         assertThat(nodes.node(first).members()).extracting(MemberStatus::name).containsExactly(first);
         nodes.stop(first);
@@ -161,7 +161,7 @@ final class RaftGroupOfOneIT {
         var _ = nodes.start(second, List.of(first, second));
         RaftAdmin.of(nodes.settings(first, List.of(first))).addMember(second, System.out::println);
 
-        nodes.throttle("c");
+        nodes.throttleApp("c");
         nodes.awaitEqualRules();
     }
 
@@ -203,7 +203,7 @@ final class RaftGroupOfOneIT {
     @Test
     void start_whenItHadItsNameBeforeAndTheOthersAreElecting_joinsThem() throws Exception {
         var _ = nodes.start(first, List.of(first));
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.stop(first);
         startOthers();
         String leader = nodes.awaitLeader();
@@ -230,7 +230,7 @@ final class RaftGroupOfOneIT {
         nodes.stop(second);
         var _ = nodes.start(second, three);
 
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         awaitOneGroup();
     }
 
@@ -265,11 +265,11 @@ final class RaftGroupOfOneIT {
     @Test
     void start_whenItHadItsNameBeforeAndNobodyElseIsThere_leadsOn() throws Exception {
         var _ = nodes.start(first, List.of(first));
-        nodes.throttle("a");
+        nodes.throttleApp("a");
         nodes.stop(first);
 
         var _ = nodes.start(first, three);
 
-        nodes.throttle("b");
+        nodes.throttleApp("b");
     }
 }

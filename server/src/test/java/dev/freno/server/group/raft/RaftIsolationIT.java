@@ -67,18 +67,18 @@ final class RaftIsolationIT {
     void isLeading_whenTheLeaderIsCutOffAgainAndAgain_isNeverTrueOnTwo() throws Exception {
         List<Long> millis = new ArrayList<>();
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
-                RaftIsolation isolation = new RaftIsolation();
-                Watch watch = new Watch(List.of(nodes.get(0), nodes.get(1), nodes.get(2)))) {
+                RaftNetworkPartition isolation = new RaftNetworkPartition();
+                Watch watch = new Watch(List.of(nodes.runningNode(0), nodes.runningNode(1), nodes.runningNode(2)))) {
             for (int round = 0; round < ROUNDS; round++) {
                 int first = nodes.awaitLeader();
                 nodes.commitThrottles("before" + round, 1);
                 long start = System.nanoTime();
-                isolation.isolate(nodes.name(first));
+                isolation.isolate(nodes.raftAddressOf(first));
                 nodes.awaitLeaderOtherThan(first);
                 millis.add((System.nanoTime() - start) / 1_000_000);
 
-                assertThat(nodes.get(first).isLeader()).isFalse();
-                assertThat(nodes.get(first).status().leader()).isNotEqualTo(nodes.name(first));
+                assertThat(nodes.runningNode(first).isLeader()).isFalse();
+                assertThat(nodes.runningNode(first).status().leader()).isNotEqualTo(nodes.raftAddressOf(first));
                 nodes.commitThrottles("after" + round, 1);
 
                 isolation.heal();
@@ -86,7 +86,8 @@ final class RaftIsolationIT {
             }
             assertThat(watch.violations).isEmpty();
             assertThat(watch.looks.get()).isGreaterThan(ROUNDS * 100);
-            assertThat(nodes.get(nodes.awaitLeader()).rules().throttles()).hasSize(2 * ROUNDS);
+            assertThat(nodes.runningNode(nodes.awaitLeader()).rules().throttles())
+                    .hasSize(2 * ROUNDS);
             assertThat(nodes.fatalErrors).isEmpty();
         }
         Collections.sort(millis);
@@ -97,8 +98,8 @@ final class RaftIsolationIT {
     @Test
     void isLeading_whenAQuietLeaderIsCutOff_endsBeforeAnotherLeads() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
-                RaftIsolation isolation = new RaftIsolation();
-                Watch watch = new Watch(List.of(nodes.get(0), nodes.get(1), nodes.get(2)))) {
+                RaftNetworkPartition isolation = new RaftNetworkPartition();
+                Watch watch = new Watch(List.of(nodes.runningNode(0), nodes.runningNode(1), nodes.runningNode(2)))) {
             nodes.commitThrottles("only", 1);
             nodes.awaitEqualRules();
             int leader = eventually(
@@ -106,13 +107,13 @@ final class RaftIsolationIT {
                     Eventually.DEFAULT_TIMEOUT,
                     nodes::awaitLeader,
                     first -> nodes.open().stream()
-                            .allMatch(node -> RaftNodes.http(first)
-                                    .equals(nodes.get(node).status().leaderHttp())));
+                            .allMatch(node -> RaftNodes.httpAddressOf(first)
+                                    .equals(nodes.runningNode(node).status().leaderHttp())));
 
-            isolation.isolate(nodes.name(leader));
+            isolation.isolate(nodes.raftAddressOf(leader));
             nodes.awaitLeaderOtherThan(leader);
 
-            assertThat(nodes.get(leader).isLeader()).isFalse();
+            assertThat(nodes.runningNode(leader).isLeader()).isFalse();
             assertThat(watch.violations).isEmpty();
         }
     }

@@ -8,7 +8,7 @@ import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,27 +27,27 @@ final class RaftLoadIT {
     private Path directory;
 
     private static ThrottleApp throttle(int number) {
-        return new ThrottleApp("app" + number, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new ThrottleApp("app" + number, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
     @Test
     void submit_whenTooManyAreUnderWay_refusesAndRecovers() throws Exception {
         RaftTuning tuning = new RaftTuning(
                 Duration.ofMillis(20),
-                RaftFixture.COMMAND_TIMEOUT,
+                SingleNodeRaftFixture.COMMAND_TIMEOUT,
                 5,
                 Duration.ofSeconds(2),
                 Duration.ofMinutes(1),
                 1000,
                 Duration.ofSeconds(20),
-                RaftFixture.FAST.electionTimeout());
-        RaftFixture fixture = new RaftFixture(directory);
-        try (RaftGroup group = fixture.open(tuning, new RecordingListener(), new MovableMoments(), false)) {
+                SingleNodeRaftFixture.FAST.electionTimeout());
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory);
+        try (RaftGroup group = fixture.open(tuning, new RecordingGroupListener(), new MovableMoments(), false)) {
             eventually("the node leads", group::isLeader);
             List<CommandResult> refused = new ArrayList<>();
             List<CompletableFuture<CommandResult>> results = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
-                results.add(group.submit(throttle(i)).toCompletableFuture());
+                results.add(group.submitCommand(throttle(i)).toCompletableFuture());
             }
             for (CompletableFuture<CommandResult> result : results) {
                 CommandResult outcome = result.get(60, TimeUnit.SECONDS);
@@ -61,7 +61,7 @@ final class RaftLoadIT {
                     .allMatch(outcome ->
                             outcome instanceof CommandResult.Busy(String reason) && reason.startsWith("5 commands"));
             assertThat(group.rules().throttles()).hasSize(2_000 - refused.size());
-            assertThat(group.submit(throttle(0)).toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(group.submitCommand(throttle(0)).toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .isEqualTo(new CommandResult.Committed());
         }
     }
@@ -70,11 +70,12 @@ final class RaftLoadIT {
     @Test
     void submit_whenTheListenerIsStuck_isInForceAllTheSame() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
-        StuckListener stuck = new StuckListener(release);
-        RaftFixture fixture = new RaftFixture(directory);
-        try (RaftGroup group = fixture.open(RaftFixture.FAST, stuck, new MovableMoments(), false)) {
+        BlockingGroupListener stuck = new BlockingGroupListener(release);
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory);
+        try (RaftGroup group = fixture.open(SingleNodeRaftFixture.FAST, stuck, new MovableMoments(), false)) {
             eventually("the node leads", group::isLeader);
-            CompletableFuture<CommandResult> result = group.submit(throttle(1)).toCompletableFuture();
+            CompletableFuture<CommandResult> result =
+                    group.submitCommand(throttle(1)).toCompletableFuture();
 
             eventually("the rule is in force", () -> group.rules().throttles().size() == 1);
             assertThat(result).isNotDone();

@@ -8,7 +8,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -28,7 +28,7 @@ final class RaftMembersIT {
 
     @BeforeEach
     void prepare() {
-        nodes = new RaftNodes(3, directory, RaftFixture.STEADY);
+        nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.STEADY);
     }
 
     @AfterEach
@@ -37,8 +37,8 @@ final class RaftMembersIT {
     }
 
     private MemberStatus member(int asked, int told) {
-        return nodes.get(asked).members().stream()
-                .filter(member -> member.name().equals(nodes.name(told)))
+        return nodes.runningNode(asked).members().stream()
+                .filter(member -> member.name().equals(nodes.raftAddressOf(told)))
                 .findFirst()
                 .orElseThrow();
     }
@@ -48,13 +48,13 @@ final class RaftMembersIT {
     void members_onAllNodes_haveTheHttpOfEach(boolean secret) throws Exception {
         if (secret) {
             for (int node = 0; node < 3; node++) {
-                nodes.protect(node, new GroupSecret(new byte[GroupSecret.LENGTH]));
+                nodes.configureSecurity(node, new GroupSecret(new byte[GroupSecret.LENGTH]));
             }
         }
         nodes.openAll();
         for (int asked : nodes.open()) {
             for (int told : nodes.open()) {
-                MemberStatus known = awaitHttp(asked, told, RaftNodes.http(told));
+                MemberStatus known = awaitHttp(asked, told, RaftNodes.httpAddressOf(told));
                 assertThat(known.self()).isEqualTo(asked == told);
                 eventually("who leads, and who answers", () -> {
                     int leader = nodes.awaitLeader();
@@ -79,7 +79,7 @@ final class RaftMembersIT {
     void members_whileOneIsDown_sayHowFarItIsBehindAndSinceWhenItIsSilent() throws Exception {
         nodes.openAll();
         int leader = nodes.awaitLeader();
-        int down = nodes.follower();
+        int down = nodes.findFollower();
         nodes.commitThrottles("before", 1);
         eventually(
                 "it has all", () -> Long.valueOf(0).equals(member(leader, down).entriesBehind()));
@@ -94,14 +94,14 @@ final class RaftMembersIT {
                 member -> Boolean.FALSE.equals(member.reachable()));
         assertThat(silent.entriesBehind()).isGreaterThanOrEqualTo(5);
         assertThat(silent.sinceLastResponse()).isGreaterThan(QuorumTracker.UNREACHABLE_AFTER);
-        assertThat(silent.http()).isEqualTo(RaftNodes.http(down));
+        assertThat(silent.http()).isEqualTo(RaftNodes.httpAddressOf(down));
 
         InstanceKey moved = new InstanceKey("moved.example", 80);
         try (RaftGroup back = RaftGroup.open(
                 nodes.settings(down, false),
                 moved,
-                RaftFixture.STEADY,
-                new RecordingListener(),
+                SingleNodeRaftFixture.STEADY,
+                new RecordingGroupListener(),
                 new MovableMoments(),
                 why -> {})) {
             MemberStatus follower = eventually(

@@ -9,12 +9,12 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class RaftNodes implements AutoCloseable {
     private final Path directory;
     private final RaftTuning tuning;
     private final List<String> addresses;
-    private final GroupSettings.@Nullable RaftTls[] tls;
+    private final NodeGroupSettings.@Nullable RaftTls[] tls;
     private final List<List<GroupSecret>> secrets;
     private final @Nullable RaftGroup[] groups;
     final List<String> fatalErrors = new CopyOnWriteArrayList<>();
@@ -64,14 +64,14 @@ final class RaftNodes implements AutoCloseable {
         this.directory = directory;
         this.tuning = tuning;
         this.addresses = addresses;
-        this.tls = new GroupSettings.RaftTls[count];
+        this.tls = new NodeGroupSettings.RaftTls[count];
         this.secrets = new ArrayList<>(Collections.nCopies(count, List.of()));
         this.groups = new RaftGroup[count];
     }
 
     /** Creates and starts a raft group of three nodes. */
     static RaftNodes openThreeNodes(Path directory) throws GroupStartException {
-        return openThreeNodes(directory, RaftFixture.FAST);
+        return openThreeNodes(directory, SingleNodeRaftFixture.FAST);
     }
 
     static RaftNodes openThreeNodes(Path directory, RaftTuning tuning) throws GroupStartException {
@@ -80,12 +80,12 @@ final class RaftNodes implements AutoCloseable {
         return nodes;
     }
 
-    void protect(int node, GroupSettings.RaftTls files) {
+    void configureSecurity(int node, NodeGroupSettings.RaftTls files) {
         tls[node] = files;
     }
 
     /** Sets the group secrets that a node uses from its next start on. Pass none for a node without secrets. */
-    void protect(int node, GroupSecret... groupSecrets) {
+    void configureSecurity(int node, GroupSecret... groupSecrets) {
         secrets.set(node, List.of(groupSecrets));
     }
 
@@ -96,13 +96,13 @@ final class RaftNodes implements AutoCloseable {
     }
 
     RaftGroup open(int node) throws GroupStartException {
-        return open(node, new RecordingListener(), false);
+        return open(node, new RecordingGroupListener(), false);
     }
 
     RaftGroup open(int node, GroupListener listener, boolean forced) throws GroupStartException {
         RaftGroup group = RaftGroup.open(
                 settings(node, forced),
-                http(node),
+                httpAddressOf(node),
                 tuning,
                 listener,
                 moments,
@@ -111,8 +111,8 @@ final class RaftNodes implements AutoCloseable {
         return group;
     }
 
-    GroupSettings.Raft settings(int node, boolean forced) {
-        return new GroupSettings.Raft(
+    NodeGroupSettings.Raft settings(int node, boolean forced) {
+        return new NodeGroupSettings.Raft(
                 addresses.get(node), addresses, dataDirectory(node), forced, tls[node], secrets.get(node), false);
     }
 
@@ -121,15 +121,15 @@ final class RaftNodes implements AutoCloseable {
     }
 
     /** Returns a fixture that locates the raft log and snapshot files of a node. */
-    RaftFixture fixtureOf(int node) {
-        return new RaftFixture(dataDirectory(node), addresses.get(node));
+    SingleNodeRaftFixture fixtureOf(int node) {
+        return new SingleNodeRaftFixture(dataDirectory(node), addresses.get(node));
     }
 
-    static InstanceKey http(int node) {
+    static InstanceKey httpAddressOf(int node) {
         return new InstanceKey("http-of-" + node + ".example", 9000 + node);
     }
 
-    String name(int node) {
+    String raftAddressOf(int node) {
         return addresses.get(node);
     }
 
@@ -141,7 +141,7 @@ final class RaftNodes implements AutoCloseable {
         }
     }
 
-    RaftGroup get(int node) {
+    RaftGroup runningNode(int node) {
         RaftGroup group = groups[node];
         return Objects.requireNonNull(group, "node " + node + " is closed");
     }
@@ -154,7 +154,7 @@ final class RaftNodes implements AutoCloseable {
     }
 
     List<Integer> currentLeaders() {
-        return open().stream().filter(node -> get(node).isLeader()).toList();
+        return open().stream().filter(node -> runningNode(node).isLeader()).toList();
     }
 
     /** Waits until exactly one node is the leader, and returns its index. */
@@ -174,17 +174,20 @@ final class RaftNodes implements AutoCloseable {
     }
 
     /** Waits for a leader, and returns the index of a running node that is not the leader. */
-    int follower() {
+    int findFollower() {
         int leader = awaitLeader();
         return open().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
     static ThrottleApp throttleCommand(String app) {
-        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTime(0));
+        return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
-    CommandResult throttle(int node, String app) throws Exception {
-        return get(node).submit(throttleCommand(app)).toCompletableFuture().get(60, TimeUnit.SECONDS);
+    CommandResult throttleApp(int node, String app) throws Exception {
+        return runningNode(node)
+                .submitCommand(throttleCommand(app))
+                .toCompletableFuture()
+                .get(60, TimeUnit.SECONDS);
     }
 
     /**
@@ -206,14 +209,15 @@ final class RaftNodes implements AutoCloseable {
     private Set<String> tryCommitThrottles(int leader, Set<String> apps) throws Exception {
         Map<String, CompletableFuture<CommandResult>> results = new LinkedHashMap<>();
         for (String app : apps) {
-            results.put(app, get(leader).submit(throttleCommand(app)).toCompletableFuture());
+            results.put(
+                    app, runningNode(leader).submitCommand(throttleCommand(app)).toCompletableFuture());
         }
         Set<String> committed = new HashSet<>();
         for (Map.Entry<String, CompletableFuture<CommandResult>> result : results.entrySet()) {
             switch (result.getValue().get(60, TimeUnit.SECONDS)) {
                 case CommandResult.Committed _ -> committed.add(result.getKey());
                 case CommandResult.OutcomeUnknown unknown ->
-                    System.out.println(result.getKey() + " at " + name(leader) + " is sent again: " + unknown);
+                    System.out.println(result.getKey() + " at " + raftAddressOf(leader) + " is sent again: " + unknown);
                 default -> {}
             }
         }
@@ -224,7 +228,11 @@ final class RaftNodes implements AutoCloseable {
     void awaitEqualRules() {
         eventually("all have equal rules", () -> {
             List<Integer> open = open();
-            return open.stream().map(node -> get(node).rules()).distinct().count() == 1;
+            return open.stream()
+                            .map(node -> runningNode(node).rules())
+                            .distinct()
+                            .count()
+                    == 1;
         });
     }
 

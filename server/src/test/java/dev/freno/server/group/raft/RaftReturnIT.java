@@ -56,9 +56,9 @@ final class RaftReturnIT {
     @Test
     void open_whenTheLeaderHasADeadConnectionToTheNode_itFollows() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
-            int away = nodes.follower();
+            int away = nodes.findFollower();
             nodes.close(away);
-            try (Silence silence = new Silence(nodes.name(away))) {
+            try (Silence silence = new Silence(nodes.raftAddressOf(away))) {
                 eventually("the leader has connected", () -> !silence.connections.isEmpty());
                 silence.leave();
                 nodes.commitThrottles("meanwhile", 1);
@@ -67,7 +67,7 @@ final class RaftReturnIT {
 
                 eventually(
                         "it has the newest rule",
-                        () -> !nodes.get(away).rules().throttles().isEmpty());
+                        () -> !nodes.runningNode(away).rules().throttles().isEmpty());
             }
         }
     }

@@ -34,7 +34,7 @@ final class RaftSecretIT {
 
     @BeforeEach
     void prepare() {
-        nodes = new RaftNodes(3, directory, RaftFixture.FAST);
+        nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ final class RaftSecretIT {
 
     private void protectAll(GroupSecret... secrets) {
         for (int node = 0; node < 3; node++) {
-            nodes.protect(node, secrets);
+            nodes.configureSecurity(node, secrets);
         }
     }
 
@@ -57,23 +57,25 @@ final class RaftSecretIT {
         nodes.commitThrottles("before", 1);
 
         for (GroupSecret[] known : new GroupSecret[][] {{}, {OTHER}}) {
-            nodes.protect(2, known);
+            nodes.configureSecurity(2, known);
             nodes.open(2);
             nodes.commitThrottles("with-" + known.length, 2);
 
-            assertThat(nodes.get(2).rules().throttles()).isEmpty();
-            assertThat(nodes.get(2).isLeader()).isFalse();
+            assertThat(nodes.runningNode(2).rules().throttles()).isEmpty();
+            assertThat(nodes.runningNode(2).isLeader()).isFalse();
             RaftAdmin stranger = RaftAdmin.of(nodes.settings(2, false));
             assertThat(stranger.status().members()).isEmpty();
             eventually("it says why", () -> stranger.status().toString().contains("GroupSecret"));
-            assertThatThrownBy(() -> stranger.removeMember(nodes.name(0), progress -> {}))
+            assertThatThrownBy(() -> stranger.removeMember(nodes.raftAddressOf(0), progress -> {}))
                     .isInstanceOf(GroupChangeException.class);
             nodes.close(2);
         }
 
-        nodes.protect(2, OURS);
+        nodes.configureSecurity(2, OURS);
         nodes.open(2);
-        eventually("it has caught up", () -> nodes.get(2).rules().throttles().size() == 5);
+        eventually(
+                "it has caught up",
+                () -> nodes.runningNode(2).rules().throttles().size() == 5);
         nodes.commitThrottles("after", 1);
     }
 
@@ -86,7 +88,7 @@ final class RaftSecretIT {
         restartEachWith(OTHER, OURS);
         restartEachWith(OTHER);
 
-        nodes.protect(0, OURS);
+        nodes.configureSecurity(0, OURS);
         assertThat(RaftAdmin.of(nodes.settings(0, false)).status().members()).isEmpty();
     }
 
@@ -101,7 +103,7 @@ final class RaftSecretIT {
     private void restartEachWith(GroupSecret... secrets) throws Exception {
         for (int node = 0; node < 3; node++) {
             nodes.close(node);
-            nodes.protect(node, secrets);
+            nodes.configureSecurity(node, secrets);
             nodes.open(node);
             nodes.commitThrottles("with-" + secrets.length + "-" + node, 1);
         }
@@ -113,7 +115,7 @@ final class RaftSecretIT {
     void ask_whenTheConnectionIsLedToAnotherMember_isRefused() throws Exception {
         protectAll(OURS);
         nodes.openAll();
-        InstanceKey real = InstanceKey.parse(nodes.name(0), 1);
+        InstanceKey real = InstanceKey.parse(nodes.raftAddressOf(0), 1);
         InstanceKey dialled = InstanceKey.parse("127.0.0.1:" + FreePorts.allocate(), 1);
         RaftPeerClient client = RaftPeerClient.withLongTimeout(
                 ConfiguredMembers.of(nodes.settings(1, false)), RatisSettings.tlsParameters(nodes.settings(1, false)));

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.FreePorts;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import java.io.BufferedReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,12 +40,12 @@ final class RaftStartIT {
     /** The original hung before it listened, without a word. */
     @Test
     void open_whenAnotherProcessHoldsTheDirectory_isRefusedAtOnce() throws Exception {
-        RaftFixture fixture = new RaftFixture(directory.resolve("data"));
-        Process other = CrashingWriter.start(
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
+        Process other = CrashTestWriterProcess.start(
                 fixture.directory, fixture.bind, 0, directory.resolve("errors").toFile());
         try (BufferedReader out = other.inputReader(StandardCharsets.UTF_8)) {
             assertThat(out.readLine()).isEqualTo("LEADING");
-            RaftFixture second = new RaftFixture(fixture.directory);
+            SingleNodeRaftFixture second = new SingleNodeRaftFixture(fixture.directory);
 
             assertThatThrownBy(second::openAndAwaitLeadership)
                     .isInstanceOf(GroupStartException.class)
@@ -59,7 +59,7 @@ final class RaftStartIT {
 
     @Test
     void open_whenTheAddressIsTaken_isRefusedAndNothingIsLeftOpen() throws Exception {
-        RaftFixture fixture = new RaftFixture(directory.resolve("data"));
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         int port = Integer.parseInt(fixture.bind.substring(fixture.bind.indexOf(':') + 1));
         try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(fixture::openAndAwaitLeadership)
@@ -71,7 +71,7 @@ final class RaftStartIT {
 
     @Test
     void open_whenTheStoredGroupLeavesThisNodeOut_isRefused() throws Exception {
-        RaftFixture before = new RaftFixture(directory.resolve("data"));
+        SingleNodeRaftFixture before = new SingleNodeRaftFixture(directory.resolve("data"));
         before.openAndAwaitLeadership().close();
         String other = "127.0.0.1:" + FreePorts.allocate();
 
@@ -85,12 +85,12 @@ final class RaftStartIT {
     }
 
     /** With the data of another node of its group. */
-    private static void openAs(String name, RaftFixture other) throws GroupStartException {
+    private static void openAs(String name, SingleNodeRaftFixture other) throws GroupStartException {
         RaftGroup.open(
-                        new GroupSettings.Raft(name, List.of(name, other.bind), other.directory, false),
+                        new NodeGroupSettings.Raft(name, List.of(name, other.bind), other.directory, false),
                         null,
-                        RaftFixture.FAST,
-                        new RecordingListener(),
+                        SingleNodeRaftFixture.FAST,
+                        new RecordingGroupListener(),
                         new MovableMoments(),
                         other.fatalErrors::add)
                 .close();
@@ -100,7 +100,9 @@ final class RaftStartIT {
     void open_whenUncaughtExceptionsHadAHandler_keepsIt() throws Exception {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
 
-        new RaftFixture(directory.resolve("data")).openAndAwaitLeadership().close();
+        new SingleNodeRaftFixture(directory.resolve("data"))
+                .openAndAwaitLeadership()
+                .close();
 
         assertThat(Thread.getDefaultUncaughtExceptionHandler()).isSameAs(before);
     }
@@ -109,14 +111,16 @@ final class RaftStartIT {
     void close_leavesNoThreadBehind() throws Exception {
         Set<String> before = threads();
 
-        new RaftFixture(directory.resolve("data")).openAndAwaitLeadership().close();
+        new SingleNodeRaftFixture(directory.resolve("data"))
+                .openAndAwaitLeadership()
+                .close();
 
         eventually("threads are gone", () -> newThreads(before).isEmpty());
     }
 
     @Test
     void open_whenRefused_leavesNoThreadBehind() throws Exception {
-        RaftFixture fixture = new RaftFixture(directory.resolve("data"));
+        SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         fixture.openAndAwaitLeadership().close();
         Set<String> before = threads();
 

@@ -41,15 +41,15 @@ final class RaftStopIT {
 
     private ServerSocket hang(int node) throws Exception {
         nodes.close(node);
-        ServerSocket silent =
-                new ServerSocket(InstanceKey.parse(nodes.name(node), 1).port(), 50, InetAddress.getLoopbackAddress());
+        ServerSocket silent = new ServerSocket(
+                InstanceKey.parse(nodes.raftAddressOf(node), 1).port(), 50, InetAddress.getLoopbackAddress());
         silent.setSoTimeout(ANSWER_MILLIS);
         return silent;
     }
 
     private Duration stop(int node) {
         long begin = System.nanoTime();
-        nodes.get(node).handOverLeadership();
+        nodes.runningNode(node).handOverLeadership();
         nodes.close(node);
         return Duration.ofNanos(System.nanoTime() - begin);
     }

@@ -9,7 +9,7 @@ import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class RaftThreeNodesIT {
 
     @BeforeEach
     void open() throws Exception {
-        nodes = new RaftNodes(3, directory, RaftFixture.STEADY, moments);
+        nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.STEADY, moments);
         nodes.openAll();
     }
 
@@ -49,10 +49,11 @@ final class RaftThreeNodesIT {
         for (int node : nodes.open()) {
             eventually(
                     "all know the leader",
-                    () -> nodes.name(leader).equals(nodes.get(node).status().leader()));
+                    () -> nodes.raftAddressOf(leader)
+                            .equals(nodes.runningNode(node).status().leader()));
             if (node != leader) {
-                assertThat(nodes.get(node).status().state()).isEqualTo("Follower");
-                assertThat(nodes.throttle(node, "b")).isEqualTo(new CommandResult.NoLeader());
+                assertThat(nodes.runningNode(node).status().state()).isEqualTo("Follower");
+                assertThat(nodes.throttleApp(node, "b")).isEqualTo(new CommandResult.NoLeader());
             }
         }
     }
@@ -61,8 +62,9 @@ final class RaftThreeNodesIT {
     void expiredRules_areDroppedOnAll() throws Exception {
         Expiry soon = Expiry.afterMinutes(moments.now().epochMillis(), 60);
         nodes.commitThrottles("never", 1);
-        assertThat(nodes.get(nodes.awaitLeader())
-                        .submit(new ThrottleApp("soon", null, 1.0, soon, Expiry.NEVER, RuleOrigin.ofTime(0)))
+        assertThat(nodes.runningNode(nodes.awaitLeader())
+                        .submitCommand(
+                                new ThrottleApp("soon", null, 1.0, soon, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS))
                 .isEqualTo(new CommandResult.Committed());
@@ -72,7 +74,7 @@ final class RaftThreeNodesIT {
         for (int node : nodes.open()) {
             eventually(
                     "only the rule that never expires is left",
-                    () -> nodes.get(node).rules().throttles().stream()
+                    () -> nodes.runningNode(node).rules().throttles().stream()
                             .map(Throttle::app)
                             .toList()
                             .equals(List.of("never0")));
@@ -84,15 +86,15 @@ final class RaftThreeNodesIT {
     void leadershipChanged_whenAClaimIsConfirmedBetweenSteps_isToldThen() throws Exception {
         RaftTuning slow = new RaftTuning(
                 Duration.ofMillis(500),
-                RaftFixture.FAST.commandTimeout(),
-                RaftFixture.FAST.maxInFlight(),
-                RaftFixture.FAST.dropExpiredEvery(),
-                RaftFixture.FAST.snapshotEvery(),
-                RaftFixture.FAST.snapshotThreshold(),
-                RaftFixture.FAST.heartbeatEvery(),
-                RaftFixture.FAST.electionTimeout());
-        List<RecordingListener> listeners =
-                List.of(new RecordingListener(), new RecordingListener(), new RecordingListener());
+                SingleNodeRaftFixture.FAST.commandTimeout(),
+                SingleNodeRaftFixture.FAST.maxInFlight(),
+                SingleNodeRaftFixture.FAST.dropExpiredEvery(),
+                SingleNodeRaftFixture.FAST.snapshotEvery(),
+                SingleNodeRaftFixture.FAST.snapshotThreshold(),
+                SingleNodeRaftFixture.FAST.heartbeatEvery(),
+                SingleNodeRaftFixture.FAST.electionTimeout());
+        List<RecordingGroupListener> listeners =
+                List.of(new RecordingGroupListener(), new RecordingGroupListener(), new RecordingGroupListener());
         try (RaftNodes lazy = new RaftNodes(3, directory.resolve("lazy"), slow)) {
             for (int node = 0; node < 3; node++) {
                 lazy.open(node, listeners.get(node), false);
@@ -100,7 +102,7 @@ final class RaftThreeNodesIT {
             eventually(
                     "leadership is told",
                     () -> listeners.stream()
-                            .anyMatch(listener -> listener.leaderships().contains(true)));
+                            .anyMatch(listener -> listener.leadershipChanges().contains(true)));
         }
     }
 
@@ -112,7 +114,7 @@ final class RaftThreeNodesIT {
 
         nodes.close(first);
         int second = nodes.awaitLeaderOtherThan(first);
-        assertThat(nodes.get(second).rules().throttles()).hasSize(1);
+        assertThat(nodes.runningNode(second).rules().throttles()).hasSize(1);
         nodes.commitThrottles("b", 1);
         awaitHttp(nodes.awaitLeader());
 
@@ -124,7 +126,8 @@ final class RaftThreeNodesIT {
         for (int node : nodes.open()) {
             eventually(
                     "node " + node + " knows the leader's HTTP",
-                    () -> RaftNodes.http(leader).equals(nodes.get(node).status().leaderHttp()));
+                    () -> RaftNodes.httpAddressOf(leader)
+                            .equals(nodes.runningNode(node).status().leaderHttp()));
         }
     }
 
@@ -132,12 +135,12 @@ final class RaftThreeNodesIT {
     @Test
     void isLeading_whenTheQuorumIsGone_endsByItself() throws Exception {
         int leader = nodes.awaitLeader();
-        nodes.throttle(leader, "a");
+        nodes.throttleApp(leader, "a");
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
-        eventually("the claim has run out", () -> !nodes.get(leader).isLeader());
-        assertThat(nodes.get(leader).status().leader()).isNull();
-        assertThat(nodes.throttle(leader, "b")).isNotEqualTo(new CommandResult.Committed());
+        eventually("the claim has run out", () -> !nodes.runningNode(leader).isLeader());
+        assertThat(nodes.runningNode(leader).status().leader()).isNull();
+        assertThat(nodes.throttleApp(leader, "b")).isNotEqualTo(new CommandResult.Committed());
     }
 
     @Test
@@ -145,14 +148,14 @@ final class RaftThreeNodesIT {
         nodes.commitThrottles("a", 1);
         int first = nodes.awaitLeader();
 
-        nodes.get(first).handOverLeadership();
+        nodes.runningNode(first).handOverLeadership();
 
-        assertThat(nodes.get(first).isLeader()).isFalse();
-        assertThat(nodes.get(first).status().leader()).isNotNull().isNotEqualTo(nodes.name(first));
+        assertThat(nodes.runningNode(first).isLeader()).isFalse();
+        assertThat(nodes.runningNode(first).status().leader()).isNotNull().isNotEqualTo(nodes.raftAddressOf(first));
         nodes.awaitLeaderOtherThan(first);
         nodes.commitThrottles("b", 1);
         nodes.awaitEqualRules();
-        nodes.get(first).handOverLeadership();
+        nodes.runningNode(first).handOverLeadership();
         nodes.close(first);
         nodes.commitThrottles("c", 1);
     }
@@ -162,45 +165,45 @@ final class RaftThreeNodesIT {
         int leader = nodes.awaitLeader();
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
-        nodes.get(leader).handOverLeadership();
+        nodes.runningNode(leader).handOverLeadership();
 
-        assertThat(nodes.get(leader).isLeader()).isFalse();
+        assertThat(nodes.runningNode(leader).isLeader()).isFalse();
     }
 
     @Test
     void transferAsked_forANamedNode_makesThatOneLead() throws Exception {
         int first = nodes.awaitLeader();
-        int target = nodes.follower();
+        int target = nodes.findFollower();
 
-        assertThat(ask(first, "transfer " + nodes.name(target))).isEqualTo("ok");
+        assertThat(ask(first, "transfer " + nodes.raftAddressOf(target))).isEqualTo("ok");
 
         assertThat(nodes.awaitLeaderOtherThan(first)).isEqualTo(target);
-        assertThat(ask(target, "transfer " + nodes.name(target))).contains("leads already");
+        assertThat(ask(target, "transfer " + nodes.raftAddressOf(target))).contains("leads already");
         assertThat(ask(target, "transfer 127.0.0.1:1")).contains("not a member that answers");
         assertThat(ask(target, "sing")).contains("not understood");
     }
 
     private String ask(int node, String text) throws Exception {
-        return nodes.get(node).queryStateMachine(text).get(60, TimeUnit.SECONDS);
+        return nodes.runningNode(node).queryStateMachine(text).get(60, TimeUnit.SECONDS);
     }
 
     @Test
     void transferAsked_whenTheTargetCannot_goesOnLeading() throws Exception {
         int first = nodes.awaitLeader();
-        int target = nodes.follower();
-        try (RaftIsolation isolation = new RaftIsolation()) {
-            isolation.isolate(nodes.name(target));
+        int target = nodes.findFollower();
+        try (RaftNetworkPartition isolation = new RaftNetworkPartition()) {
+            isolation.isolate(nodes.raftAddressOf(target));
 
-            String answer = ask(first, "transfer " + nodes.name(target));
+            String answer = ask(first, "transfer " + nodes.raftAddressOf(target));
 
             // On a busy machine, the leader may notice first that the target is gone.
-            assertThat(answer).isIn("ok", nodes.name(target) + " is not a member that answers");
+            assertThat(answer).isIn("ok", nodes.raftAddressOf(target) + " is not a member that answers");
             if (answer.equals("ok")) {
-                eventually("the claim is held", () -> !nodes.get(first).isLeader());
+                eventually("the claim is held", () -> !nodes.runningNode(first).isLeader());
             }
             assertThat(nodes.awaitLeader()).isNotEqualTo(target);
             nodes.commitThrottles("a", 1);
-            assertThat(nodes.get(nodes.awaitLeader()).rules().throttles())
+            assertThat(nodes.runningNode(nodes.awaitLeader()).rules().throttles())
                     .extracting(Throttle::app)
                     .containsExactly("a0");
         }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.LabCertificates;
-import dev.freno.server.config.GroupSettings.RaftTls;
+import dev.freno.server.config.NodeGroupSettings.RaftTls;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.RaftPeerState;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
@@ -35,9 +35,10 @@ final class RaftTlsIT {
     void open_whenAllTrustEachOther_theyFormAGroup() throws Exception {
         for (boolean mutual : new boolean[] {false, true}) {
             RaftTls ours = files("ours-" + mutual, mutual);
-            try (RaftNodes nodes = new RaftNodes(3, directory.resolve("mutual-" + mutual), RaftFixture.FAST)) {
+            try (RaftNodes nodes =
+                    new RaftNodes(3, directory.resolve("mutual-" + mutual), SingleNodeRaftFixture.FAST)) {
                 for (int node = 0; node < 3; node++) {
-                    nodes.protect(node, ours);
+                    nodes.configureSecurity(node, ours);
                 }
                 nodes.openAll();
 
@@ -53,9 +54,9 @@ final class RaftTlsIT {
     void files_thatAreRenewed_countWithoutARestart() throws Exception {
         RaftTls ours = files("ours", true);
         RaftTls renewed = files("renewed", true);
-        try (RaftNodes nodes = new RaftNodes(3, directory, RaftFixture.FAST)) {
+        try (RaftNodes nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST)) {
             for (int node = 0; node < 3; node++) {
-                nodes.protect(node, ours);
+                nodes.configureSecurity(node, ours);
             }
             nodes.openAll();
             nodes.commitThrottles("before", 3);
@@ -75,29 +76,30 @@ final class RaftTlsIT {
     void open_whenOneHasNoOrAForeignCertificate_itIsLeftOutAndTheOthersGoOn() throws Exception {
         RaftTls ours = files("ours", true);
         RaftTls foreign = files("foreign", true);
-        try (RaftNodes nodes = new RaftNodes(3, directory, RaftFixture.FAST)) {
-            nodes.protect(0, ours);
-            nodes.protect(1, ours);
+        try (RaftNodes nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST)) {
+            nodes.configureSecurity(0, ours);
+            nodes.configureSecurity(1, ours);
             nodes.open(0);
             nodes.open(1);
             nodes.commitThrottles("before", 1);
 
             nodes.open(2);
             nodes.commitThrottles("in-the-clear", 3);
-            assertThat(nodes.get(2).rules().throttles()).isEmpty();
+            assertThat(nodes.runningNode(2).rules().throttles()).isEmpty();
             nodes.close(2);
 
-            nodes.protect(2, new RaftTls(foreign.certificate(), foreign.key(), ours.ca(), true));
+            nodes.configureSecurity(2, new RaftTls(foreign.certificate(), foreign.key(), ours.ca(), true));
             nodes.open(2);
             nodes.commitThrottles("foreign", 3);
-            assertThat(nodes.get(2).rules().throttles()).isEmpty();
-            assertThat(nodes.get(2).isLeader()).isFalse();
+            assertThat(nodes.runningNode(2).rules().throttles()).isEmpty();
+            assertThat(nodes.runningNode(2).isLeader()).isFalse();
             nodes.close(2);
 
-            nodes.protect(2, ours);
+            nodes.configureSecurity(2, ours);
             nodes.open(2);
             eventually(
-                    "it has caught up", () -> nodes.get(2).rules().throttles().size() == 7);
+                    "it has caught up",
+                    () -> nodes.runningNode(2).rules().throttles().size() == 7);
             nodes.commitThrottles("after", 1);
         }
     }
@@ -106,13 +108,13 @@ final class RaftTlsIT {
     void open_whenAFileCannotBeUsed_saysWhichAndLeavesNothingOpen() throws Exception {
         RaftTls ours = files("ours", true);
         Path garbage = Files.writeString(directory.resolve("garbage.pem"), "garbage");
-        try (RaftNodes nodes = new RaftNodes(1, directory, RaftFixture.FAST)) {
-            nodes.protect(0, new RaftTls(garbage, ours.key(), ours.ca(), true));
+        try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
+            nodes.configureSecurity(0, new RaftTls(garbage, ours.key(), ours.ca(), true));
             assertThatThrownBy(() -> nodes.open(0))
                     .isInstanceOf(GroupStartException.class)
                     .hasMessageContaining(garbage.toString());
 
-            nodes.protect(0, ours);
+            nodes.configureSecurity(0, ours);
             nodes.open(0);
             nodes.commitThrottles("app", 1);
         }
@@ -122,10 +124,10 @@ final class RaftTlsIT {
     @Test
     void ask_whenTheCertificateIsForAnotherName_isRefused() throws Exception {
         RaftTls ours = files("ours", true);
-        try (RaftNodes nodes = new RaftNodes(1, directory, RaftFixture.FAST)) {
-            nodes.protect(0, ours);
+        try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
+            nodes.configureSecurity(0, ours);
             nodes.openAll();
-            InstanceKey real = InstanceKey.parse(nodes.name(0), 1);
+            InstanceKey real = InstanceKey.parse(nodes.raftAddressOf(0), 1);
             InstanceKey other = new InstanceKey("127.0.0.2", real.port());
             RaftPeerClient client = RaftPeerClient.withLongTimeout(
                     ConfiguredMembers.of(nodes.settings(0, false)),

@@ -16,7 +16,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
-import dev.freno.server.group.RecordingListener;
+import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.disk.TestLogSegments;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class StoredDataIT {
     private static final List<String> NODES = List.of("127.88.1.1:10008", "127.88.1.2:10008", "127.88.1.3:10008");
 
     private static final RuleOrigin ANN = new RuleOrigin("ann", "203.0.113.9", 1_767_337_200_000L, "late");
-    private static final RuleOrigin NOBODY = RuleOrigin.ofTime(1_767_337_200_000L);
+    private static final RuleOrigin NOBODY = RuleOrigin.ofTimestampOnly(1_767_337_200_000L);
     private static final Throttle KEPT = new Throttle("archiver", "main1", 0.5, Expiry.NEVER, ANN);
     private static final Throttle LATER = new Throttle("größe", null, 1, Expiry.NEVER, NOBODY);
     private static final SkippedHost SKIPPED = new SkippedHost("r2:3306", Expiry.NEVER, ANN);
@@ -60,14 +60,14 @@ final class StoredDataIT {
         }
         Path made = directory.resolve("made");
         RaftTuning hasty = new RaftTuning(
-                RaftFixture.FAST.tick(),
-                RaftFixture.FAST.commandTimeout(),
-                RaftFixture.FAST.maxInFlight(),
-                RaftFixture.FAST.dropExpiredEvery(),
+                SingleNodeRaftFixture.FAST.tick(),
+                SingleNodeRaftFixture.FAST.commandTimeout(),
+                SingleNodeRaftFixture.FAST.maxInFlight(),
+                SingleNodeRaftFixture.FAST.dropExpiredEvery(),
                 Duration.ofSeconds(1),
-                RaftFixture.FAST.snapshotThreshold(),
-                RaftFixture.FAST.heartbeatEvery(),
-                RaftFixture.FAST.electionTimeout());
+                SingleNodeRaftFixture.FAST.snapshotThreshold(),
+                SingleNodeRaftFixture.FAST.heartbeatEvery(),
+                SingleNodeRaftFixture.FAST.electionTimeout());
         try (RaftNodes nodes = start(made, hasty)) {
             submit(
                     nodes,
@@ -76,10 +76,10 @@ final class StoredDataIT {
                     new RuleCommand.SkipHost("r1", Expiry.NEVER, NOBODY));
             eventually(
                     "a snapshot",
-                    () -> !RaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot")
+                    () -> !SingleNodeRaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot")
                             .isEmpty());
         }
-        try (RaftNodes nodes = start(made, RaftFixture.FAST)) {
+        try (RaftNodes nodes = start(made, SingleNodeRaftFixture.FAST)) {
             submit(
                     nodes,
                     new RuleCommand.UnthrottleApp("over", null, ANN),
@@ -106,8 +106,8 @@ final class StoredDataIT {
             eventually(
                     "it is committed",
                     Eventually.DEFAULT_TIMEOUT,
-                    () -> nodes.get(nodes.awaitLeader())
-                            .submit(command)
+                    () -> nodes.runningNode(nodes.awaitLeader())
+                            .submitCommand(command)
                             .toCompletableFuture()
                             .get(60, TimeUnit.SECONDS),
                     new CommandResult.Committed()::equals);
@@ -136,12 +136,12 @@ final class StoredDataIT {
         for (int node = 0; node < NODES.size(); node++) {
             copy(GOLDEN, directory.resolve("data" + node));
         }
-        try (RaftNodes nodes = start(directory, RaftFixture.FAST)) {
-            assertThat(nodes.get(nodes.awaitLeader()).rules()).isEqualTo(rules(KEPT, LATER, SKIPPED));
+        try (RaftNodes nodes = start(directory, SingleNodeRaftFixture.FAST)) {
+            assertThat(nodes.runningNode(nodes.awaitLeader()).rules()).isEqualTo(rules(KEPT, LATER, SKIPPED));
 
             submit(nodes, new RuleCommand.UnthrottleApp("größe", null, ANN));
             nodes.awaitEqualRules();
-            assertThat(nodes.get(0).rules()).isEqualTo(rules(KEPT, SKIPPED));
+            assertThat(nodes.runningNode(0).rules()).isEqualTo(rules(KEPT, SKIPPED));
             assertThat(nodes.fatalErrors).isEmpty();
         }
     }
@@ -150,14 +150,14 @@ final class StoredDataIT {
     @Test
     void open_withTheDataOfCommandsWithoutOrigins_hasAllRulesAndGoesOn() throws Exception {
         copy(FIRST, directory);
-        RaftFixture first = new RaftFixture(directory, NODES.getFirst());
+        SingleNodeRaftFixture first = new SingleNodeRaftFixture(directory, NODES.getFirst());
         TimeSource thatDay = () -> new Moment(System.nanoTime(), 1_797_761_600_000L);
         for (int start = 0; start < 2; start++) {
             // Another build on this machine may just run the same test.
             try (RaftGroup group = eventually(
                     "it opens",
                     Duration.ofMinutes(2),
-                    () -> first.open(RaftFixture.FAST, new RecordingListener(), thatDay, false),
+                    () -> first.open(SingleNodeRaftFixture.FAST, new RecordingGroupListener(), thatDay, false),
                     Objects::nonNull)) {
                 eventually("it leads", group::isLeader);
                 Rules rules = group.rules();

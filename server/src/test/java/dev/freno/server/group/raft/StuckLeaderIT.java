@@ -44,12 +44,12 @@ class StuckLeaderIT {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, tuning)) {
             int leader = nodes.awaitLeader();
             nodes.commitThrottles("before", 1);
-            hangDisk(nodes.get(leader), repaired);
+            hangDisk(nodes.runningNode(leader), repaired);
 
             int next = nodes.awaitLeaderOtherThan(leader);
             nodes.commitThrottles("after", 1);
 
-            assertThat(nodes.get(next).rules().throttles()).hasSize(2);
+            assertThat(nodes.runningNode(next).rules().throttles()).hasSize(2);
             repaired.countDown();
             nodes.awaitEqualRules();
         } finally {
@@ -92,10 +92,10 @@ class StuckLeaderIT {
             throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
             int leader = nodes.awaitLeader();
-            int lost = nodes.follower();
+            int lost = nodes.findFollower();
             nodes.close(lost);
             remove(nodes, lost, leader);
-            sendTo(nodes.get(leader), InstanceKey.parse(nodes.name(lost), 1));
+            sendTo(nodes.runningNode(leader), InstanceKey.parse(nodes.raftAddressOf(lost), 1));
             FileUtils.deleteFully(nodes.dataDirectory(lost));
             Path joining = Files.createDirectories(nodes.dataDirectory(lost)).resolve("joining");
             Files.writeString(joining, "returns\n");
@@ -111,7 +111,7 @@ class StuckLeaderIT {
         ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(lost, false));
         Set<InstanceKey> all = new TreeSet<>(members.all());
         new RaftPeerClient(members, new Parameters())
-                .changeMembership(InstanceKey.parse(nodes.name(leader), 1), all, members.otherNodes());
+                .changeMembership(InstanceKey.parse(nodes.raftAddressOf(leader), 1), all, members.otherNodes());
     }
 
     /** What Ratis does when it restarts a sender. */

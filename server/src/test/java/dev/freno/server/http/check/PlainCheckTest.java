@@ -3,7 +3,7 @@ package dev.freno.server.http.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckRequest;
-import dev.freno.server.http.check.FastCheckHandler.SimpleCheck;
+import dev.freno.server.http.check.FastCheckHandler.FastPathCheckRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -17,22 +17,22 @@ class PlainCheckTest {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static @Nullable SimpleCheck read(String text) {
-        return SimpleCheck.parseRequest(bytes(text), text.length(), null);
+    private static @Nullable FastPathCheckRequest read(String text) {
+        return FastPathCheckRequest.parseRequest(bytes(text), text.length(), null);
     }
 
-    private static SimpleCheck plain(String text) {
-        SimpleCheck plain = read(text);
+    private static FastPathCheckRequest plain(String text) {
+        FastPathCheckRequest plain = read(text);
         assertThat(plain).describedAs(text).isNotNull();
         return Objects.requireNonNull(plain);
     }
 
     @Test
     void read_ofAPlainCheck_understandsIt() {
-        SimpleCheck plain = plain(CHECK + "more");
+        FastPathCheckRequest plain = plain(CHECK + "more");
 
         assertThat(plain.isHead).isTrue();
-        assertThat(plain.check).isEqualTo(CheckRequest.writeCheck("app", "mysql", "main"));
+        assertThat(plain.check).isEqualTo(CheckRequest.forWriteCheck("app", "mysql", "main"));
         assertThat(plain.headers.forwardedFor()).isNull();
         assertThat(plain.bytes.length).isEqualTo(CHECK.length());
     }
@@ -46,7 +46,7 @@ class PlainCheckTest {
                 "X-Forwarded-For:  10.0.0.1 ",
                 "x-forwarded-for: 10.0.0.2",
                 "Accept: */*");
-        SimpleCheck plain = plain("GET /check/a/mysql/b HTTP/1.1\r\n" + headers + "\r\n\r\n");
+        FastPathCheckRequest plain = plain("GET /check/a/mysql/b HTTP/1.1\r\n" + headers + "\r\n\r\n");
 
         assertThat(plain.isHead).isFalse();
         assertThat(plain.headers.forwardedFor()).isEqualTo("10.0.0.1");
@@ -54,32 +54,34 @@ class PlainCheckTest {
 
     @Test
     void begins_withTheSameBytes_only() {
-        SimpleCheck plain = plain(CHECK);
+        FastPathCheckRequest plain = plain(CHECK);
 
-        assertThat(plain.matchesStartOf(bytes(CHECK + CHECK), 2 * CHECK.length()))
+        assertThat(plain.isPrefixOfReceivedBytes(bytes(CHECK + CHECK), 2 * CHECK.length()))
                 .isTrue();
-        assertThat(plain.matchesStartOf(bytes(CHECK), CHECK.length() - 1)).isFalse();
-        assertThat(plain.matchesStartOf(bytes(CHECK.replace("app", "apq")), CHECK.length()))
+        assertThat(plain.isPrefixOfReceivedBytes(bytes(CHECK), CHECK.length() - 1))
+                .isFalse();
+        assertThat(plain.isPrefixOfReceivedBytes(bytes(CHECK.replace("app", "apq")), CHECK.length()))
                 .isFalse();
     }
 
     @Test
     void read_behindOneWithTheSameHeaders_isTheSameAsAlone() {
         String other = CHECK.replace("HEAD /check/app", "GET /check/another");
-        SimpleCheck before = plain(CHECK);
-        SimpleCheck after = SimpleCheck.parseRequest(bytes(other), other.length(), before);
+        FastPathCheckRequest before = plain(CHECK);
+        FastPathCheckRequest after = FastPathCheckRequest.parseRequest(bytes(other), other.length(), before);
 
         assertThat(after).isNotNull().usingRecursiveComparison().isEqualTo(plain(other));
-        assertThat(SimpleCheck.parseRequest(bytes(other), other.length() - 1, before))
+        assertThat(FastPathCheckRequest.parseRequest(bytes(other), other.length() - 1, before))
                 .isNull();
-        assertThat(SimpleCheck.parseRequest(bytes(other.replace("1.1", "1.0")), other.length(), before))
+        assertThat(FastPathCheckRequest.parseRequest(bytes(other.replace("1.1", "1.0")), other.length(), before))
                 .isNull();
     }
 
     @Test
     void read_ofAPart_isNone() {
         for (int length = 0; length < CHECK.length(); length++) {
-            assertThat(SimpleCheck.parseRequest(bytes(CHECK), length, null)).isNull();
+            assertThat(FastPathCheckRequest.parseRequest(bytes(CHECK), length, null))
+                    .isNull();
         }
     }
 

@@ -49,8 +49,8 @@ class JoinGraceTest {
         NewHostGracePeriods none = new NewHostGracePeriods(0, 5);
         none.recordAggregate(new MetricAggregate.HighestValue(0, HOST, 0, 0));
         assertThat(none.applyGracePeriod(host(HOST, 7), true).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
-        none.recordDeparture(host(HOST, 7), 8);
-        assertThat(none.departureCount()).isZero();
+        none.recordRemovedHost(host(HOST, 7), 8);
+        assertThat(none.removedHostCount()).isZero();
     }
 
     /** An inventory that flickers must not keep a host that is behind out for ever. */
@@ -58,36 +58,36 @@ class JoinGraceTest {
     void join_whenAHostWasAwayForAMoment_goesOnWithTheGraceItHad() {
         collect(1);
         HostReading first = join(0);
-        newcomers.recordDeparture(first, 10);
+        newcomers.recordRemovedHost(first, 10);
         HostReading again = join(10 + ABSENCE);
         assertThat(again.graceUntilNanos()).isEqualTo(GRACE);
-        newcomers.recordDeparture(again.withGraceUntil(HostReading.NO_GRACE), ABSENCE + 20);
+        newcomers.recordRemovedHost(again.withGracePeriodEnd(HostReading.NO_GRACE), ABSENCE + 20);
         assertThat(join(ABSENCE + 30).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
     }
 
     @Test
     void join_whenAHostWasAwayForLong_isNew() {
         collect(1);
-        newcomers.recordDeparture(join(0), 10);
+        newcomers.recordRemovedHost(join(0), 10);
         assertThat(join(11 + ABSENCE).graceUntilNanos()).isEqualTo(11 + ABSENCE + GRACE);
     }
 
     @Test
     void leave_remembersAHostForTheAbsenceAndNoLonger() {
-        newcomers.recordDeparture(host(new InstanceKey("b", 1), 0), 0);
-        newcomers.recordDeparture(host(new InstanceKey("c", 1), 0), ABSENCE);
-        assertThat(newcomers.departureCount()).isEqualTo(2);
-        newcomers.recordDeparture(host(HOST, 0), ABSENCE + 1);
-        assertThat(newcomers.departureCount()).isEqualTo(2);
+        newcomers.recordRemovedHost(host(new InstanceKey("b", 1), 0), 0);
+        newcomers.recordRemovedHost(host(new InstanceKey("c", 1), 0), ABSENCE);
+        assertThat(newcomers.removedHostCount()).isEqualTo(2);
+        newcomers.recordRemovedHost(host(HOST, 0), ABSENCE + 1);
+        assertThat(newcomers.removedHostCount()).isEqualTo(2);
     }
 
     @Test
     void leave_whenVeryManyLeave_remembersTheLast() {
         collect(1);
         for (int i = 0; i <= NewHostGracePeriods.MAX_REMEMBERED; i++) {
-            newcomers.recordDeparture(host(new InstanceKey("h" + i, 1), 0), 1);
+            newcomers.recordRemovedHost(host(new InstanceKey("h" + i, 1), 0), 1);
         }
-        assertThat(newcomers.departureCount()).isEqualTo(NewHostGracePeriods.MAX_REMEMBERED);
+        assertThat(newcomers.removedHostCount()).isEqualTo(NewHostGracePeriods.MAX_REMEMBERED);
         assertThat(newcomers
                         .applyGracePeriod(host(new InstanceKey("h0", 1), 2), true)
                         .graceUntilNanos())

@@ -6,7 +6,7 @@ import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -29,7 +29,7 @@ final class LiveStoreTest {
     private final LiveStore live = live(new MetricSpec("default", 5, FRESHNESS));
 
     private static LiveStore live(MetricSpec... metrics) {
-        return new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), List.of(metrics), IgnoreRules.NONE));
+        return new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), List.of(metrics), HostIgnoreRules.NONE));
     }
 
     private static Moment at(long nanos) {
@@ -83,12 +83,12 @@ final class LiveStoreTest {
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
         OnDemandProbing dormancy =
-                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         LiveStore many = new LiveStore(
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
                         List.of(new MetricSpec("default", 5, FRESHNESS)),
-                        IgnoreRules.NONE),
+                        HostIgnoreRules.NONE),
                 dormancy);
         many.setHosts(hosts, at(0));
         hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, 1), at(1)));
@@ -97,7 +97,7 @@ final class LiveStoreTest {
                 .as("the first answers")
                 .isInstanceOf(MetricAggregate.HighestValue.class);
 
-        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+        long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
         many.reaggregateIfReadingsExpired(at(now));
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
@@ -246,7 +246,8 @@ final class LiveStoreTest {
     private static final long GRACE = 10 * FRESHNESS;
 
     private static LiveStore graceful(MetricSpec... metrics) {
-        return new LiveStore(new StoreSpec(new StoreKey("mysql", "main"), List.of(metrics), IgnoreRules.NONE, GRACE));
+        return new LiveStore(
+                new StoreSpec(new StoreKey("mysql", "main"), List.of(metrics), HostIgnoreRules.NONE, GRACE));
     }
 
     private static void read(LiveStore live, InstanceKey host, int metric, double value, long nanos) {
@@ -354,11 +355,11 @@ final class LiveStoreTest {
     @Test
     void reviewAtNanos_whileChecksWait_isAllTheTime() {
         OnDemandProbing dormancy =
-                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec metric = new MetricSpec("default", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
-                new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), IgnoreRules.NONE), dormancy);
-        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+                new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), HostIgnoreRules.NONE), dormancy);
+        long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
         assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
@@ -371,12 +372,12 @@ final class LiveStoreTest {
     @Test
     void accept_whileChecksWait_letsThemGoWhenAllThatCountIsReadSince() {
         OnDemandProbing dormancy =
-                new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec lag = new MetricSpec("lag", 5, FRESHNESS);
         MetricSpec load = new MetricSpec("load", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
-                new StoreSpec(new StoreKey("mysql", "main"), List.of(lag, load), IgnoreRules.NONE), dormancy);
-        long now = 2 * DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+                new StoreSpec(new StoreKey("mysql", "main"), List.of(lag, load), HostIgnoreRules.NONE), dormancy);
+        long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         sleeping.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
         sleeping.setHosts(List.of(A, B, C), at(0));
         assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
@@ -402,7 +403,7 @@ final class LiveStoreTest {
                     new StoreSpec(
                             new StoreKey("mysql", "main"),
                             List.of(new MetricSpec("lag", 2, 60_000_000_000L, MetricUnitKind.AGE, false)),
-                            IgnoreRules.NONE),
+                            HostIgnoreRules.NONE),
                     readings);
             store.setHosts(List.of(A, B), at(0));
             store.recordReading(A, 0, new MetricReading.Value(0, 0), at(0));

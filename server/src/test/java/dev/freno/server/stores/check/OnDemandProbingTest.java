@@ -3,7 +3,7 @@ package dev.freno.server.stores.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.StoreState;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
@@ -25,20 +25,20 @@ import org.junit.jupiter.api.Test;
 /** When a store falls asleep, what wakes it, and who waits for how long; with a clock that is a number. */
 class OnDemandProbingTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final long AFTER = DormancySettings.DEFAULT_IDLE_TIMEOUT.toNanos();
+    private static final long AFTER = IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
     private static final long LIMIT = Duration.ofSeconds(20).toNanos();
     private static final long START = 5 * SECOND;
-    private static final StoreState STATE = StoreState.notCollected(new StoreSpec(
+    private static final StoreState STATE = StoreState.withoutReadings(new StoreSpec(
             new StoreKey("mysql", "main"),
             List.of(new MetricSpec("default", 1, SECOND, MetricUnitKind.AGE, false)),
-            IgnoreRules.NONE));
+            HostIgnoreRules.NONE));
 
     private final AtomicInteger alarms = new AtomicInteger();
     private final OnDemandProbing readings = readings(Duration.ofSeconds(20));
 
     private OnDemandProbing readings(Duration limit) {
-        OnDemandProbing made = new OnDemandProbing(DormancySettings.DEFAULT_IDLE_TIMEOUT, limit, START);
-        made.setProbeAllCallback(alarms::incrementAndGet);
+        OnDemandProbing made = new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, limit, START);
+        made.setProbeAllHostsCallback(alarms::incrementAndGet);
         return made;
     }
 
@@ -75,7 +75,7 @@ class OnDemandProbingTest {
     void fallAsleep_afterChecksAtAnyInstants_neverComesSoonerThanAMinuteAfterTheLast() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 1_000; round++) {
-            OnDemandProbing asked = readings(DormancySettings.WAKE_LIMIT);
+            OnDemandProbing asked = readings(IdleStoreSettings.WAKE_LIMIT);
             long last = START;
             for (int i = 0; i < 20; i++) {
                 last += random.nextLong(3 * SECOND);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -28,7 +28,7 @@ class OverloadRecoveryTest {
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
                         List.of(new MetricSpec("default", 5, FRESHNESS)),
-                        IgnoreRules.NONE,
+                        HostIgnoreRules.NONE,
                         0,
                         new StoreSpec.CheckPolicy(List.of(), new StoreSpec.RecoveryPeriod(3, 3 * SECOND), false)),
                 dormancy);
@@ -138,7 +138,7 @@ class OverloadRecoveryTest {
         LiveStore before = live;
         live = store(new OnDemandProbing());
         isHeldAfter(1);
-        live.inheritFrom(before);
+        live.inheritStateOnReload(before);
         assertThat(live.state().recovering()).isTrue();
         assertThat(isHeldAfter(1)).isFalse();
     }

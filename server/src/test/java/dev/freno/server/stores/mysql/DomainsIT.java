@@ -61,16 +61,16 @@ class DomainsIT {
         lab.repairAllServers();
         change(above, "ignore_domain_ids = (2)");
         // A server refuses a replica that is ahead of it.
-        lab.heartbeat().pause();
+        lab.heartbeatWriter().pause();
         lab.repairReplica(0);
         lab.changeReplicationSource(1, above.port());
-        lab.heartbeat().resume();
+        lab.heartbeatWriter().resume();
         writeToDomainTwo();
         try (ProbedStore first = probing(above);
                 ProbedStore second = probing(below)) {
             first.awaitValue(parseAddress(above.address()), lag -> lag < SMALL);
             second.awaitValue(parseAddress(below.address()), lag -> lag < SMALL);
-            lab.heartbeat().pause();
+            lab.heartbeatWriter().pause();
             long paused = ProbedStore.MOMENTS.now().nanos();
             // Of one that waited for this domain, the lag would be above the limit by then.
             Eventually.eventually("readings while only this domain is written to", () -> {
@@ -80,7 +80,7 @@ class DomainsIT {
             assertThat(second.readings(parseAddress(below.address())))
                     .filteredOn(reading -> reading.atNanos() > paused)
                     .allMatch(reading -> reading instanceof Value value && value.value() < BEHIND);
-            lab.heartbeat().resume();
+            lab.heartbeatWriter().resume();
 
             below.execute("stop slave sql_thread");
             second.awaitValue(parseAddress(below.address()), lag -> lag > BEHIND);
@@ -90,7 +90,7 @@ class DomainsIT {
             // From now on the domain comes again.
             change(above, "ignore_domain_ids = ()");
             below.execute("stop slave sql_thread");
-            lab.heartbeat().pause();
+            lab.heartbeatWriter().pause();
             writeToDomainTwo();
             second.awaitValue(parseAddress(below.address()), lag -> lag > BEHIND);
         }

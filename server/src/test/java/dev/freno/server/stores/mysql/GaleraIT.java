@@ -71,7 +71,7 @@ class GaleraIT {
             InstanceKey first = parseAddress(cluster.primary().address());
             InstanceKey second = parseAddress(cluster.replica(0).address());
             DatabaseAccount freno = cluster.probeUser();
-            outside.heartbeat().pause();
+            outside.heartbeatWriter().pause();
             outside.primary()
                     .execute(
                             "alter user %s identified by '%s'".formatted(freno.name(), freno.password()),

@@ -90,9 +90,9 @@ class GtidSetTest {
     @Test
     void gap_isWhatIsMissingBeforeLaterTransactions() {
         assertThat(mySql("A:1-7:9-20").gaps().toDisplayText()).isEqualTo(A + ":8");
-        assertThat(mySql("A:1-7:9-20").describeGap(mySql("A:1-15")))
+        assertThat(mySql("A:1-7:9-20").describeTransactionGap(mySql("A:1-15")))
                 .isEqualTo("it lacks " + A + ":8 and has later transactions");
-        assertThat(mySql("A:1-7").describeGap(mySql("A:1-15"))).isNull();
+        assertThat(mySql("A:1-7").describeTransactionGap(mySql("A:1-15"))).isNull();
         assertThat(mySql("A:1-7:9:11:13").union(mySql("A:8,B:1")).toDisplayText())
                 .isEqualTo(A + ":1-9:11:13," + B + ":1");
     }
@@ -110,13 +110,13 @@ class GtidSetTest {
                 .mapToObj(i -> String.format("%08x-71ca-11e1-9e33-c80aa9429562:1-%d:%d-%d", i, i + 1, i + 9, i + 99))
                 .collect(Collectors.joining(",\n"));
         GtidSet before = mySql(past + ",A:1-7");
-        GtidSet now = mySql(past + ",A:1-8,B:1").reusingObjectsOf(before);
+        GtidSet now = mySql(past + ",A:1-8,B:1").shareIntervalArraysWith(before);
         assertThat(now).isEqualTo(mySql(past + ",A:1-8,B:1"));
         assertThat(now.contains(before)).isTrue();
         assertThat(before.contains(now)).isFalse();
         String old = "00000007-71ca-11e1-9e33-c80aa9429562";
         assertThat(now.ranges().get(old)).isSameAs(before.ranges().get(old));
-        assertThat(mySql("B:1").reusingObjectsOf(before)).isEqualTo(mySql("B:1"));
+        assertThat(mySql("B:1").shareIntervalArraysWith(before)).isEqualTo(mySql("B:1"));
     }
 
     @ParameterizedTest

@@ -106,8 +106,8 @@ class HeartbeatLagReaderTest {
         pass(5, self);
         assertThat(value().value()).isEqualTo(5, EXACTLY);
         written.remove(1);
-        assertThat(((Failure) read()).detail()).contains("the only heartbeats are those that this"
-                + " server writes itself");
+        assertThat(((Failure) read()).detail())
+                .contains("the only heartbeats are those that this" + " server writes itself");
     }
 
     @Test
@@ -175,7 +175,7 @@ class HeartbeatLagReaderTest {
         var after = (MySqlSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), () -> new Moment(0, 0));
         InstanceKey server = new InstanceKey("db", 3306);
         before.heartbeats().put(HEARTBEAT, new ConcurrentHashMap<>(Map.of(server, watch)));
-        after.inheritFrom(before);
+        after.inheritStateOnReload(before);
         HeartbeatLagReader known = MySqlSettings.heartbeatReaderFor(
                 HEARTBEAT, server, after.heartbeats().get(HEARTBEAT));
         assertThat(((Value) read(known)).value()).isZero();

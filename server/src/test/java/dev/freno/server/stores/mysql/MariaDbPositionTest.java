@@ -73,20 +73,25 @@ class MariaDbPositionTest {
     void needs_whatIsWrittenToADomainThatIsNeverSent_isFalse() {
         MariaDbPosition applied = position("0-1-9;").withFilteredDomains(new GtidDomains(Set.of("2"), false));
         MariaDbPosition from = position("0-1-9,2-1-5;");
-        assertThat(applied.needsChangesBetween(from, position("0-1-9,2-1-6;"))).isFalse();
-        assertThat(applied.needsChangesBetween(from, position("0-1-10,2-1-6;"))).isTrue();
-        assertThat(position("0-1-9;").needsChangesBetween(from, position("0-1-9,2-1-6;")))
+        assertThat(applied.needsTransactionsBetween(from, position("0-1-9,2-1-6;")))
+                .isFalse();
+        assertThat(applied.needsTransactionsBetween(from, position("0-1-10,2-1-6;")))
                 .isTrue();
-        assertThat(position("0-1-9;").needsChangesBetween(from, from)).isFalse();
+        assertThat(position("0-1-9;").needsTransactionsBetween(from, position("0-1-9,2-1-6;")))
+                .isTrue();
+        assertThat(position("0-1-9;").needsTransactionsBetween(from, from)).isFalse();
     }
 
     @Test
     void gap_namesTheDomainsThatAreBehindWhereOthersAreNot() {
         MariaDbPosition primary = position("0-1-9,2-1-5,3-1-1;");
-        assertThat(position("0-1-9,2-1-4,3-1-1;").describeGap(primary)).isEqualTo("in replication domain 2 only");
-        assertThat(position("0-1-9,2-1-4;").describeGap(primary)).isEqualTo("in replication domains 2 and 3 only");
-        assertThat(position("0-1-8,2-1-4;").describeGap(primary)).isNull();
-        assertThat(position("0-1-8;").describeGap(position("0-1-9;"))).isNull();
+        assertThat(position("0-1-9,2-1-4,3-1-1;").describeTransactionGap(primary))
+                .isEqualTo("in replication domain 2 only");
+        assertThat(position("0-1-9,2-1-4;").describeTransactionGap(primary))
+                .isEqualTo("in replication domains 2 and 3 only");
+        assertThat(position("0-1-8,2-1-4;").describeTransactionGap(primary)).isNull();
+        assertThat(position("0-1-8;").describeTransactionGap(position("0-1-9;")))
+                .isNull();
     }
 
     /**
@@ -103,7 +108,7 @@ class MariaDbPositionTest {
                 "0-2-61;0-2-61 | true"
             })
     void covers_aPrimaryThatAlsoReplicates_holdsOnlyWithWhatItWroteItself(String mine, boolean expected) {
-        MariaDbPosition primary = position("0-2-61;0-1-90,0-2-61").withWriterId("1");
+        MariaDbPosition primary = position("0-2-61;0-1-90,0-2-61").withPrimaryServerId("1");
         assertThat(position(mine).contains(primary)).isEqualTo(expected);
     }
 
@@ -117,7 +122,7 @@ class MariaDbPositionTest {
     /** What is left out of one source is noted as if it had been applied. */
     @Test
     void ofLog_goesByWhatIsLoggedOfAServer() {
-        MariaDbPosition applied = MariaDbPosition.parsePreferringBinlog("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);
+        MariaDbPosition applied = MariaDbPosition.parsePreferringBinlogGtids("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);
         assertThat(applied.contains(position("0-1-9,2-1-5;"))).isFalse();
         assertThat(applied.contains(position("0-1-9,2-1-4,3-1-7;"))).isTrue();
     }
@@ -136,9 +141,9 @@ class MariaDbPositionTest {
 
     @Test
     void isNumberedLike_holdsWhereTwoWriteInOneDomain() {
-        assertThat(position("0-1-7;").sharesSequenceWith(position("0-2-9;"))).isTrue();
-        assertThat(position("0-1-7;").sharesSequenceWith(position("5-1-7;"))).isFalse();
-        assertThat(position("1-1-7;").sharesSequenceWith(position("1-1-7,2-2-9;")))
+        assertThat(position("0-1-7;").sharesGtidDomainWith(position("0-2-9;"))).isTrue();
+        assertThat(position("0-1-7;").sharesGtidDomainWith(position("5-1-7;"))).isFalse();
+        assertThat(position("1-1-7;").sharesGtidDomainWith(position("1-1-7,2-2-9;")))
                 .as("of a pair in which each has what the other writes")
                 .isFalse();
     }

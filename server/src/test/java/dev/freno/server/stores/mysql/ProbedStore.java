@@ -5,7 +5,7 @@ import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -19,7 +19,7 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.counters.HostCheckMeters;
+import dev.freno.server.counters.HostHealthCheckMeters;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
@@ -50,7 +50,7 @@ final class ProbedStore implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
     static final Duration INTERVAL = Duration.ofMillis(50);
     static final long FRESHNESS_NANOS = new ProbeSettings(INTERVAL, Duration.ZERO, ProbeSettings.DEFAULT_DEADLINE)
-            .defaultFreshness(true)
+            .defaultMaxReadingAge(true)
             .toNanos();
 
     private static final long START = System.nanoTime();
@@ -68,12 +68,12 @@ final class ProbedStore implements AutoCloseable {
     private final LiveStore live;
     private final RunningStore store;
 
-    ProbedStore(MySqlSettings settings, IgnoreRules ignore, String... queries) {
+    ProbedStore(MySqlSettings settings, HostIgnoreRules ignore, String... queries) {
         this(settings, Duration.ZERO, ProbeSettings.DEFAULT_DEADLINE, ignore, queries);
     }
 
     private ProbedStore(
-            MySqlSettings settings, Duration cache, Duration deadline, IgnoreRules ignore, String... queries) {
+            MySqlSettings settings, Duration cache, Duration deadline, HostIgnoreRules ignore, String... queries) {
         MySqlSettings asking = withQueries(settings, queries);
         List<MetricSpec> metrics = new ArrayList<>();
         for (int i = 0; i < queries.length; i++) {
@@ -97,10 +97,10 @@ final class ProbedStore implements AutoCloseable {
         store = new RunningStore(
                 config,
                 live,
-                new RunningStore.Services(
+                new RunningStore.SharedServices(
                         threads,
                         new CountingObserver(),
-                        new HostCheckMeters(),
+                        new HostHealthCheckMeters(),
                         fetcher,
                         time,
                         MOMENTS,
@@ -113,18 +113,18 @@ final class ProbedStore implements AutoCloseable {
 
     /** A store with the default query, or these, and no ignore rules. */
     static ProbedStore of(DatabaseAccount user, String... queries) {
-        return new ProbedStore(settings(user), IgnoreRules.NONE, queries.length == 0 ? new String[] {""} : queries);
+        return new ProbedStore(settings(user), HostIgnoreRules.NONE, queries.length == 0 ? new String[] {""} : queries);
     }
 
     /** The same, where a good reading stands for an hour. */
     static ProbedStore withLongCache(DatabaseAccount user, String... queries) {
         return new ProbedStore(
-                settings(user), Duration.ofHours(1), ProbeSettings.DEFAULT_DEADLINE, IgnoreRules.NONE, queries);
+                settings(user), Duration.ofHours(1), ProbeSettings.DEFAULT_DEADLINE, HostIgnoreRules.NONE, queries);
     }
 
     /** A store whose probes do not time out on a busy machine. */
     static ProbedStore withLongDeadline(DatabaseAccount user, String... queries) {
-        return new ProbedStore(settings(user), Duration.ZERO, Duration.ofSeconds(20), IgnoreRules.NONE, queries);
+        return new ProbedStore(settings(user), Duration.ZERO, Duration.ofSeconds(20), HostIgnoreRules.NONE, queries);
     }
 
     /** Nothing is asked yet. */
@@ -232,7 +232,7 @@ final class ProbedStore implements AutoCloseable {
         public void hostsChanged(Collection<InstanceKey> latest) {}
 
         @Override
-        public void onFindings(List<MetricCheckResult> findings) {}
+        public void onMetricResults(List<MetricCheckResult> findings) {}
 
         @Override
         public void onReading(InstanceKey host, int metric, MetricReading reading) {

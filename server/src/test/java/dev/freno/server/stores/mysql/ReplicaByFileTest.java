@@ -119,7 +119,7 @@ class ReplicaByFileTest {
             ReplicationPosition behind =
                     Objects.requireNonNull(follower.readReplicationState().applied());
             ReplicationPosition latest =
-                    Objects.requireNonNull(source.readLatestWrite().position());
+                    Objects.requireNonNull(source.readPrimaryWritePosition().position());
             assertThat(behind.isComparableWith(latest)).as(situation).isTrue();
             assertThat(behind.contains(latest)).as(situation).isFalse();
             offset[0] = "9000";

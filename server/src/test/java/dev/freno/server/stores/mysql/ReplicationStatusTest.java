@@ -133,12 +133,12 @@ class ReplicationStatusTest {
                 List.of("Connection_name", "Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error", "SQL_Delay");
         String error = "error connecting to master 'repl@10.0.0.1:3306' - message: Access denied for user 'repl'@'r1'";
         assertThat(status(columns, channel("", "Yes", "Yes", "", 3600), channel("old", "Connecting", "Yes", error, 0))
-                        .delayNote())
+                        .explainReplicationDelay())
                 .asString()
                 .isEqualTo(
                         "delayed by 3600 s on purpose; channel 'old': receiver running: Connecting, applier running:"
                                 + " Yes, last error: error connecting to master 10.0.0.1:3306 - message: Access denied for user …");
-        assertThat(status(columns, channel("", "Yes", "Yes", "", 0)).delayNote())
+        assertThat(status(columns, channel("", "Yes", "Yes", "", 0)).explainReplicationDelay())
                 .isNull();
     }
 
@@ -147,11 +147,12 @@ class ReplicationStatusTest {
     void note_whileTheApplierWaitsForALock_isThat() {
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Slave_SQL_Running_State");
         assertThat(status(columns, channel("Yes", "Yes", "Waiting for table metadata lock"))
-                        .delayNote())
+                        .explainReplicationDelay())
                 .isEqualTo(new ReadingExplanation(
                         "its applier is waiting for table metadata lock", KnownProblem.APPLIER_WAITS));
         String idle = "Slave has read all relay log; waiting for more updates";
-        assertThat(status(columns, channel("Yes", "Yes", idle)).delayNote()).isNull();
+        assertThat(status(columns, channel("Yes", "Yes", idle)).explainReplicationDelay())
+                .isNull();
     }
 
     /** The defect: "after a fix, run start replica" helps nobody whose replica has the id of another server. */
@@ -165,7 +166,7 @@ class ReplicationStatusTest {
             })
     void note_ofAReplicaThatHasTheIdOfAnotherServer_isThat(String error) {
         List<String> columns = List.of("Replica_IO_Running", "Replica_SQL_Running", "Last_IO_Error");
-        assertThat(status(columns, channel("No", "Yes", error)).delayNote())
+        assertThat(status(columns, channel("No", "Yes", error)).explainReplicationDelay())
                 .isNotNull()
                 .extracting(ReadingExplanation::cause)
                 .isEqualTo(KnownProblem.SAME_ID);
@@ -176,7 +177,7 @@ class ReplicationStatusTest {
     void note_ofAReplicaThatNeedsADeletedLog_isThat() {
         String error = "Got fatal error 1236 from master when reading data from binary log: 'Could not find GTID state";
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error");
-        assertThat(status(columns, channel("No", "Yes", error)).delayNote())
+        assertThat(status(columns, channel("No", "Yes", error)).explainReplicationDelay())
                 .isNotNull()
                 .extracting(ReadingExplanation::cause)
                 .isEqualTo(KnownProblem.LOG_GONE);
@@ -202,7 +203,7 @@ class ReplicationStatusTest {
         ReplicationStatus status = status(columns, working, unused);
         assertThat(status.sources()).containsExactly(new SourceChannel(new InstanceKey("db1", 3306), "1", true));
         assertThat(status.secondsBehindSource(AT)).isEqualTo(new Value(4, AT));
-        assertThat(status.delayNote()).isNull();
+        assertThat(status.explainReplicationDelay()).isNull();
         assertThat(status(columns, working, stopped).sources())
                 .containsExactly(
                         new SourceChannel(new InstanceKey("db1", 3306), "1", true),

@@ -173,7 +173,7 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", primary);
                 DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
-            assertThat(session.readLatestWrite().position()).isNotNull();
+            assertThat(session.readPrimaryWritePosition().position()).isNotNull();
             ReplicationPosition applied =
                     Objects.requireNonNull(session.readReplicationState().applied());
             assertThat(applied.isComparableWith(GtidSet.parse(counted + ":1-9", false)))
@@ -504,7 +504,7 @@ class ServerKindsIT {
                 "@@global.read_only", row(List.of("r"), variable)));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", node);
                 DatabaseSession session = asking(server)) {
-            assertThat(session.readLatestWrite().readOnly()).isEqualTo(expected);
+            assertThat(session.readPrimaryWritePosition().readOnly()).isEqualTo(expected);
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** From the replicas to the state that checks see. */
 class StoreStateIT {
-    private static final IgnoreRules ONE = new IgnoreRules(1, 0, false);
+    private static final HostIgnoreRules ONE = new HostIgnoreRules(1, 0, false);
 
     private MariaDbCluster lab;
     private InstanceKey first;
@@ -35,7 +35,7 @@ class StoreStateIT {
         SharedTestCluster.reset();
     }
 
-    private ProbedStore store(IgnoreRules ignore) {
+    private ProbedStore store(HostIgnoreRules ignore) {
         return new ProbedStore(ProbedStore.settings(lab.probeUser()), ignore, "");
     }
 
@@ -50,7 +50,7 @@ class StoreStateIT {
 
     @Test
     void state_whenAHostIsKilled_failsUnlessAHostMayBeIgnored() {
-        try (ProbedStore strict = store(IgnoreRules.NONE).setHosts(List.of(first, second));
+        try (ProbedStore strict = store(HostIgnoreRules.NONE).setHosts(List.of(first, second));
                 ProbedStore lenient = store(ONE).setHosts(List.of(first, second))) {
             awaitCollected(strict);
             awaitCollected(lenient);
@@ -66,7 +66,7 @@ class StoreStateIT {
 
     @Test
     void state_whenAReplicaIsFrozen_provesNothingFromItsDeadlineOn() {
-        try (ProbedStore store = store(IgnoreRules.NONE).setHosts(List.of(first, second))) {
+        try (ProbedStore store = store(HostIgnoreRules.NONE).setHosts(List.of(first, second))) {
             awaitCollected(store);
             lab.freezeReplica(0);
             long frozenAt = ProbedStore.MOMENTS.now().nanos();
@@ -82,7 +82,7 @@ class StoreStateIT {
 
     @Test
     void state_whenAHostJoins_isNotDisturbed() {
-        try (ProbedStore store = store(IgnoreRules.NONE).setHosts(List.of(first))) {
+        try (ProbedStore store = store(HostIgnoreRules.NONE).setHosts(List.of(first))) {
             store.awaitValue(first); // so that the state does not grow old meanwhile
             store.setHosts(List.of(first, second));
             assertThat(isCollected(store)).isTrue();
@@ -94,7 +94,7 @@ class StoreStateIT {
     @Test
     void state_whenAJoiningHostNeverAnswers_failsAfterItsDeadlineUnlessItMayBeIgnored() {
         try (UnresponsiveServer silent = UnresponsiveServer.acceptingConnections();
-                ProbedStore strict = store(IgnoreRules.NONE).setHosts(List.of(first));
+                ProbedStore strict = store(HostIgnoreRules.NONE).setHosts(List.of(first));
                 ProbedStore lenient = store(ONE).setHosts(List.of(first))) {
             awaitCollected(lenient);
             InstanceKey hung = silent.addressOn("127.0.0.1");

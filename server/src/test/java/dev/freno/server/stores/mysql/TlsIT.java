@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.LabCertificates;
 import dev.freno.lab.MariaDbCluster;
@@ -36,7 +36,8 @@ class TlsIT {
 
     @BeforeAll
     static void start() {
-        lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withTls().withExtraAddresses(List.of(OTHER_NAME)));
+        lab = MariaDbCluster.start(
+                TestClusterConfig.ofReplicas(0).withTls().withExtraBindAddresses(List.of(OTHER_NAME)));
         certificates = lab.certificates().orElseThrow();
     }
 
@@ -50,7 +51,7 @@ class TlsIT {
         MySqlSettings plain = ProbedStore.settings(cluster.probeUser());
         MySqlSettings settings =
                 new MySqlSettings(plain.user(), plain.password(), "", new TlsSettings(mode, ca), null, List.of());
-        return new ProbedStore(settings, IgnoreRules.NONE, CIPHER).setHosts(List.of(host));
+        return new ProbedStore(settings, HostIgnoreRules.NONE, CIPHER).setHosts(List.of(host));
     }
 
     private static InstanceKey server() {

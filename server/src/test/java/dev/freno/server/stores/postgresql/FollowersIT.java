@@ -14,7 +14,7 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.ServerException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -71,7 +71,7 @@ class FollowersIT {
                 .connect(InstanceKey.parse(lab.primary().address(), 0));
     }
 
-    private static Value only(Map<InstanceKey, ConsumerReading> told) {
+    private static Value only(Map<InstanceKey, StandbyOrSlotReading> told) {
         assertThat(told).hasSize(1);
         return (Value) told.values().iterator().next().reading();
     }
@@ -136,7 +136,7 @@ class FollowersIT {
                 LIMIT,
                 () -> {
                     try {
-                        Map<InstanceKey, ConsumerReading> told =
+                        Map<InstanceKey, StandbyOrSlotReading> told =
                                 followers.readOldestSnapshot(account, System.nanoTime());
                         return told.isEmpty()
                                 ? "nobody"

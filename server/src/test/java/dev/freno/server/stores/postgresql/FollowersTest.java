@@ -10,7 +10,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,29 +34,31 @@ class FollowersTest {
         return new QueryResult(List.of(), rows, 1);
     }
 
-    private ConsumerReading slot(Duration after, @Nullable Object... cells) {
-        Map<InstanceKey, ConsumerReading> all = followers.readReplicationSlots(rows(cells), START + after.toNanos());
+    private StandbyOrSlotReading slot(Duration after, @Nullable Object... cells) {
+        Map<InstanceKey, StandbyOrSlotReading> all =
+                followers.readReplicationSlots(rows(cells), START + after.toNanos());
         assertThat(all).containsOnlyKeys(new InstanceKey("slot.orders", InstanceKey.NO_PORT));
         return all.values().iterator().next();
     }
 
-    private static String text(ConsumerReading follower) {
+    private static String text(StandbyOrSlotReading follower) {
         return String.valueOf(((Value) follower.reading()).note());
     }
 
-    private static double value(ConsumerReading follower) {
+    private static double value(StandbyOrSlotReading follower) {
         return ((Value) follower.reading()).value();
     }
 
     /** As its slot is after so long: the consumer has read up to {@code confirmed}, and lacks so much. */
-    private ConsumerReading slot(Duration after, boolean isConnected, String kept, String unread, String confirmed) {
+    private StandbyOrSlotReading slot(
+            Duration after, boolean isConnected, String kept, String unread, String confirmed) {
         String room = "" + (4_000_000_000L - Long.parseLong(kept));
         return slot(after, "orders", isConnected ? "t" : "f", "reserved", kept, room, unread, null, confirmed);
     }
 
     @Test
     void slots_ofASlowConsumer_tellWhatIsLeft() {
-        ConsumerReading slot = slot(Duration.ZERO, true, "1000000000", "900000000", "0/1");
+        StandbyOrSlotReading slot = slot(Duration.ZERO, true, "1000000000", "900000000", "0/1");
 
         assertThat(value(slot)).isEqualTo(0.25);
         assertThat(text(slot)).isEqualTo("can take 3 GB more; its consumer is connected but slow");
@@ -65,7 +67,8 @@ class FollowersTest {
 
     @Test
     void slots_whereTheServerHasNoLimit_areMeasuredByOurs() {
-        ConsumerReading slot = slot(Duration.ZERO, "orders", "t", "extended", "4000000000", null, "0", null, "0/1");
+        StandbyOrSlotReading slot =
+                slot(Duration.ZERO, "orders", "t", "extended", "4000000000", null, "0", null, "0/1");
 
         assertThat(value(slot)).isEqualTo(0.4);
         assertThat(text(slot))
@@ -83,8 +86,8 @@ class FollowersTest {
     @Test
     void slots_withoutAConsumer_holdForTenMinutesAndAreThenToldOf() {
         slot(Duration.ZERO, false, "1000000000", "0", "0/1");
-        ConsumerReading patient = slot(Duration.ofMinutes(9), false, "1000000000", "0", "0/1");
-        ConsumerReading abandoned = slot(Duration.ofMinutes(10), false, "1500000000", "0", "0/1");
+        StandbyOrSlotReading patient = slot(Duration.ofMinutes(9), false, "1000000000", "0", "0/1");
+        StandbyOrSlotReading abandoned = slot(Duration.ofMinutes(10), false, "1500000000", "0", "0/1");
 
         assertThat(patient.isAbandoned()).isFalse();
         assertThat(text(patient))
@@ -101,8 +104,8 @@ class FollowersTest {
     void slots_whoseConsumerIsConnectedAndConfirmsNothing_holdForTenMinutes() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
         slot(Duration.ofMinutes(60), true, "1000", "1000", "0/1");
-        ConsumerReading patient = slot(Duration.ofMinutes(69), true, "3000000000", "3000000000", "0/1");
-        ConsumerReading abandoned = slot(Duration.ofMinutes(70), true, "3000000000", "3000000000", "0/1");
+        StandbyOrSlotReading patient = slot(Duration.ofMinutes(69), true, "3000000000", "3000000000", "0/1");
+        StandbyOrSlotReading abandoned = slot(Duration.ofMinutes(70), true, "3000000000", "3000000000", "0/1");
 
         assertThat(patient.isAbandoned()).isFalse();
         assertThat(text(patient))
@@ -141,7 +144,7 @@ class FollowersTest {
      */
     @Test
     void slots_thatMayKeepLittle_holdForTenMinutesToo() {
-        ConsumerReading slot =
+        StandbyOrSlotReading slot =
                 slot(Duration.ZERO, "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
         assertThat(slot.isAbandoned()).isFalse();
         slot = slot(Duration.ofMinutes(10), "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
@@ -164,13 +167,13 @@ class FollowersTest {
         var after = (PostgresSettings.StoreConnector) settings.newConnector(Duration.ofSeconds(1), moments);
         QueryResult slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
         before.walConsumersOfCluster("7").readReplicationSlots(slot, START);
-        after.inheritFrom(before);
+        after.inheritStateOnReload(before);
         long later = START + Duration.ofMinutes(11).toNanos();
         assertThat(after.walConsumersOfCluster("7")
                         .readReplicationSlots(slot, later)
                         .values())
                 .singleElement()
-                .matches(ConsumerReading::isAbandoned);
+                .matches(StandbyOrSlotReading::isAbandoned);
     }
 
     @Test
@@ -237,7 +240,7 @@ class FollowersTest {
     void snapshot_ofTheSameHolder_growsFromWhenItWasFirstSeen() {
         QueryResult holder = rows("slot standby1", null, "750");
         followers.readOldestSnapshot(holder, START);
-        Map<InstanceKey, ConsumerReading> later = followers.readOldestSnapshot(
+        Map<InstanceKey, StandbyOrSlotReading> later = followers.readOldestSnapshot(
                 holder, START + Duration.ofMinutes(12).toNanos());
 
         assertThat(value(later.values().iterator().next())).isEqualTo(720);
@@ -248,7 +251,7 @@ class FollowersTest {
     @Test
     void snapshot_ofAHolderThatNeedsOtherRowsNow_beginsAgain() {
         followers.readOldestSnapshot(rows("a query on standby standby1", null, "750"), START);
-        Map<InstanceKey, ConsumerReading> later = followers.readOldestSnapshot(
+        Map<InstanceKey, StandbyOrSlotReading> later = followers.readOldestSnapshot(
                 rows("a query on standby standby1", null, "760"),
                 START + Duration.ofMinutes(12).toNanos());
 

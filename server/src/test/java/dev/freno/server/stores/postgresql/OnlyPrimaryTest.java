@@ -37,8 +37,9 @@ class OnlyPrimaryTest {
     void read_ofOneHost_asksNoOtherServerForItsStandbys() {
         PostgresMetricQuery added =
                 ((PostgresSettings) store("\"db1\"", "").kind()).queries().getLast();
-        assertThat(added.forServer(new InstanceKey("db1", 5432))).isEqualTo(PostgresMetricQuery.BuiltInMetric.STANDBYS);
-        assertThat(added.forServer(new InstanceKey("db2", 5432)))
+        assertThat(added.queryForServer(new InstanceKey("db1", 5432)))
+                .isEqualTo(PostgresMetricQuery.BuiltInMetric.STANDBYS);
+        assertThat(added.queryForServer(new InstanceKey("db2", 5432)))
                 .isNotEqualTo(PostgresMetricQuery.BuiltInMetric.STANDBYS);
     }
 

@@ -12,7 +12,7 @@ import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.ServerException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -64,7 +64,7 @@ class StandbyLagReaderIT {
                 .connect(InstanceKey.parse(server.address(), 0));
     }
 
-    private Map<InstanceKey, ConsumerReading> ask(SqlConnection primary) {
+    private Map<InstanceKey, StandbyOrSlotReading> ask(SqlConnection primary) {
         try {
             return standbys.queryLags(primary, System.nanoTime(), StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE);
         } catch (SQLException failed) {

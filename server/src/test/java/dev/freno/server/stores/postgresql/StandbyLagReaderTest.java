@@ -7,7 +7,7 @@ import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.probe.DatabaseSession.ConsumerReading;
+import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ class StandbyLagReaderTest {
     private StandbyLagReader.DisconnectPolicy lost = StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE;
 
     /** Of the primary {@code db1}, with one standby. */
-    private Map<InstanceKey, ConsumerReading> read(
+    private Map<InstanceKey, StandbyOrSlotReading> read(
             int second, String timeline, long written, String name, String address, long replayed) {
         return standbys.computeLags(
                 primary(timeline, written, written, "1:1:"),
@@ -39,7 +39,7 @@ class StandbyLagReaderTest {
 
     /** Of the only standby, whose log on disk ends where that of the primary does. */
     private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
-        Map<InstanceKey, ConsumerReading> lags = standbys.computeLags(
+        Map<InstanceKey, StandbyOrSlotReading> lags = standbys.computeLags(
                 primary("1", written, logEnd, transactions),
                 table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1"),
                 START + Duration.ofMillis(millis).toNanos(),
@@ -123,7 +123,7 @@ class StandbyLagReaderTest {
     }
 
     /** Reads WAL senders of the name db, each given as its pid and its reply_time with a blank between them. */
-    private Map<InstanceKey, ConsumerReading> readSenders(int second, String... senders) {
+    private Map<InstanceKey, StandbyOrSlotReading> readSenders(int second, String... senders) {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (String sender : senders) {
             String[] pidAndReply = sender.split(" ", 2);

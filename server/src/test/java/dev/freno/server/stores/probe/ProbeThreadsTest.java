@@ -17,7 +17,7 @@ class ProbeThreadsTest {
 
     private static void wake(ProbeThreads threads, long byNanos) {
         for (int i = 0; i < 1_000; i++) {
-            threads.recordWakeUpDelay(byNanos);
+            threads.recordSchedulingDelay(byNanos);
         }
     }
 
@@ -77,7 +77,7 @@ class ProbeThreadsTest {
                 public void run() {
                     begun.countDown();
                     awaitQuietly(begun);
-                    if (threads.shouldSwitchThreadKind(false)) {
+                    if (threads.shouldSwitchVirtualOrPlatform(false)) {
                         threads.start("server", this);
                     } else {
                         virtual.add(Thread.currentThread().isVirtual());
@@ -102,7 +102,7 @@ class ProbeThreadsTest {
             Runnable primary = new Runnable() {
                 @Override
                 public void run() {
-                    if (threads.shouldSwitchThreadKind(true)) {
+                    if (threads.shouldSwitchVirtualOrPlatform(true)) {
                         threads.start("primary", true, this);
                     } else {
                         virtual.complete(Thread.currentThread().isVirtual());

@@ -20,7 +20,8 @@ class HostFailureTrackerTest {
     private static final HostMetric METRIC = new HostMetric(HOST, "default");
     private static final MetricReading.Failure DOWN = new MetricReading.Failure(ProbeFailureKind.CONNECT, "refused", 0);
     private static final MetricReading.Value UP = new MetricReading.Value(1, 3_000_000);
-    private static final Event FAILS = new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.CONNECT, "refused");
+    private static final Event FAILS =
+            new Event.HostProbeFailed(MAIN, HOST, "default", ProbeFailureKind.CONNECT, "refused");
 
     private final List<Event> events = new ArrayList<>();
     private final HostFailureTracker watch = new HostFailureTracker(events::add);
@@ -44,8 +45,8 @@ class HostFailureTrackerTest {
         assertThat(events)
                 .containsExactly(
                         FAILS,
-                        new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.LOGIN_METHOD, "ed25519"),
-                        new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.BARRED, "Host is blocked"),
+                        new Event.HostProbeFailed(MAIN, HOST, "default", ProbeFailureKind.LOGIN_METHOD, "ed25519"),
+                        new Event.HostProbeFailed(MAIN, HOST, "default", ProbeFailureKind.BARRED, "Host is blocked"),
                         new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
     }
 
@@ -61,7 +62,8 @@ class HostFailureTrackerTest {
             watch.recordReading(MAIN, METRIC, reading);
         }
         assertThat(events)
-                .containsExactly(FAILS, new Event.HostFails(MAIN, HOST, "default", ProbeFailureKind.PARSE, "no row"));
+                .containsExactly(
+                        FAILS, new Event.HostProbeFailed(MAIN, HOST, "default", ProbeFailureKind.PARSE, "no row"));
     }
 
     @Test

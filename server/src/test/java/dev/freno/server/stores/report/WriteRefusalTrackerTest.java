@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
-import dev.freno.core.store.IgnoreRules;
+import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 class WriteRefusalTrackerTest {
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
-    private static final StoreSpec SPEC =
-            new StoreSpec(MAIN, List.of(new MetricSpec("default", 1, 1, MetricUnitKind.AGE, false)), IgnoreRules.NONE);
+    private static final StoreSpec SPEC = new StoreSpec(
+            MAIN, List.of(new MetricSpec("default", 1, 1, MetricUnitKind.AGE, false)), HostIgnoreRules.NONE);
     private static final MetricCheckResult BEHIND = finding(CheckReason.THRESHOLD_EXCEEDED, 2);
     private static final MetricCheckResult FINE = finding(CheckReason.OK, 0.5);
 
@@ -31,7 +31,7 @@ class WriteRefusalTrackerTest {
     }
 
     private void observe(MetricCheckResult finding, long millis) {
-        watch.recordFinding(SPEC, finding, true, Duration.ofMillis(millis).toNanos());
+        watch.recordCheckResult(SPEC, finding, true, Duration.ofMillis(millis).toNanos());
     }
 
     @Test
@@ -44,13 +44,13 @@ class WriteRefusalTrackerTest {
         observe(FINE, 400);
         observe(FINE, 1_399);
         assertThat(events).hasSize(1);
-        assertThat(watch.nextEventNanos()).isEqualTo(Duration.ofMillis(1_400).toNanos());
+        assertThat(watch.nextEventDueNanos()).isEqualTo(Duration.ofMillis(1_400).toNanos());
 
         observe(FINE, 1_400);
         observe(FINE, 9_000);
         assertThat(events.subList(1, events.size()))
                 .containsExactly(new Event.StoreAllowsWrites(MAIN, Duration.ofMillis(300)));
-        assertThat(watch.nextEventNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(watch.nextEventDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -73,7 +73,8 @@ class WriteRefusalTrackerTest {
     void observe_whenAMetricIsNeverCollected_tellsThatTheStoreRefuses() {
         MetricCheckResult missing = finding(CheckReason.NOT_COLLECTED_YET, 0);
         observe(missing, 500);
-        assertThat(watch.nextEventNanos()).isEqualTo(Duration.ofMillis(10_500).toNanos());
+        assertThat(watch.nextEventDueNanos())
+                .isEqualTo(Duration.ofMillis(10_500).toNanos());
         observe(missing, 10_499);
         assertThat(events).isEmpty();
         observe(missing, 10_500);
@@ -90,8 +91,8 @@ class WriteRefusalTrackerTest {
     void publishAgain_whileARefusalEnds_leavesNothingToDo() {
         observe(BEHIND, 0);
         observe(FINE, 100);
-        watch.republishRefusal();
+        watch.republishRefusalEvent();
         observe(FINE, 200);
-        assertThat(watch.nextEventNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(watch.nextEventDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
 }

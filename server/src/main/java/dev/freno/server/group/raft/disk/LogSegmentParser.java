@@ -67,7 +67,7 @@ final class LogSegmentParser {
     }
 
     /** Returns the byte offset in a raft log segment at which the intact entries end, and zeros or damage begin. */
-    int intactLength() {
+    int endOffsetOfIntactEntries() {
         return intactLength;
     }
 

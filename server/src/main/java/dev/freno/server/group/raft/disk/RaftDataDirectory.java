@@ -194,7 +194,7 @@ public final class RaftDataDirectory implements AutoCloseable {
         return Files.isDirectory(singleNodeDataDirectory());
     }
 
-    public void setSingleNodeDataAside() throws IOException {
+    public void moveSingleNodeDataToBackup() throws IOException {
         moveDurably(groupDirectory(), singleNodeDataDirectory());
     }
 
@@ -210,16 +210,16 @@ public final class RaftDataDirectory implements AutoCloseable {
      * Returns the directory that holds a single node's old raft data while the node restarts under a new raft address,
      * between {@link #beginNodeRename} and {@link #finishNodeRename}.
      */
-    public Path preRenameDirectory() {
+    public Path backupDirectoryForNodeRename() {
         return path.resolve(RENAMED);
     }
 
     public boolean isNodeRenameInProgress() {
-        return Files.isDirectory(preRenameDirectory());
+        return Files.isDirectory(backupDirectoryForNodeRename());
     }
 
     public void beginNodeRename() throws IOException {
-        moveDurably(groupDirectory(), preRenameDirectory());
+        moveDurably(groupDirectory(), backupDirectoryForNodeRename());
     }
 
     /**
@@ -233,7 +233,7 @@ public final class RaftDataDirectory implements AutoCloseable {
             }
         }
         fsync(storageDirectory());
-        deleteGroupDirectory(preRenameDirectory());
+        deleteGroupDirectory(backupDirectoryForNodeRename());
     }
 
     /**
@@ -242,7 +242,7 @@ public final class RaftDataDirectory implements AutoCloseable {
      */
     public void undoNodeRename() throws IOException {
         deleteGroupData();
-        moveDurably(preRenameDirectory(), groupDirectory());
+        moveDurably(backupDirectoryForNodeRename(), groupDirectory());
     }
 
     /**

@@ -22,7 +22,7 @@ public final class RaftDataReader {
      * Replays the stored log, and returns the resulting rules as a snapshot that can seed a new group. In a single-node
      * group every entry is committed; in a larger group, the last entries may not be.
      *
-     * @throws StoredStateException if an entry that may have been acknowledged is unreadable
+     * @throws UnusableRaftDataException if an entry that may have been acknowledged is unreadable
      */
     public static RulesSnapshot replayRules(Path group) throws IOException {
         RaftLogFiles log = RaftLogFiles.validateAndRepair(group.resolve("current"));
@@ -32,7 +32,7 @@ public final class RaftDataReader {
         for (LogEntryProto entry : log.readEntries()) {
             if (entry.getIndex() > index) {
                 byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                if (entry.hasStateMachineLogEntry() && !LeaderLogEntry.isLeaderEntry(bytes)) {
+                if (entry.hasStateMachineLogEntry() && !LeadershipLogEntry.isLeadershipEntry(bytes)) {
                     rules = RuleCommandCodec.decodeAndApply(rules, bytes).rules();
                 }
                 index = entry.getIndex();
@@ -80,7 +80,7 @@ public final class RaftDataReader {
     }
 
     /** Returns whether a group's directory has neither log segments nor snapshots. Only lists file names. */
-    public static boolean isEmpty(Path group) throws IOException {
+    public static boolean hasNoLogOrSnapshot(Path group) throws IOException {
         try (Stream<Path> files = Files.walk(group)) {
             return files.map(file -> file.getFileName().toString())
                     .noneMatch(name -> name.startsWith("log_") || name.startsWith("snapshot."));

@@ -42,24 +42,24 @@ final class RaftFieldCodec {
      * Decodes a range of a byte array with the given reader.
      *
      * @param what a description of the data, for error messages
-     * @throws UnreadableException if the reader fails, or does not consume exactly that range
+     * @throws RaftDecodingException if the reader fails, or does not consume exactly that range
      */
     static <T> T decode(
             String what, byte[] bytes, int from, int to, CheckedFunction<DataInputStream, T, IOException> reader)
-            throws UnreadableException {
+            throws RaftDecodingException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, from, Math.max(0, to - from)));
         try {
             T value = reader.apply(in);
             if (in.available() > 0) {
-                throw new UnreadableException(what + " with " + in.available() + " bytes too many");
+                throw new RaftDecodingException(what + " with " + in.available() + " bytes too many");
             }
             return value;
         } catch (EOFException e) {
-            throw new UnreadableException(what + " that ends early, after " + to + " bytes");
-        } catch (UnreadableException e) {
+            throw new RaftDecodingException(what + " that ends early, after " + to + " bytes");
+        } catch (RaftDecodingException e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {
-            throw new UnreadableException(what + " that cannot be: " + e.getMessage());
+            throw new RaftDecodingException(what + " that cannot be: " + e.getMessage());
         }
     }
 
@@ -67,10 +67,10 @@ final class RaftFieldCodec {
      * Reads the byte whose bits mark which optional fields follow in a log entry or snapshot. An unknown bit is an
      * error, because the length of its field is unknown and the field cannot be skipped.
      */
-    static int readPresenceBits(DataInputStream in, int supportedBits) throws IOException {
+    static int readOptionalFieldBitmap(DataInputStream in, int supportedBits) throws IOException {
         int present = in.readUnsignedByte();
         if ((present & ~supportedBits) != 0) {
-            throw new UnreadableException("it has the unknown parts " + present);
+            throw new RaftDecodingException("it has the unknown parts " + present);
         }
         return present;
     }
@@ -81,7 +81,7 @@ final class RaftFieldCodec {
     }
 
     static @Nullable String readOptionalString(DataInputStream in) throws IOException {
-        return readPresenceBits(in, 1) == 0 ? null : in.readUTF();
+        return readOptionalFieldBitmap(in, 1) == 0 ? null : in.readUTF();
     }
 
     static void writeRuleOrigin(RuleOrigin origin, DataOutputStream out) throws IOException {
@@ -101,7 +101,7 @@ final class RaftFieldCodec {
     }
 
     static RuleOrigin readRuleOrigin(DataInputStream in) throws IOException {
-        int present = readPresenceBits(in, HAS_WHO | HAS_FROM | HAS_REASON);
+        int present = readOptionalFieldBitmap(in, HAS_WHO | HAS_FROM | HAS_REASON);
         return new RuleOrigin(
                 (present & HAS_WHO) == 0 ? null : in.readUTF(),
                 (present & HAS_FROM) == 0 ? null : in.readUTF(),

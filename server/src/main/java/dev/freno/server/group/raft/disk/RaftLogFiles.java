@@ -42,7 +42,7 @@ public final class RaftLogFiles {
     /**
      * Validates all log segments in a directory, and truncates a torn write.
      *
-     * @throws StoredStateException if an entry that may have been acknowledged is damaged
+     * @throws UnusableRaftDataException if an entry that may have been acknowledged is damaged
      */
     public static RaftLogFiles validateAndRepair(Path directory) throws IOException {
         RaftLogFiles log = new RaftLogFiles();
@@ -89,17 +89,17 @@ public final class RaftLogFiles {
                         + " byte {}",
                 file,
                 bytes.entryCount(),
-                bytes.intactLength());
+                bytes.endOffsetOfIntactEntries());
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(bytes.intactLength());
+            channel.truncate(bytes.endOffsetOfIntactEntries());
             channel.force(true);
         }
     }
 
-    private static StoredStateException damagedLogException(Path file, LogSegmentParser bytes) {
-        return StoredStateException.forDamagedData(
-                "the log file " + file + " is damaged at byte " + bytes.intactLength() + ", after " + bytes.entryCount()
-                        + " entries, and rules that were acknowledged may be in it",
+    private static UnusableRaftDataException damagedLogException(Path file, LogSegmentParser bytes) {
+        return UnusableRaftDataException.forDamagedData(
+                "the log file " + file + " is damaged at byte " + bytes.endOffsetOfIntactEntries() + ", after "
+                        + bytes.entryCount() + " entries, and rules that were acknowledged may be in it",
                 Objects.requireNonNull(file.getParent()));
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   3:  host string, expiry long, origin
  *   4:  host string, origin
  *   5:  at long
- *   6, 7: entries of a leader, see LeaderLogEntry
+ *   6, 7: entries of a leader, see LeadershipLogEntry
  *   8:  app string, present byte (1 store), [store string], expiry long, origin: exempt
  *   9:  as 2: unexempt
  * </pre>
@@ -150,16 +150,16 @@ public final class RuleCommandCodec {
     /**
      * Decodes a command from a raft log entry.
      *
-     * @throws UnreadableException if the bytes are not exactly one valid command
+     * @throws RaftDecodingException if the bytes are not exactly one valid command
      */
-    public static RuleCommand decode(byte[] bytes) throws UnreadableException {
+    public static RuleCommand decode(byte[] bytes) throws RaftDecodingException {
         return RaftFieldCodec.decode("a rule command", bytes, 0, bytes.length, RuleCommandCodec::readCommand);
     }
 
     private static RuleCommand readCommand(DataInputStream in) throws IOException {
         int version = in.readUnsignedByte();
         if (version < WITHOUT_ORIGINS || version > VERSION) {
-            throw new UnreadableException.OtherVersion("a rule command of version " + version
+            throw new RaftDecodingException.UnsupportedFormatVersion("a rule command of version " + version
                     + "; this freno knows versions up to " + VERSION + ": run the freno that wrote it");
         }
         int op = in.readUnsignedByte();
@@ -168,34 +168,39 @@ public final class RuleCommandCodec {
             case UNTHROTTLE -> {
                 String app = validateAppName(in.readUTF());
                 RuleScope scope = RuleScope.parse(readStoreName(in));
-                yield new UnthrottleApp(app, scope.store(), scope.alert(), readOrigin(version, in));
+                yield new UnthrottleApp(app, scope.store(), scope.alert(), readAuthorAndReason(version, in));
             }
             case EXEMPT ->
                 new ExemptApp(
                         validateAppName(in.readUTF()),
                         readStoreName(in),
                         new Expiry(in.readLong()),
-                        readOrigin(version, in));
-            case UNEXEMPT -> new UnexemptApp(validateAppName(in.readUTF()), readStoreName(in), readOrigin(version, in));
+                        readAuthorAndReason(version, in));
+            case UNEXEMPT ->
+                new UnexemptApp(validateAppName(in.readUTF()), readStoreName(in), readAuthorAndReason(version, in));
             case SKIP ->
-                new SkipHost(validateName("host", in.readUTF()), new Expiry(in.readLong()), readOrigin(version, in));
-            case RECOVER -> new RecoverHost(validateName("host", in.readUTF()), readOrigin(version, in));
+                new SkipHost(
+                        validateName("host", in.readUTF()),
+                        new Expiry(in.readLong()),
+                        readAuthorAndReason(version, in));
+            case RECOVER -> new RecoverHost(validateName("host", in.readUTF()), readAuthorAndReason(version, in));
             case DROP_EXPIRED -> new DropExpired(in.readLong());
             default ->
-                throw new UnreadableException.OtherVersion(
+                throw new RaftDecodingException.UnsupportedFormatVersion(
                         "a rule command of the unknown kind " + op + "; run the freno that wrote it");
         };
     }
 
     private static ThrottleApp readThrottle(int version, DataInputStream in) throws IOException {
         String app = validateAppName(in.readUTF());
-        int present = RaftFieldCodec.readPresenceBits(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
+        int present = RaftFieldCodec.readOptionalFieldBitmap(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
         RuleScope scope = RuleScope.parse((present & HAS_STORE) == 0 ? null : validateName("store", in.readUTF()));
         Double ratio = (present & HAS_RATIO) == 0 ? null : in.readDouble();
         Expiry expiry = (present & HAS_EXPIRY) == 0 ? null : new Expiry(in.readLong());
         Expiry byDefault = new Expiry(in.readLong());
-        RuleOrigin origin =
-                version == WITHOUT_ORIGINS ? RuleOrigin.ofTime(in.readLong()) : RaftFieldCodec.readRuleOrigin(in);
+        RuleOrigin origin = version == WITHOUT_ORIGINS
+                ? RuleOrigin.ofTimestampOnly(in.readLong())
+                : RaftFieldCodec.readRuleOrigin(in);
         return new ThrottleApp(app, scope.store(), scope.alert(), ratio, expiry, byDefault, origin);
     }
 
@@ -203,7 +208,7 @@ public final class RuleCommandCodec {
         return validateStoreName(RaftFieldCodec.readOptionalString(in));
     }
 
-    private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
+    private static RuleOrigin readAuthorAndReason(int version, DataInputStream in) throws IOException {
         return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : RaftFieldCodec.readRuleOrigin(in);
     }
 
@@ -212,7 +217,7 @@ public final class RuleCommandCodec {
      * replaying the log gives the original result. Format version 1 reserved no room for throttles that block an app
      * completely.
      */
-    public static Rules.ApplyResult decodeAndApply(Rules rules, byte[] command) throws UnreadableException {
+    public static Rules.ApplyResult decodeAndApply(Rules rules, byte[] command) throws RaftDecodingException {
         return rules.applyCommand(
                 decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.RESERVED_FOR_FULL_THROTTLES);
     }

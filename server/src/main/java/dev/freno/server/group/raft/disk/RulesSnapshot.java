@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param announced the latest leader announcement, or null if there was none
  */
-public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@Nullable LeaderAnnouncement announced) {
+public record RulesSnapshot(
+        long term, long index, Rules rules, LeadershipLogEntry.@Nullable LeaderAnnouncement announced) {
     /** The highest version of the snapshot format that this freno can read. */
     public static final int VERSION = 4;
 
@@ -108,31 +109,32 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
     /**
      * Decodes a snapshot and verifies its checksums.
      *
-     * @throws UnreadableException if the bytes are damaged, or have an unsupported version
+     * @throws RaftDecodingException if the bytes are damaged, or have an unsupported version
      */
-    public static RulesSnapshot decode(byte[] bytes) throws UnreadableException {
+    public static RulesSnapshot decode(byte[] bytes) throws RaftDecodingException {
         if (bytes.length < HEADER_LENGTH || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-            throw new UnreadableException("it has no snapshot header");
+            throw new RaftDecodingException("it has no snapshot header");
         }
         if (ByteBuffer.wrap(bytes).getInt(CHECK_AT) != headerChecksum(Arrays.copyOf(bytes, CHECK_AT))) {
-            throw new UnreadableException("its header is damaged");
+            throw new RaftDecodingException("its header is damaged");
         }
         int version = ByteBuffer.wrap(bytes).getInt(VERSION_AT);
         if (version < WITHOUT_ANNOUNCEMENT || version > VERSION) {
-            throw new UnreadableException.OtherVersion("it is of version " + version
+            throw new RaftDecodingException.UnsupportedFormatVersion("it is of version " + version
                     + " and this freno knows versions up to " + VERSION + ": run the freno that wrote it");
         }
         int length = bytes.length - DIGEST_LENGTH;
         if (length < HEADER_LENGTH
                 || !Arrays.equals(digest(bytes, length), Arrays.copyOfRange(bytes, length, bytes.length))) {
-            throw new UnreadableException("its checksum does not match its " + bytes.length + " bytes");
+            throw new RaftDecodingException("its checksum does not match its " + bytes.length + " bytes");
         }
         return RaftFieldCodec.decode("it has content", bytes, HEADER_LENGTH, length, in -> {
             long term = in.readLong();
             long index = in.readLong();
             Rules rules = readRules(version, in);
-            boolean announced = version > WITHOUT_ANNOUNCEMENT && RaftFieldCodec.readPresenceBits(in, 1) != 0;
-            return new RulesSnapshot(term, index, rules, announced ? LeaderLogEntry.LeaderAnnouncement.read(in) : null);
+            boolean announced = version > WITHOUT_ANNOUNCEMENT && RaftFieldCodec.readOptionalFieldBitmap(in, 1) != 0;
+            return new RulesSnapshot(
+                    term, index, rules, announced ? LeadershipLogEntry.LeaderAnnouncement.read(in) : null);
         });
     }
 
@@ -147,10 +149,10 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
                     scope.alert(),
                     in.readDouble(),
                     new Expiry(in.readLong()),
-                    readOrigin(version, in)));
+                    readAuthorAndReason(version, in)));
         }
         for (int left = in.readInt(); left > 0; left--) {
-            rules.add(new SkippedHost(in.readUTF(), new Expiry(in.readLong()), readOrigin(version, in)));
+            rules.add(new SkippedHost(in.readUTF(), new Expiry(in.readLong()), readAuthorAndReason(version, in)));
         }
         for (int left = version > WITHOUT_EXEMPTIONS ? in.readInt() : 0; left > 0; left--) {
             rules.add(new Exemption(
@@ -162,7 +164,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderLogEntry.@
         return Rules.of(rules);
     }
 
-    private static RuleOrigin readOrigin(int version, DataInputStream in) throws IOException {
+    private static RuleOrigin readAuthorAndReason(int version, DataInputStream in) throws IOException {
         return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : RaftFieldCodec.readRuleOrigin(in);
     }
 

@@ -57,7 +57,7 @@ public record SnapshotStore(Path directory) {
     public RulesSnapshot readNewest() throws IOException {
         List<SnapshotFile> newestFirst = listNewestFirst();
         if (newestFirst.isEmpty()) {
-            throw new StoredStateException("there is no snapshot in " + directory);
+            throw new UnusableRaftDataException("there is no snapshot in " + directory);
         }
         SnapshotFile newest = newestFirst.getFirst();
         RaftDataDirectory.fsync(newest.file());
@@ -71,7 +71,7 @@ public record SnapshotStore(Path directory) {
      * Returns the newest intact snapshot from which the log continues without a gap, or null if the log is complete
      * without a snapshot. Newer damaged snapshots are renamed to {@code .corrupt} once the log is known to cover them.
      *
-     * @throws StoredStateException if acknowledged rules would be lost
+     * @throws UnusableRaftDataException if acknowledged rules would be lost
      */
     public @Nullable RulesSnapshot recoverSnapshot(RaftLogFiles log) throws IOException {
         List<SnapshotFile> newestFirst = listNewestFirst();
@@ -81,9 +81,10 @@ public record SnapshotStore(Path directory) {
             try {
                 found = read(candidate);
                 break;
-            } catch (UnreadableException.OtherVersion e) {
-                throw new StoredStateException("cannot read the snapshot " + candidate.file() + ": " + e.getMessage());
-            } catch (UnreadableException e) {
+            } catch (RaftDecodingException.UnsupportedFormatVersion e) {
+                throw new UnusableRaftDataException(
+                        "cannot read the snapshot " + candidate.file() + ": " + e.getMessage());
+            } catch (RaftDecodingException e) {
                 LOG.warn("the snapshot {} is damaged: {}", candidate.file(), e.getMessage());
                 damaged.add(candidate);
             }
@@ -94,7 +95,7 @@ public record SnapshotStore(Path directory) {
         long from = found == null ? -1 : found.index();
         long needed = newestFirst.isEmpty() ? -1 : newestFirst.getFirst().index();
         if (!log.containsRange(from, needed) || (!log.isEmpty() && log.firstIndex() > from + 1)) {
-            throw StoredStateException.forDamagedData(
+            throw UnusableRaftDataException.forDamagedData(
                     (damaged.isEmpty()
                                     ? "there is no snapshot in " + directory + " to begin with"
                                     : "the snapshot " + damaged.getFirst().file() + " is damaged")
@@ -123,7 +124,7 @@ public record SnapshotStore(Path directory) {
     private static RulesSnapshot read(SnapshotFile candidate) throws IOException {
         RulesSnapshot snapshot = RulesSnapshot.decode(Files.readAllBytes(candidate.file()));
         if (snapshot.term() != candidate.term() || snapshot.index() != candidate.index()) {
-            throw new UnreadableException("it holds the state after entry " + snapshot.index() + " of term "
+            throw new RaftDecodingException("it holds the state after entry " + snapshot.index() + " of term "
                     + snapshot.term() + ", which does not match its file name");
         }
         return snapshot;

@@ -3,7 +3,7 @@
  * wrote. Data that cannot be read reliably stops the node, with a message that includes the remedy.
  *
  * <ul>
- *   <li>Formats: {@code RuleCommandCodec} and {@code LeaderLogEntry} for log entries, and {@code RulesSnapshot}.
+ *   <li>Formats: {@code RuleCommandCodec} and {@code LeadershipLogEntry} for log entries, and {@code RulesSnapshot}.
  *   <li>Files: {@code RaftDataDirectory}, {@code SnapshotStore}, and the Ratis log, which {@code RaftLogFiles}
  *       validates before Ratis opens it.
  * </ul>

@@ -71,7 +71,7 @@ public final class ForcedLeadershipMonitor {
      * Returns whether {@code ForceLeadership} does not apply: it is not configured, or this node has since seen a
      * leader or a majority of its group.
      */
-    public boolean hasEnded() {
+    public boolean hasForcedLeadershipEnded() {
         return hasEnded;
     }
 
@@ -103,7 +103,7 @@ public final class ForcedLeadershipMonitor {
         RaftGroupReport report = peerClient.queryNodeStates(otherMembers());
         report.nodes().forEach((member, state) -> {
             if (state instanceof RaftPeerState.Member answer) {
-                recordContact(member.toString(), answer.isLeader());
+                recordContactWithMember(member.toString(), answer.isLeader());
             }
         });
         polledNanos = begun;
@@ -127,9 +127,10 @@ public final class ForcedLeadershipMonitor {
         if (!hasEnded) {
             switch (message) {
                 case AppendEntriesRequestProto entries ->
-                    recordContact(memberName(entries.getServerRequest().getRequestorId()), true);
+                    recordContactWithMember(
+                            memberName(entries.getServerRequest().getRequestorId()), true);
                 case RequestVoteRequestProto vote ->
-                    recordContact(memberName(vote.getServerRequest().getRequestorId()), false);
+                    recordContactWithMember(memberName(vote.getServerRequest().getRequestorId()), false);
                 default -> {}
             }
         }
@@ -139,7 +140,7 @@ public final class ForcedLeadershipMonitor {
         return id.toStringUtf8();
     }
 
-    private void recordContact(String member, boolean isLeader) {
+    private void recordContactWithMember(String member, boolean isLeader) {
         Set<String> others = otherMembers().stream().map(InstanceKey::toString).collect(Collectors.toSet());
         if (!others.contains(member)) {
             return;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * log format and version: every second until it responds, and then periodically to detect changes.
  *
  * <p>Thread-safe, except that {@link #pollMembers()} must be called from one thread. Only
- * {@link #findGroupWithoutThisNode} blocks.
+ * {@link #findRaftGroupExcludingThisNode} blocks.
  */
 public final class MemberInfoCache {
     /**
@@ -113,7 +113,7 @@ public final class MemberInfoCache {
      * A member that runs an older freno would stop when it reads such an entry. A member that is down counts with the
      * log format that it last reported; if it never reported one, it is ignored.
      */
-    public @Nullable String findReasonToRefuseExemptions() {
+    public @Nullable String findWhyExemptionsAreUnsupported() {
         Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : members()) {
             Integer formatVersion = formats.get(member);
@@ -142,7 +142,7 @@ public final class MemberInfoCache {
      * Returns the members of a running group that excludes this node, or null if there is no such group. An excluded
      * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
      */
-    public @Nullable Set<InstanceKey> findGroupWithoutThisNode() {
+    public @Nullable Set<InstanceKey> findRaftGroupExcludingThisNode() {
         RaftGroupReport.Leader leader =
                 node.leaderName() == null ? RaftJoinLoop.findConfirmedLeader(configured, peerClient) : null;
         return leader == null

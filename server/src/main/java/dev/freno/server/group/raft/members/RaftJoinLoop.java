@@ -61,9 +61,9 @@ final class RaftJoinLoop implements AutoCloseable {
 
     private void run() {
         try {
-            retryUntil(() -> node.hasGroup() || tryJoinGroup());
+            retryUntil(() -> node.isRaftGroupRunning() || tryJoinGroup());
             retryUntil(() -> !directory.isNodeJoining() || tryBecomeVoter());
-            retryUntil(() -> !migration.hasSingleNodeData() || tryCopyRulesToGroup());
+            retryUntil(() -> !migration.hasSingleNodeData() || trySendLocalRulesToLeader());
         } catch (InterruptedException closing) {
             LOG.debug("ended on the way into the group", closing);
         }
@@ -94,7 +94,7 @@ final class RaftJoinLoop implements AutoCloseable {
         if (!closed) {
             executeJoinStep(step);
         }
-        return node.hasGroup();
+        return node.isRaftGroupRunning();
     }
 
     /**
@@ -143,7 +143,7 @@ final class RaftJoinLoop implements AutoCloseable {
     private void askLeaderToAddThisNode(RaftGroupReport.Leader leader) throws IOException {
         Set<InstanceKey> members = leader.state().members();
         try {
-            peerClient.changeMembership(leader.address(), members, includingThisNode(members));
+            peerClient.changeMembership(leader.address(), members, membersPlusThisNode(members));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             if (String.valueOf(e.getMessage()).contains(IllegalStateException.class.getName())) {
                 LOG.warn(
@@ -170,7 +170,7 @@ final class RaftJoinLoop implements AutoCloseable {
         return report;
     }
 
-    private Set<InstanceKey> includingThisNode(Set<InstanceKey> members) {
+    private Set<InstanceKey> membersPlusThisNode(Set<InstanceKey> members) {
         Set<InstanceKey> newMembers = new TreeSet<>(members);
         newMembers.add(configured.self());
         return newMembers;
@@ -180,7 +180,7 @@ final class RaftJoinLoop implements AutoCloseable {
      * Copies the rules of this node's former single-node group to the leader, and returns whether that succeeded. Sends
      * nothing before there is a leader, so as not to slow down the election.
      */
-    private boolean tryCopyRulesToGroup() {
+    private boolean trySendLocalRulesToLeader() {
         String leader = node.leaderName();
         if (leader == null) {
             return false;
@@ -189,8 +189,9 @@ final class RaftJoinLoop implements AutoCloseable {
             migration.copyRulesToGroup(InstanceKey.parse(leader, ConfiguredMembers.DEFAULT_PORT));
             return true;
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-            logIfChanged(Level.WARN, "this node's rules are not copied to the group yet, trying"
-                    + " again: " + e.getMessage());
+            logIfChanged(
+                    Level.WARN,
+                    "this node's rules are not copied to the group yet, trying" + " again: " + e.getMessage());
             return false;
         }
     }
@@ -198,7 +199,7 @@ final class RaftJoinLoop implements AutoCloseable {
     private void executeJoinStep(RaftJoinPlanner.JoinStep step) throws IOException {
         switch (step) {
             case RaftJoinPlanner.JoinStep.PollAgain await -> logIfChanged(Level.INFO, "waiting for " + await.why());
-            case RaftJoinPlanner.JoinStep.NeedsOperator stuck -> logIfChanged(Level.WARN, stuck.why());
+            case RaftJoinPlanner.JoinStep.NeedsManualIntervention stuck -> logIfChanged(Level.WARN, stuck.why());
             case RaftJoinPlanner.JoinStep.Bootstrap begin -> {
                 LOG.info("{} begins with the members {}: {}", configured.ownName(), configured, begin.why());
                 directory.markJoined();

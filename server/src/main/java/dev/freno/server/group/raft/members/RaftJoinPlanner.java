@@ -67,7 +67,7 @@ final class RaftJoinPlanner {
         record PollAgain(String why) implements JoinStep {}
 
         /** The node cannot enter its raft group until an operator intervenes. It logs a warning, and keeps polling. */
-        record NeedsOperator(String why) implements JoinStep {}
+        record NeedsManualIntervention(String why) implements JoinStep {}
     }
 
     RaftJoinPlanner(ConfiguredMembers configured) {
@@ -86,7 +86,7 @@ final class RaftJoinPlanner {
             roundsOfMajority = 0;
             return planJoinOfExistingGroup(report, empty);
         }
-        return awaitOrBootstrap(empty, report);
+        return planBootstrapOrWaitForPeers(empty, report);
     }
 
     /**
@@ -109,7 +109,7 @@ final class RaftJoinPlanner {
             int withData = configured.all().size() - 1 - empty.size();
             return withData >= configured.majoritySize() || ++roundsOfFew < ROUNDS_FOR_UNREACHABLE
                     ? new JoinStep.PollAgain("the group to have a leader")
-                    : new JoinStep.NeedsOperator(
+                    : new JoinStep.NeedsManualIntervention(
                             (empty.isEmpty() ? "this node has" : "this node and " + empty + " have")
                                     + " lost the group's data, so that the others are no majority"
                                     + " and cannot elect a leader. Stop all nodes, copy the data directory of one that has its"
@@ -124,18 +124,19 @@ final class RaftJoinPlanner {
         }
         String lost = "the group " + members + " counts this node, whose data is lost, as a member. ";
         if (members.size() < 3) {
-            return new JoinStep.NeedsOperator(
+            return new JoinStep.NeedsManualIntervention(
                     lost + "A group of two needs both nodes: stop both, copy the data directory"
                             + " of the other node to this one, and start both");
         }
         if (!members.containsAll(configured.all())) {
-            return new JoinStep.NeedsOperator(lost + "It can only be replaced while all nodes that RaftNodes names, "
-                    + configured + ", are members: wait for them, or correct RaftNodes");
+            return new JoinStep.NeedsManualIntervention(
+                    lost + "It can only be replaced while all nodes that RaftNodes names, " + configured
+                            + ", are members: wait for them, or correct RaftNodes");
         }
         return new JoinStep.RemoveSelf(leader);
     }
 
-    private JoinStep awaitOrBootstrap(List<InstanceKey> empty, RaftGroupReport report) {
+    private JoinStep planBootstrapOrWaitForPeers(List<InstanceKey> empty, RaftGroupReport report) {
         List<InstanceKey> unreachableNodes = configured.otherNodes().stream()
                 .filter(peer -> !empty.contains(peer))
                 .toList();

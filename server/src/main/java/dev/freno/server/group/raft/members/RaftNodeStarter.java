@@ -7,7 +7,7 @@ import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
-import dev.freno.server.group.raft.disk.StoredStateException;
+import dev.freno.server.group.raft.disk.UnusableRaftDataException;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
 import dev.freno.server.group.raft.ratis.RaftNode;
@@ -73,7 +73,7 @@ public final class RaftNodeStarter implements AutoCloseable {
             // Before Ratis opens the stored raft data, migrate the data of a former single-node group, discard the data
             // of an interrupted catch-up, and refuse an outdated backup.
             SingleNodeMigration migration = new SingleNodeMigration(configured, directory, peerClient, moments);
-            migration.adaptToConfiguration();
+            migration.adaptRaftDataToConfiguredPeers();
             RaftJoinLoop.deletePartialRaftData(configured, directory, peerClient);
             refuseOutdatedBackup();
 
@@ -83,7 +83,7 @@ public final class RaftNodeStarter implements AutoCloseable {
             if (directory.isNodeRenameInProgress()) {
                 migration.finishNodeRename();
             }
-            if (node.hasGroup()) {
+            if (node.isRaftGroupRunning()) {
                 checkStoredMembership(configured, node.members(), directory);
             }
             if (joins || migration.hasSingleNodeData()) {
@@ -107,12 +107,12 @@ public final class RaftNodeStarter implements AutoCloseable {
         long rememberedIndex = peerClient.highestCommitIndexSeenByPeers(configured.otherNodes());
         long stored = RaftDataReader.readLastIndex(directory.groupDirectory());
         if (rememberedIndex > stored) {
-            throw StoredStateException.forDamagedData(
+            throw UnusableRaftDataException.forDamagedData(
                     "the data directory " + directory + " is an old copy: it ends with entry " + stored
                             + ", and this node has had entry " + rememberedIndex + " already",
                     directory.groupDirectory().resolve("current"));
         }
-        refuseDataOfEarlierGroup();
+        failIfDataIsFromOldRaftGroup();
     }
 
     /**
@@ -120,14 +120,14 @@ public final class RaftNodeStarter implements AutoCloseable {
      * other nodes may have bootstrapped a new group, where this node's old log could win an election and replace all
      * newer rules. A leader of the same group would have every committed entry, and at least the same term.
      */
-    private void refuseDataOfEarlierGroup() throws IOException {
+    private void failIfDataIsFromOldRaftGroup() throws IOException {
         TermIndex stored = RaftDataReader.readSnapshotTermAndIndex(directory.groupDirectory());
         RaftGroupReport.Leader leader = RaftJoinLoop.findConfirmedLeader(configured, peerClient);
         if (leader != null
                 && leader.state().members().contains(configured.self())
                 && (stored.getIndex() > leader.state().committed()
                         || stored.getTerm() > leader.state().term())) {
-            throw StoredStateException.forDamagedData(
+            throw UnusableRaftDataException.forDamagedData(
                     "the data directory " + directory + " is of an earlier group: it has entry " + stored.getIndex()
                             + " of term " + stored.getTerm() + ", and the leader " + leader.address()
                             + " has only got to entry " + leader.state().committed() + " of term "
@@ -169,7 +169,7 @@ public final class RaftNodeStarter implements AutoCloseable {
 
     private GroupStartException toStartException(Exception e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-            if (cause instanceof StoredStateException stored) {
+            if (cause instanceof UnusableRaftDataException stored) {
                 return new GroupStartException(String.valueOf(stored.getMessage()), e);
             }
         }

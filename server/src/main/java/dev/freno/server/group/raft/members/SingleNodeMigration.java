@@ -51,13 +51,13 @@ record SingleNodeMigration(
     private static final Duration POLL = Duration.ofMillis(5);
 
     /** Adapts the stored raft data to the configured node name and peers, before the raft server opens it. */
-    void adaptToConfiguration() throws IOException {
+    void adaptRaftDataToConfiguredPeers() throws IOException {
         if (directory.isNodeRenameInProgress()) {
             directory.undoNodeRename(); // The previous process stopped while renaming the node.
         }
         if (directory.isNodeJoining()
                 && directory.hasGroupData()
-                && RaftDataReader.isEmpty(directory.groupDirectory())
+                && RaftDataReader.hasNoLogOrSnapshot(directory.groupDirectory())
                 && (configured.isSingleNode()
                         || peerClient.queryNodeStates(configured.otherNodes()).areAllNodesWithoutRaftData())) {
             // The raft group that this node was joining no longer exists. This node has acknowledged no log entries, so
@@ -91,7 +91,7 @@ record SingleNodeMigration(
             LOG.info("{} was {} before, and keeps its {} rules", configured.ownName(), name, rules);
             directory.beginNodeRename();
         } else if (name.equals(configured.self())
-                ? isOtherGroupForming()
+                ? arePeersFormingOwnRaftGroup()
                 : !configured.all().contains(name)) {
             LOG.info(
                     "{} was alone before, as {}. It comes into the group {}, with its {} rules",
@@ -99,7 +99,7 @@ record SingleNodeMigration(
                     name,
                     configured,
                     rules);
-            directory.setSingleNodeDataAside();
+            directory.moveSingleNodeDataToBackup();
         }
     }
 
@@ -122,13 +122,13 @@ record SingleNodeMigration(
      * Returns whether the configured peers already form a group, or are about to bootstrap one. Otherwise this node
      * keeps its single-node group, and the peers are added to that.
      */
-    private boolean isOtherGroupForming() {
+    private boolean arePeersFormingOwnRaftGroup() {
         RaftGroupReport report = peerClient.queryNodeStates(configured.otherNodes());
-        if (isElecting(report)) {
+        if (isLeaderElectionInProgress(report)) {
             LOG.info("the group elects a leader at present: waiting for that, {} s at most", ELECTION.toSeconds());
         }
         long deadline = moments.now().nanos() + ELECTION.toNanos();
-        while (isElecting(report) && moments.now().nanos() < deadline) {
+        while (isLeaderElectionInProgress(report) && moments.now().nanos() < deadline) {
             LockSupport.parkNanos(PAUSE.toNanos());
             report = peerClient.queryNodeStates(configured.otherNodes());
         }
@@ -137,7 +137,7 @@ record SingleNodeMigration(
                 || report.nodes().containsValue(new RaftPeerState.WithoutRaftData(false));
     }
 
-    private static boolean isElecting(RaftGroupReport report) {
+    private static boolean isLeaderElectionInProgress(RaftGroupReport report) {
         return report.findLeader() == null && report.members().size() > 1;
     }
 

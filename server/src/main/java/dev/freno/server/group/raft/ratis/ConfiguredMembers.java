@@ -1,7 +1,7 @@
 package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,7 +31,7 @@ public record ConfiguredMembers(InstanceKey self, List<InstanceKey> all, Instanc
         this(self, all, self);
     }
 
-    public static ConfiguredMembers of(GroupSettings.Raft settings) throws GroupStartException {
+    public static ConfiguredMembers of(NodeGroupSettings.Raft settings) throws GroupStartException {
         try {
             InstanceKey self = InstanceKey.parse(settings.bind(), DEFAULT_PORT);
             List<InstanceKey> nodes = settings.nodes().stream()
@@ -43,7 +43,7 @@ public record ConfiguredMembers(InstanceKey self, List<InstanceKey> all, Instanc
             }
             Set<InstanceKey> all = new TreeSet<>(nodes);
             all.add(self);
-            boolean isLocal = settings.listensOnLoopbackOnly() && !GroupSettings.isLoopbackAddress(self.host());
+            boolean isLocal = settings.listensOnLoopbackOnly() && !NodeGroupSettings.isLoopbackAddress(self.host());
             return new ConfiguredMembers(
                     self, List.copyOf(all), isLocal ? new InstanceKey("127.0.0.1", self.port()) : self);
         } catch (IllegalArgumentException e) {

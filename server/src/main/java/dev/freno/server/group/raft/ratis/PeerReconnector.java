@@ -28,7 +28,7 @@ public final class PeerReconnector {
 
     /** Reconnects to the raft members that were unresponsive at both this call and the previous one. */
     public void reconnectUnresponsiveMembers() {
-        if (!node.hasGroup() || !node.isAlive()) {
+        if (!node.isRaftGroupRunning() || !node.isAlive()) {
             return;
         }
         Set<String> before = unresponsive;

@@ -166,7 +166,7 @@ public final class QuorumTracker {
     }
 
     /** Returns the followers that became unreachable (false) or reachable (true) since the previous call, by name. */
-    public synchronized Map<String, Boolean> takeReachabilityChanges() {
+    public synchronized Map<String, Boolean> drainReachabilityChanges() {
         Map<String, Boolean> changes = new TreeMap<>();
         for (Follower follower : activeFollowers()) {
             boolean answers = follower.replicationProgress().isReachable();
@@ -179,7 +179,7 @@ public final class QuorumTracker {
     }
 
     /**
-     * Resets the reported reachability, so that the next {@link #takeReachabilityChanges} lists every unreachable
+     * Resets the reported reachability, so that the next {@link #drainReachabilityChanges} lists every unreachable
      * follower again.
      */
     public synchronized void resetReportedReachability() {
@@ -224,9 +224,9 @@ public final class QuorumTracker {
             // During a membership change, the lease needs a majority of both the old and the new members.
             RaftConfiguration members = appender.getServer().getRaftConf();
             RaftPeerId self = appender.getServer().getId();
-            since = majorityConfirmationTime(members.getCurrentPeers(), self);
+            since = lastMajorityAckTime(members.getCurrentPeers(), self);
             if (!members.getPreviousPeers().isEmpty()) {
-                since = Math.min(since, majorityConfirmationTime(members.getPreviousPeers(), self));
+                since = Math.min(since, lastMajorityAckTime(members.getPreviousPeers(), self));
             }
         }
         if (since != LeaderLease.DISTANT_PAST) {
@@ -235,7 +235,7 @@ public final class QuorumTracker {
     }
 
     /** Returns the latest time at which more than half of the given voters still followed this leader. */
-    private long majorityConfirmationTime(Collection<RaftPeer> voters, RaftPeerId self) {
+    private long lastMajorityAckTime(Collection<RaftPeer> voters, RaftPeerId self) {
         long[] instants = voters.stream()
                 .mapToLong(voter -> {
                     Follower follower = followers.get(voter.getId());

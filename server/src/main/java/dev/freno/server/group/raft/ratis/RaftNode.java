@@ -157,7 +157,7 @@ public final class RaftNode implements AutoCloseable {
         return Objects.requireNonNull(server, "not started");
     }
 
-    private RaftServer.Division ratisDivision() {
+    private RaftServer.Division ratisServerForGroup() {
         try {
             return server().getDivision(ConfiguredMembers.GROUP);
         } catch (IOException closed) {
@@ -168,7 +168,7 @@ public final class RaftNode implements AutoCloseable {
     /** Returns the index of the last log entry flushed to disk, or {@link RaftLog#INVALID_LOG_INDEX} if unknown. */
     private long lastFlushedIndex() {
         try {
-            return ratisDivision().getRaftLog().getFlushIndex();
+            return ratisServerForGroup().getRaftLog().getFlushIndex();
         } catch (UncheckedIOException noPart) {
             return RaftLog.INVALID_LOG_INDEX;
         }
@@ -185,11 +185,11 @@ public final class RaftNode implements AutoCloseable {
         if (!reply.isSuccess()) {
             throw new IOException("cannot make this node's part of the group: " + reply.getException());
         }
-        info = ratisDivision().getInfo();
+        info = ratisServerForGroup().getInfo();
     }
 
     /** Returns whether this node's server runs the raft group, as a voter or not. */
-    public boolean hasGroup() {
+    public boolean isRaftGroupRunning() {
         return info != null;
     }
 
@@ -199,15 +199,15 @@ public final class RaftNode implements AutoCloseable {
         if (divisionInfo == null || divisionInfo.getLifeCycleState() != LifeCycle.State.RUNNING) {
             return false;
         }
-        RaftConfiguration membership = ratisDivision().getRaftConf();
+        RaftConfiguration membership = ratisServerForGroup().getRaftConf();
         return membership.getPreviousPeers().isEmpty() && membership.getPeer(members.peerId()) != null;
     }
 
     /** Returns all members of the current raft membership; empty if this node does not run the group yet. */
     public Set<InstanceKey> members() {
-        return !hasGroup()
+        return !isRaftGroupRunning()
                 ? Set.of()
-                : ratisDivision().getRaftConf().getAllPeers().stream()
+                : ratisServerForGroup().getRaftConf().getAllPeers().stream()
                         .map(peer -> InstanceKey.parse(peer.getAddress(), ConfiguredMembers.DEFAULT_PORT))
                         .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -218,7 +218,7 @@ public final class RaftPeerClient {
      * messages about a timeout or a wrong port run to pages.
      */
     static String describeFailure(Exception e, Duration deadline) {
-        String message = firstLine(e);
+        String message = firstLineOfErrorMessage(e);
         if (message.contains("DEADLINE_EXCEEDED")) {
             return "no answer within " + deadline.toMillis() + " ms";
         }
@@ -229,12 +229,12 @@ public final class RaftPeerClient {
         for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
             root = root.getCause();
         }
-        String cause = firstLine(root);
+        String cause = firstLineOfErrorMessage(root);
         String all = message.contains(cause) ? message : message + ": " + cause;
         return all.length() <= MAX_REASON ? all : all.substring(0, MAX_REASON) + "…";
     }
 
-    private static String firstLine(Throwable e) {
+    private static String firstLineOfErrorMessage(Throwable e) {
         String message = e.getMessage();
         return message == null
                 ? e.getClass().getSimpleName()
@@ -295,7 +295,7 @@ public final class RaftPeerClient {
         var _ = callWithNewClient(
                 leader,
                 CHANGE_TIMEOUT,
-                client -> requireReplyContent(client.admin().setConfiguration(change)));
+                client -> replyContentOrThrow(client.admin().setConfiguration(change)));
     }
 
     /** Sends log entries to the leader one at a time. After a failure, some of the entries may have been applied. */
@@ -303,7 +303,7 @@ public final class RaftPeerClient {
         callWithNewClient(leader, CHANGE_TIMEOUT, client -> {
             for (byte[] entry : entries) {
                 Message message = Message.valueOf(ByteString.copyFrom(entry));
-                String refusal = requireReplyContent(client.io().send(message)).toStringUtf8();
+                String refusal = replyContentOrThrow(client.io().send(message)).toStringUtf8();
                 if (!refusal.isEmpty()) {
                     throw new IOException(refusal);
                 }
@@ -318,7 +318,7 @@ public final class RaftPeerClient {
         return callWithNewClient(
                 node,
                 LINEARIZABLE_TIMEOUT,
-                client -> requireReplyContent(client.io().sendReadOnly(question, ConfiguredMembers.peerId(node))));
+                client -> replyContentOrThrow(client.io().sendReadOnly(question, ConfiguredMembers.peerId(node))));
     }
 
     /** Queries a node's local state, without involving the leader or a majority. */
@@ -328,7 +328,7 @@ public final class RaftPeerClient {
         return callWithNewClient(
                         node,
                         STATE_TIMEOUT,
-                        client -> requireReplyContent(
+                        client -> replyContentOrThrow(
                                 client.io().sendStaleRead(question, 0, ConfiguredMembers.peerId(node))))
                 .toStringUtf8();
     }
@@ -357,7 +357,7 @@ public final class RaftPeerClient {
         }
     }
 
-    private static ByteString requireReplyContent(RaftClientReply reply) throws IOException {
+    private static ByteString replyContentOrThrow(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }

@@ -71,7 +71,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         boolean votes = VOTES.contains(String.valueOf(call.getMethodDescriptor().getBareMethodName()));
-        DurableReplyCall<Q, A> answers = new DurableReplyCall<>(call);
+        AckOnlyIfFlushedCall<Q, A> answers = new AckOnlyIfFlushedCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             private boolean refused;
 
@@ -81,7 +81,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
                     return;
                 }
                 onMessage.accept(message);
-                if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafePath(snapshot)) {
+                if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafeSnapshotPath(snapshot)) {
                     refused = true;
                     answers.close(Status.INVALID_ARGUMENT.withDescription("no name of a snapshot"), new Metadata());
                     // Log a rejected snapshot path only once, because an attacker could flood the log by repeating the
@@ -119,7 +119,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
         }
     }
 
-    private static boolean hasUnsafePath(InstallSnapshotRequestProto request) {
+    private static boolean hasUnsafeSnapshotPath(InstallSnapshotRequestProto request) {
         SnapshotChunkProto chunk = request.getSnapshotChunk();
         return request.hasSnapshotChunk()
                 && !(SNAPSHOT_REQUEST.matcher(chunk.getRequestId()).matches()
@@ -133,10 +133,10 @@ final class RaftPortInterceptor implements ServerInterceptor {
      * Fails an AppendEntries call instead of acknowledging entries that are not on disk yet. The leader then resends
      * them.
      */
-    private final class DurableReplyCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final class AckOnlyIfFlushedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean isClosed;
 
-        DurableReplyCall(ServerCall<Q, A> call) {
+        AckOnlyIfFlushedCall(ServerCall<Q, A> call) {
             super(call);
         }
 

@@ -68,10 +68,10 @@ final class RaftRpc implements RpcType {
 
         /**
          * Wraps Ratis' leader state in a proxy that also reports a follower's replies to the quorum and
-         * {@link LostAckResender}.
+         * {@link UnacknowledgedEntryResender}.
          */
         private LeaderState withReplyObserver(LeaderState leader) {
-            LostAckResender lost = new LostAckResender(moments);
+            UnacknowledgedEntryResender lost = new UnacknowledgedEntryResender(moments);
             Class<?>[] type = {LeaderState.class};
             return (LeaderState) Proxy.newProxyInstance(type[0].getClassLoader(), type, (_, method, arguments) -> {
                 Object result;

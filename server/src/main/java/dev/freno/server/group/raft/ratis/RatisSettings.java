@@ -1,14 +1,14 @@
 package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.group.CaFileTrustManager;
-import dev.freno.server.group.GroupSecretTrustManager;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.NodeCertificate;
 import dev.freno.server.group.NodeTls;
+import dev.freno.server.group.SharedSecretTrustManager;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -40,12 +40,12 @@ public final class RatisSettings {
      *
      * @throws GroupStartException if a certificate or key is unusable; the message names the file
      */
-    public static Parameters tlsParameters(GroupSettings.Raft settings) throws GroupStartException {
+    public static Parameters tlsParameters(NodeGroupSettings.Raft settings) throws GroupStartException {
         Parameters parameters = new Parameters();
         GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder();
         // Use the JDK's TLS implementation: raft sends too few messages to benefit from native OpenSSL.
         tls.setSslProvider(SslProvider.JDK);
-        GroupSettings.RaftTls files = settings.tls();
+        NodeGroupSettings.RaftTls files = settings.tls();
         if (files != null) {
             try {
                 // Load the files now, so that a bad certificate or key fails the start.
@@ -60,7 +60,7 @@ public final class RatisSettings {
         } else if (!settings.secrets().isEmpty()) {
             tls.setKeyManager(
                     NodeCertificate.create(ConfiguredMembers.of(settings).ownName(), settings.secrets()));
-            tls.setTrustManager(new GroupSecretTrustManager(settings.secrets()));
+            tls.setTrustManager(new SharedSecretTrustManager(settings.secrets()));
             tls.setMutualTls(true);
             tls.setProtocols("TLSv1.3"); // Older TLS versions send certificates, and so the node names, unencrypted.
             GrpcConfigKeys.TLS.setConf(parameters, tls.build());
@@ -94,7 +94,7 @@ public final class RatisSettings {
      */
     static boolean mustListenOnAllAddresses(ConfiguredMembers members, Predicate<InstanceKey> isLoopback) {
         return isLoopback.test(members.listen())
-                && !GroupSettings.isLoopbackAddress(members.listen().host())
+                && !NodeGroupSettings.isLoopbackAddress(members.listen().host())
                 && (members.isSingleNode() || !members.otherNodes().stream().allMatch(isLoopback));
     }
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.raft.RaftFixture;
+import dev.freno.server.group.raft.SingleNodeRaftFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ final class RaftDataDirectoryTest {
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining(parent.toString())
                 .hasMessageContaining("original freno");
-        assertThat(RaftFixture.listFiles(parent, "")).containsExactly(parent.resolve("freno-raft.db"));
+        assertThat(SingleNodeRaftFixture.listFiles(parent, "")).containsExactly(parent.resolve("freno-raft.db"));
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.freno.server.group.raft.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.server.group.raft.RaftFixture;
+import dev.freno.server.group.raft.SingleNodeRaftFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +37,8 @@ final class RaftLogFilesTest {
 
     @Test
     void examine_whenClosedAndOpenWithPadding_coversAllEntries() throws IOException {
-        write("log_5-9", TestLogSegments.segment(5, 9));
-        write("log_inprogress_10", concat(TestLogSegments.segment(10, 12), new byte[1000]));
+        write("log_5-9", TestLogSegments.buildSegment(5, 9));
+        write("log_inprogress_10", concat(TestLogSegments.buildSegment(10, 12), new byte[1000]));
 
         RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
 
@@ -51,8 +51,8 @@ final class RaftLogFilesTest {
 
     @Test
     void examine_whenTheLastWriteWasTorn_cutsItOff() throws IOException {
-        byte[] whole = TestLogSegments.segment(0, 3);
-        byte[] next = TestLogSegments.entry(1, 4, new byte[50]);
+        byte[] whole = TestLogSegments.buildSegment(0, 3);
+        byte[] next = TestLogSegments.encodeEntry(1, 4, new byte[50]);
         for (int written = 1; written < next.length; written++) {
             Path file = write("log_inprogress_0", concat(whole, Arrays.copyOf(next, written)));
             assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(3);
@@ -74,8 +74,8 @@ final class RaftLogFilesTest {
     /** Ratis takes a length that leads beyond the file for a write that never finished, and drops all that follows. */
     @Test
     void examine_whenAnyBitBeforeTheLastEntryIsFlipped_refuses() throws IOException {
-        byte[] bytes = TestLogSegments.segment(0, 5);
-        int lastEntry = TestLogSegments.segment(0, 4).length;
+        byte[] bytes = TestLogSegments.buildSegment(0, 5);
+        int lastEntry = TestLogSegments.buildSegment(0, 4).length;
         for (int bit = 0; bit < lastEntry * 8; bit++) {
             byte[] damaged = concat(bytes, new byte[100]);
             damaged[bit / 8] ^= (byte) (1 << (bit % 8));
@@ -83,36 +83,37 @@ final class RaftLogFilesTest {
 
             assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory))
                     .as("bit " + bit)
-                    .isInstanceOf(StoredStateException.class)
+                    .isInstanceOf(UnusableRaftDataException.class)
                     .hasMessageContaining("log_inprogress_0 is damaged");
         }
     }
 
     @Test
     void examine_whenAClosedSegmentIsCutOrDamaged_refuses() throws IOException {
-        byte[] bytes = TestLogSegments.segment(0, 5);
+        byte[] bytes = TestLogSegments.buildSegment(0, 5);
         for (int length = 1; length < bytes.length; length++) {
             write("log_0-5", Arrays.copyOf(bytes, length));
 
             assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory))
-                    .isInstanceOf(StoredStateException.class);
+                    .isInstanceOf(UnusableRaftDataException.class);
         }
         bytes[bytes.length - 1] ^= 1;
         write("log_0-5", bytes);
-        assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory)).isInstanceOf(StoredStateException.class);
+        assertThatThrownBy(() -> RaftLogFiles.validateAndRepair(directory))
+                .isInstanceOf(UnusableRaftDataException.class);
     }
 
     @Test
     void deleteBeforeHole_whenAPurgeWasInterrupted_deletesWhatItLeft() throws IOException {
-        write("log_0-4", TestLogSegments.segment(0, 4));
-        write("log_10-12", TestLogSegments.segment(10, 12));
-        write("log_inprogress_13", TestLogSegments.segment(13, 13));
+        write("log_0-4", TestLogSegments.buildSegment(0, 4));
+        write("log_10-12", TestLogSegments.buildSegment(10, 12));
+        write("log_inprogress_13", TestLogSegments.buildSegment(13, 13));
         RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
 
         assertThat(log.firstIndex()).isEqualTo(10);
         log.deleteSegmentsBeforeGap();
 
-        assertThat(RaftFixture.listFiles(directory, "log_"))
+        assertThat(SingleNodeRaftFixture.listFiles(directory, "log_"))
                 .containsExactly(directory.resolve("log_10-12"), directory.resolve("log_inprogress_13"));
     }
 }

@@ -18,57 +18,63 @@ import org.jspecify.annotations.Nullable;
 final class RandomRules {
     private RandomRules() {}
 
-    static RuleCommand command(Random random) {
+    static RuleCommand randomCommand(Random random) {
         return switch (random.nextInt(10)) {
             case 0, 1, 2, 3 ->
                 new ThrottleApp(
-                        name(random),
-                        maybe(random, name(random)),
-                        maybe(random, random.nextDouble()),
-                        maybe(random, expiry(random)),
-                        expiry(random),
-                        origin(random));
-            case 4 -> new UnthrottleApp(name(random), maybe(random, name(random)), origin(random));
-            case 5 -> new SkipHost(name(random), expiry(random), origin(random));
-            case 6 -> new RecoverHost(name(random), origin(random));
+                        randomName(random),
+                        randomlyNull(random, randomName(random)),
+                        randomlyNull(random, random.nextDouble()),
+                        randomlyNull(random, randomExpiry(random)),
+                        randomExpiry(random),
+                        randomOrigin(random));
+            case 4 ->
+                new UnthrottleApp(randomName(random), randomlyNull(random, randomName(random)), randomOrigin(random));
+            case 5 -> new SkipHost(randomName(random), randomExpiry(random), randomOrigin(random));
+            case 6 -> new RecoverHost(randomName(random), randomOrigin(random));
             case 7 ->
-                new ExemptApp(name(random), maybe(random, name(random)), new Expiry(random.nextInt()), origin(random));
-            case 8 -> new UnexemptApp(name(random), maybe(random, name(random)), origin(random));
+                new ExemptApp(
+                        randomName(random),
+                        randomlyNull(random, randomName(random)),
+                        new Expiry(random.nextInt()),
+                        randomOrigin(random));
+            case 8 ->
+                new UnexemptApp(randomName(random), randomlyNull(random, randomName(random)), randomOrigin(random));
             default -> new DropExpired(random.nextLong());
         };
     }
 
-    static Rules rules(Random random, int commands) {
+    static Rules randomRules(Random random, int commands) {
         Rules rules = Rules.NONE;
         for (int i = 0; i < commands; i++) {
-            rules = rules.applyCommand(command(random)).rules();
+            rules = rules.applyCommand(randomCommand(random)).rules();
         }
         return rules;
     }
 
-    private static <T> @Nullable T maybe(Random random, T value) {
+    private static <T> @Nullable T randomlyNull(Random random, T value) {
         return random.nextBoolean() ? value : null;
     }
 
-    private static Expiry expiry(Random random) {
+    private static Expiry randomExpiry(Random random) {
         return random.nextInt(4) == 0 ? Expiry.NEVER : new Expiry(random.nextLong());
     }
 
-    private static RuleOrigin origin(Random random) {
+    private static RuleOrigin randomOrigin(Random random) {
         return new RuleOrigin(
-                maybe(random, text(random, RuleOrigin.MAX_WHO)),
-                maybe(random, text(random, RuleOrigin.MAX_FROM)),
+                randomlyNull(random, randomText(random, RuleOrigin.MAX_WHO)),
+                randomlyNull(random, randomText(random, RuleOrigin.MAX_FROM)),
                 random.nextLong(),
-                maybe(random, text(random, RuleOrigin.MAX_REASON)));
+                randomlyNull(random, randomText(random, RuleOrigin.MAX_REASON)));
     }
 
-    private static String text(Random random, int most) {
-        String name = name(random);
+    private static String randomText(Random random, int most) {
+        String name = randomName(random);
         return name.substring(0, Math.min(most, name.length()));
     }
 
     /** Returns a random name of any UTF-16 code units except the slash, including unpaired surrogates. */
-    private static String name(Random random) {
+    private static String randomName(Random random) {
         StringBuilder name = new StringBuilder();
         int length = 1 + random.nextInt(random.nextInt(20) == 0 ? RuleCommandCodec.MAX_NAME : 8);
         for (int i = 0; i < length; i++) {

@@ -15,7 +15,7 @@ import dev.freno.core.rules.RuleCommand.UnthrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
-import dev.freno.server.GoldenBytes;
+import dev.freno.server.GoldenBinaryFiles;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
@@ -36,28 +36,31 @@ final class RuleCommandCodecTest {
                             null,
                             null,
                             new Expiry(1_700_003_600_000L),
-                            RuleOrigin.ofTime(1_700_000_000_000L)),
-            "unthrottle", new UnthrottleApp("batch:archive", null, RuleOrigin.ofTime(0)),
+                            RuleOrigin.ofTimestampOnly(1_700_000_000_000L)),
+            "unthrottle", new UnthrottleApp("batch:archive", null, RuleOrigin.ofTimestampOnly(0)),
             "unthrottle-on-store", new UnthrottleApp("größe", "main1", ORIGIN),
             "skip-host", new SkipHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), ORIGIN),
-            "recover-host", new RecoverHost("db-7.example", RuleOrigin.ofTime(0)),
+            "recover-host", new RecoverHost("db-7.example", RuleOrigin.ofTimestampOnly(0)),
             "drop-expired", new DropExpired(1_700_000_000_000L));
     private static final Map<String, RuleCommand> EXEMPTIONS = Map.of(
             "exempt", new ExemptApp("größe", null, new Expiry(1_700_000_060_000L), ORIGIN),
             "exempt-on-store",
                     new ExemptApp(
-                            "archiver", "main1", new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(1_700_000_000_000L)),
+                            "archiver",
+                            "main1",
+                            new Expiry(1_700_000_060_000L),
+                            RuleOrigin.ofTimestampOnly(1_700_000_000_000L)),
             "unexempt", new UnexemptApp("archiver", "main1", ORIGIN));
 
     @Test
     void encode_whenEachKind_givesTheBytesOfVersionTwo() {
         GOLDEN.forEach((name, command) ->
-                GoldenBytes.assertMatchesGoldenFile("raft/command-v2-" + name, RuleCommandCodec.encode(command)));
+                GoldenBinaryFiles.assertMatchesGoldenFile("raft/command-v2-" + name, RuleCommandCodec.encode(command)));
     }
 
     @Test
     void decode_whenBytesOfVersionTwo_givesEachKind() {
-        GOLDEN.forEach((name, command) -> assertThat(decoded(GoldenBytes.read("raft/command-v2-" + name)))
+        GOLDEN.forEach((name, command) -> assertThat(decoded(GoldenBinaryFiles.read("raft/command-v2-" + name)))
                 .as(name)
                 .isEqualTo(command));
     }
@@ -66,8 +69,8 @@ final class RuleCommandCodecTest {
     @Test
     void exemptions_haveTheBytesOfVersionThree() {
         EXEMPTIONS.forEach((name, command) -> {
-            GoldenBytes.assertMatchesGoldenFile("raft/command-v3-" + name, RuleCommandCodec.encode(command));
-            assertThat(decoded(GoldenBytes.read("raft/command-v3-" + name)))
+            GoldenBinaryFiles.assertMatchesGoldenFile("raft/command-v3-" + name, RuleCommandCodec.encode(command));
+            assertThat(decoded(GoldenBinaryFiles.read("raft/command-v3-" + name)))
                     .as(name)
                     .isEqualTo(command);
         });
@@ -84,7 +87,7 @@ final class RuleCommandCodecTest {
                         0.25,
                         new Expiry(1_700_000_060_000L),
                         Expiry.NEVER,
-                        RuleOrigin.ofTime(1_700_000_000_000L)),
+                        RuleOrigin.ofTimestampOnly(1_700_000_000_000L)),
                 "throttle-few-parts",
                 GOLDEN.get("throttle-few-parts"),
                 "unthrottle",
@@ -98,7 +101,7 @@ final class RuleCommandCodecTest {
                 "drop-expired",
                 GOLDEN.get("drop-expired"));
 
-        golden.forEach((name, command) -> assertThat(decoded(GoldenBytes.read("raft/command-v1-" + name)))
+        golden.forEach((name, command) -> assertThat(decoded(GoldenBinaryFiles.read("raft/command-v1-" + name)))
                 .as(name)
                 .isEqualTo(command));
     }
@@ -110,10 +113,10 @@ final class RuleCommandCodecTest {
                 .mapToObj(app -> new Throttle("app" + app, "main1", 1, Expiry.NEVER, RuleOrigin.UNKNOWN))
                 .toList());
 
-        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBytes.read("raft/command-v1-throttle-all-parts"))
+        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBinaryFiles.read("raft/command-v1-throttle-all-parts"))
                         .refusal())
                 .isNull();
-        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBytes.read("raft/command-v2-throttle-all-parts"))
+        assertThat(RuleCommandCodec.decodeAndApply(full, GoldenBinaryFiles.read("raft/command-v2-throttle-all-parts"))
                         .refusal())
                 .contains("places are reserved for throttles that stop an app completely");
     }
@@ -121,7 +124,7 @@ final class RuleCommandCodecTest {
     @Test
     void decode_afterEncode_givesTheSame() {
         for (long seed = 0; seed < 2000; seed++) {
-            RuleCommand command = RandomRules.command(new Random(seed));
+            RuleCommand command = RandomRules.randomCommand(new Random(seed));
 
             assertThat(decoded(RuleCommandCodec.encode(command)))
                     .as("seed " + seed)
@@ -135,7 +138,7 @@ final class RuleCommandCodecTest {
             byte[] bytes = RuleCommandCodec.encode(command);
             for (int length = 0; length < bytes.length; length++) {
                 byte[] cut = Arrays.copyOf(bytes, length);
-                assertThatThrownBy(() -> RuleCommandCodec.decode(cut)).isInstanceOf(UnreadableException.class);
+                assertThatThrownBy(() -> RuleCommandCodec.decode(cut)).isInstanceOf(RaftDecodingException.class);
             }
             byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
             assertThatThrownBy(() -> RuleCommandCodec.decode(longer)).hasMessageContaining("1 bytes too many");
@@ -146,11 +149,11 @@ final class RuleCommandCodecTest {
     @Test
     void decode_whenOfAnotherVersionOrKind_saysSo() {
         assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {4, 1, 0}))
-                .isInstanceOf(UnreadableException.OtherVersion.class)
+                .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("version 4")
                 .hasMessageContaining("knows versions up to 3");
         assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {2, 99}))
-                .isInstanceOf(UnreadableException.OtherVersion.class)
+                .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("unknown kind 99");
     }
 
@@ -158,23 +161,23 @@ final class RuleCommandCodecTest {
     void encode_whenNameIsAtTheBound_isFineAndBeyondRefused() {
         String longest = "x".repeat(RuleCommandCodec.MAX_NAME);
 
-        assertThat(decoded(RuleCommandCodec.encode(new RecoverHost(longest, RuleOrigin.ofTime(0)))))
-                .isEqualTo(new RecoverHost(longest, RuleOrigin.ofTime(0)));
-        assertThatThrownBy(() -> RuleCommandCodec.encode(new RecoverHost(longest + "x", RuleOrigin.ofTime(0))))
+        assertThat(decoded(RuleCommandCodec.encode(new RecoverHost(longest, RuleOrigin.ofTimestampOnly(0)))))
+                .isEqualTo(new RecoverHost(longest, RuleOrigin.ofTimestampOnly(0)));
+        assertThatThrownBy(() -> RuleCommandCodec.encode(new RecoverHost(longest + "x", RuleOrigin.ofTimestampOnly(0))))
                 .hasMessageContaining("513 characters");
     }
 
     /** Lists name a rule {@code app/store}, and with it two rules could take one name. */
     @Test
     void encode_whenAppHasASlash_isRefused() {
-        assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.ofTime(0))))
+        assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.ofTimestampOnly(0))))
                 .hasMessageContaining("no '/'");
     }
 
     private static RuleCommand decoded(byte[] bytes) {
         try {
             return RuleCommandCodec.decode(bytes);
-        } catch (UnreadableException e) {
+        } catch (RaftDecodingException e) {
             throw new AssertionError(e);
         }
     }

@@ -11,7 +11,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.GoldenBytes;
+import dev.freno.server.GoldenBinaryFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,38 +27,45 @@ public final class RulesSnapshotTest {
             3,
             4711,
             Rules.of(List.of(
-                    new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.ofTime(0)),
-                    new Throttle("batch:archive", "main1", 0.25, new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(0)),
+                    new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)),
+                    new Throttle(
+                            "batch:archive",
+                            "main1",
+                            0.25,
+                            new Expiry(1_700_000_060_000L),
+                            RuleOrigin.ofTimestampOnly(0)),
                     new Throttle("größe", null, 0, new Expiry(1_700_000_000_000L), ORIGIN),
                     new SkippedHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), ORIGIN),
-                    new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.ofTime(0)))),
-            new LeaderLogEntry.LeaderAnnouncement("n2.example:10008", new InstanceKey("n2.example", 9777)));
+                    new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))),
+            new LeadershipLogEntry.LeaderAnnouncement("n2.example:10008", new InstanceKey("n2.example", 9777)));
 
     @Test
     void encode_givesTheBytesOfVersionThree() {
-        GoldenBytes.assertMatchesGoldenFile("raft/snapshot-v3", GOLDEN.encode());
+        GoldenBinaryFiles.assertMatchesGoldenFile("raft/snapshot-v3", GOLDEN.encode());
     }
 
     @Test
-    void decode_whenBytesOfVersionThree_givesAll() throws UnreadableException {
-        assertThat(RulesSnapshot.decode(GoldenBytes.read("raft/snapshot-v3"))).isEqualTo(GOLDEN);
+    void decode_whenBytesOfVersionThree_givesAll() throws RaftDecodingException {
+        assertThat(RulesSnapshot.decode(GoldenBinaryFiles.read("raft/snapshot-v3")))
+                .isEqualTo(GOLDEN);
     }
 
     /** Without exemptions it stays as older nodes read it: the test above. */
     @Test
-    void encode_withExemptions_givesTheBytesOfVersionFour() throws UnreadableException {
+    void encode_withExemptions_givesTheBytesOfVersionFour() throws RaftDecodingException {
         List<Rule> rules = new ArrayList<>(GOLDEN.rules().allRules());
         rules.add(new Exemption("archiver", "main1", new Expiry(1_700_000_060_000L), ORIGIN));
-        rules.add(new Exemption("größe", null, new Expiry(1_700_000_060_000L), RuleOrigin.ofTime(0)));
+        rules.add(new Exemption("größe", null, new Expiry(1_700_000_060_000L), RuleOrigin.ofTimestampOnly(0)));
         RulesSnapshot snapshot = new RulesSnapshot(3, 4711, Rules.of(rules), GOLDEN.announced());
 
-        GoldenBytes.assertMatchesGoldenFile("raft/snapshot-v4", snapshot.encode());
-        assertThat(RulesSnapshot.decode(GoldenBytes.read("raft/snapshot-v4"))).isEqualTo(snapshot);
+        GoldenBinaryFiles.assertMatchesGoldenFile("raft/snapshot-v4", snapshot.encode());
+        assertThat(RulesSnapshot.decode(GoldenBinaryFiles.read("raft/snapshot-v4")))
+                .isEqualTo(snapshot);
     }
 
     /** Both were refused with "run the freno that wrote it": 2 is what the first release wrote, and 1 what it read. */
     @Test
-    void decode_whenBytesOfVersionTwoOrOne_givesAllThatTheyHold() throws UnreadableException {
+    void decode_whenBytesOfVersionTwoOrOne_givesAllThatTheyHold() throws RaftDecodingException {
         Rules rules = Rules.of(List.of(
                 new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.UNKNOWN),
                 new Throttle("batch:archive", "main1", 0.25, new Expiry(1_700_000_060_000L), RuleOrigin.UNKNOWN),
@@ -66,18 +73,18 @@ public final class RulesSnapshotTest {
                 new SkippedHost("10.0.0.7:3306", new Expiry(1_700_000_060_000L), RuleOrigin.UNKNOWN),
                 new SkippedHost("db-7.example", Expiry.NEVER, RuleOrigin.UNKNOWN)));
 
-        assertThat(RulesSnapshot.decode(GoldenBytes.read("raft/snapshot-v2")))
+        assertThat(RulesSnapshot.decode(GoldenBinaryFiles.read("raft/snapshot-v2")))
                 .isEqualTo(new RulesSnapshot(3, 4711, rules, GOLDEN.announced()));
-        assertThat(RulesSnapshot.decode(GoldenBytes.read("raft/snapshot-v1")))
+        assertThat(RulesSnapshot.decode(GoldenBinaryFiles.read("raft/snapshot-v1")))
                 .isEqualTo(new RulesSnapshot(3, 4711, rules, null));
     }
 
     @Test
-    void decode_afterEncode_givesTheSame() throws UnreadableException {
+    void decode_afterEncode_givesTheSame() throws RaftDecodingException {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             RulesSnapshot snapshot =
-                    new RulesSnapshot(random.nextLong(), random.nextLong(), RandomRules.rules(random, 50), null);
+                    new RulesSnapshot(random.nextLong(), random.nextLong(), RandomRules.randomRules(random, 50), null);
 
             assertThat(RulesSnapshot.decode(snapshot.encode()))
                     .as("seed " + seed)
@@ -92,7 +99,7 @@ public final class RulesSnapshotTest {
             byte[] damaged = bytes.clone();
             damaged[bit / 8] ^= (byte) (1 << (bit % 8));
 
-            assertThatThrownBy(() -> RulesSnapshot.decode(damaged)).isExactlyInstanceOf(UnreadableException.class);
+            assertThatThrownBy(() -> RulesSnapshot.decode(damaged)).isExactlyInstanceOf(RaftDecodingException.class);
         }
     }
 
@@ -102,14 +109,14 @@ public final class RulesSnapshotTest {
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
 
-            assertThatThrownBy(() -> RulesSnapshot.decode(cut)).isExactlyInstanceOf(UnreadableException.class);
+            assertThatThrownBy(() -> RulesSnapshot.decode(cut)).isExactlyInstanceOf(RaftDecodingException.class);
         }
     }
 
     @Test
     void decode_whenOfAOtherVersion_saysSo() {
         assertThatThrownBy(() -> RulesSnapshot.decode(ofVersion(5)))
-                .isInstanceOf(UnreadableException.OtherVersion.class)
+                .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("version 5");
     }
 

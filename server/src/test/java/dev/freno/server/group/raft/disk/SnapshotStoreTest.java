@@ -3,7 +3,7 @@ package dev.freno.server.group.raft.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.server.group.raft.RaftFixture;
+import dev.freno.server.group.raft.SingleNodeRaftFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotStoreTest {
-    private static final RulesSnapshot OLDER = new RulesSnapshot(1, 100, RandomRules.rules(new Random(1), 20), null);
-    private static final RulesSnapshot NEWER = new RulesSnapshot(2, 200, RandomRules.rules(new Random(2), 20), null);
+    private static final RulesSnapshot OLDER =
+            new RulesSnapshot(1, 100, RandomRules.randomRules(new Random(1), 20), null);
+    private static final RulesSnapshot NEWER =
+            new RulesSnapshot(2, 200, RandomRules.randomRules(new Random(2), 20), null);
 
     @TempDir
     private Path directory;
@@ -29,7 +31,7 @@ final class SnapshotStoreTest {
     }
 
     private RaftLogFiles log(long first, long last) throws IOException {
-        Files.write(logDirectory.resolve("log_inprogress_" + first), TestLogSegments.segment(first, last));
+        Files.write(logDirectory.resolve("log_inprogress_" + first), TestLogSegments.buildSegment(first, last));
         return RaftLogFiles.validateAndRepair(logDirectory);
     }
 
@@ -54,7 +56,7 @@ final class SnapshotStoreTest {
 
         assertThat(store.recoverSnapshot(log(150, 250))).isEqualTo(NEWER);
 
-        assertThat(RaftFixture.listFiles(directory, "snapshot"))
+        assertThat(SingleNodeRaftFixture.listFiles(directory, "snapshot"))
                 .containsExactly(directory.resolve("snapshot.1_100"), directory.resolve("snapshot.2_200"));
     }
 
@@ -78,7 +80,7 @@ final class SnapshotStoreTest {
 
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> store.recoverSnapshot(log))
-                    .isInstanceOf(StoredStateException.class)
+                    .isInstanceOf(UnusableRaftDataException.class)
                     .hasMessageContaining("snapshot.2_200 is damaged")
                     .hasMessageContaining("has entries 102 to 250")
                     .hasMessageContaining("after 100");
@@ -90,7 +92,7 @@ final class SnapshotStoreTest {
         store.write(OLDER);
         damage(store.write(NEWER));
 
-        assertThatThrownBy(() -> store.recoverSnapshot(log(50, 199))).isInstanceOf(StoredStateException.class);
+        assertThatThrownBy(() -> store.recoverSnapshot(log(50, 199))).isInstanceOf(UnusableRaftDataException.class);
     }
 
     @Test
@@ -98,14 +100,14 @@ final class SnapshotStoreTest {
         damage(store.write(NEWER));
 
         assertThatThrownBy(() -> store.recoverSnapshot(RaftLogFiles.validateAndRepair(logDirectory)))
-                .isInstanceOf(StoredStateException.class)
+                .isInstanceOf(UnusableRaftDataException.class)
                 .hasMessageContaining("it is empty");
     }
 
     @Test
     void restore_whenSnapshotsAreMissingBeforeThePurgedLog_isRefused() throws IOException {
         assertThatThrownBy(() -> store.recoverSnapshot(log(5, 9)))
-                .isInstanceOf(StoredStateException.class)
+                .isInstanceOf(UnusableRaftDataException.class)
                 .hasMessageContaining("there is no snapshot");
     }
 
@@ -115,7 +117,7 @@ final class SnapshotStoreTest {
         Files.write(directory.resolve("snapshot.2_200"), RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
 
         assertThatThrownBy(() -> store.recoverSnapshot(log(0, 250)))
-                .isInstanceOf(StoredStateException.class)
+                .isInstanceOf(UnusableRaftDataException.class)
                 .hasMessageContaining("snapshot.2_200")
                 .hasMessageContaining("version " + (RulesSnapshot.VERSION + 1));
     }
@@ -124,6 +126,6 @@ final class SnapshotStoreTest {
     void restore_whenAFileBearsAnotherName_isDamaged() throws IOException {
         Files.move(store.write(OLDER), directory.resolve("snapshot.1_300"));
 
-        assertThatThrownBy(() -> store.recoverSnapshot(log(101, 250))).isInstanceOf(StoredStateException.class);
+        assertThatThrownBy(() -> store.recoverSnapshot(log(101, 250))).isInstanceOf(UnusableRaftDataException.class);
     }
 }

@@ -22,11 +22,11 @@ public final class TestLogSegments {
 
     /** Returns a raft log segment without the preallocated space after its last entry. */
     public static byte[] withoutPadding(byte[] segment) {
-        return Arrays.copyOf(segment, new LogSegmentParser(segment).intactLength());
+        return Arrays.copyOf(segment, new LogSegmentParser(segment).endOffsetOfIntactEntries());
     }
 
     /** Encodes one raft log entry, with its length prefix and checksum. */
-    public static byte[] entry(long term, long index, byte[] command) {
+    public static byte[] encodeEntry(long term, long index, byte[] command) {
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
@@ -50,18 +50,18 @@ public final class TestLogSegments {
     }
 
     /** Builds a raft log segment with a header and the entries from index {@code first} to {@code last}. */
-    static byte[] segment(long first, long last) {
+    static byte[] buildSegment(long first, long last) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(LogSegmentParser.HEADER);
         for (long index = first; index <= last; index++) {
-            bytes.writeBytes(entry(1, index, ("command " + index).getBytes(StandardCharsets.UTF_8)));
+            bytes.writeBytes(encodeEntry(1, index, ("command " + index).getBytes(StandardCharsets.UTF_8)));
         }
         return bytes.toByteArray();
     }
 
     /** Writes bytes after the last intact entry of a raft log file, to simulate a write torn by a crash. */
-    public static void addToTail(Path segment, byte[] bytes) throws IOException {
-        int end = new LogSegmentParser(Files.readAllBytes(segment)).intactLength();
+    public static void appendAfterLastEntry(Path segment, byte[] bytes) throws IOException {
+        int end = new LogSegmentParser(Files.readAllBytes(segment)).endOffsetOfIntactEntries();
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             channel.truncate(end);
             channel.write(ByteBuffer.wrap(bytes), end);

@@ -102,7 +102,7 @@ final class RaftJoinPlannerTest {
         }
         assertThat(next(EMPTY, member(false, 3, A, B, C)))
                 .isInstanceOfSatisfying(
-                        JoinStep.NeedsOperator.class,
+                        JoinStep.NeedsManualIntervention.class,
                         stuck -> assertThat(stuck.why()).contains("cannot elect a leader"));
     }
 
@@ -133,13 +133,13 @@ final class RaftJoinPlannerTest {
         JoinStep step =
                 of4.nextStep(report(Map.of(B, member(true, 3, A, B, C), C, member(false, 3, A, B, C), D, EMPTY)));
 
-        assertThat(step).isInstanceOf(JoinStep.NeedsOperator.class);
-        assertThat(((JoinStep.NeedsOperator) step).why()).contains("a:1, b:1, c:1, d:1");
+        assertThat(step).isInstanceOf(JoinStep.NeedsManualIntervention.class);
+        assertThat(((JoinStep.NeedsManualIntervention) step).why()).contains("a:1, b:1, c:1, d:1");
     }
 
     @Test
     void next_whenTheGroupHasTwoMembers_doesNotLeave() {
-        assertThat(next(member(true, 3, A, B), SILENT)).isInstanceOf(JoinStep.NeedsOperator.class);
+        assertThat(next(member(true, 3, A, B), SILENT)).isInstanceOf(JoinStep.NeedsManualIntervention.class);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupStartException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ConfiguredMembersTest {
     private static ConfiguredMembers of(String bind, String... nodes) throws GroupStartException {
-        return ConfiguredMembers.of(new GroupSettings.Raft(bind, List.of(nodes), Path.of("unused"), false));
+        return ConfiguredMembers.of(new NodeGroupSettings.Raft(bind, List.of(nodes), Path.of("unused"), false));
     }
 
     @Test
@@ -59,7 +59,7 @@ final class ConfiguredMembersTest {
             assertThat(of(local, local).listen()).hasToString(local);
         }
         assertThat(of("n1:10008", "n1:10008", "n2:10008").listen()).hasToString("n1:10008");
-        assertThat(ConfiguredMembers.of(new GroupSettings.Raft(
+        assertThat(ConfiguredMembers.of(new NodeGroupSettings.Raft(
                                 "n1:7",
                                 List.of("n1:7"),
                                 Path.of("unused"),

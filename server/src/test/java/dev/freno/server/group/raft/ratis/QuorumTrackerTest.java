@@ -31,7 +31,7 @@ final class QuorumTrackerTest {
 
     private LogAppender joined(String name) {
         followers.setTerm(TERM);
-        LogAppender sender = followers.logAppender(name);
+        LogAppender sender = followers.fakeLogAppender(name);
         quorum.registerFollower(sender);
         heard.clear();
         return sender;
@@ -48,8 +48,8 @@ final class QuorumTrackerTest {
         var _ = joined("b");
 
         quorum.requestLeaseRenewal(100);
-        assertThat(followers.heartbeats()).isEqualTo(2);
-        answer(a, followers.send(a));
+        assertThat(followers.heartbeatCount()).isEqualTo(2);
+        answer(a, followers.simulateSend(a));
 
         assertThat(heard).containsExactly("since 100");
     }
@@ -59,13 +59,13 @@ final class QuorumTrackerTest {
     void answered_toAMessageFromBeforeTheQuestion_doesNotCount() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
-        long before = followers.send(a);
+        long before = followers.simulateSend(a);
 
         quorum.requestLeaseRenewal(100);
         answer(a, before);
         assertThat(heard).isEmpty();
 
-        answer(a, followers.send(a));
+        answer(a, followers.simulateSend(a));
         assertThat(heard).containsExactly("since 100");
     }
 
@@ -73,11 +73,11 @@ final class QuorumTrackerTest {
     void answered_withoutAQuestionOrTwice_isNoProof() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
-        answer(a, followers.send(a));
+        answer(a, followers.simulateSend(a));
         assertThat(heard).isEmpty();
 
         quorum.requestLeaseRenewal(100);
-        long number = followers.send(a);
+        long number = followers.simulateSend(a);
         answer(a, number);
         answer(a, number);
 
@@ -89,7 +89,7 @@ final class QuorumTrackerTest {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
-        long number = followers.send(a);
+        long number = followers.simulateSend(a);
 
         quorum.onAppendEntriesReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.NOT_LEADER, TERM));
         quorum.onAppendEntriesReply(a, ScriptedFollowers.appendEntriesReply(number, AppendResult.INCONSISTENCY, TERM));
@@ -106,11 +106,11 @@ final class QuorumTrackerTest {
         LogAppender b = joined("b");
 
         quorum.requestLeaseRenewal(100);
-        answer(a, followers.send(a));
-        answer(a, followers.send(a));
+        answer(a, followers.simulateSend(a));
+        answer(a, followers.simulateSend(a));
         assertThat(heard).isEmpty();
 
-        answer(b, followers.send(b));
+        answer(b, followers.simulateSend(b));
         assertThat(heard).containsExactly("since 100");
     }
 
@@ -121,12 +121,12 @@ final class QuorumTrackerTest {
         LogAppender added = joined("added");
 
         quorum.requestLeaseRenewal(100);
-        answer(added, followers.send(added));
+        answer(added, followers.simulateSend(added));
         assertThat(heard).isEmpty();
 
         followers.setMembers(SELF, "added");
         quorum.requestLeaseRenewal(200);
-        answer(added, followers.send(added));
+        answer(added, followers.simulateSend(added));
         assertThat(heard).containsExactly("since 200");
     }
 
@@ -138,11 +138,11 @@ final class QuorumTrackerTest {
         LogAppender d = joined("d");
 
         quorum.requestLeaseRenewal(100);
-        answer(c, followers.send(c));
-        answer(d, followers.send(d));
+        answer(c, followers.simulateSend(c));
+        answer(d, followers.simulateSend(d));
         assertThat(heard).isEmpty();
 
-        answer(a, followers.send(a));
+        answer(a, followers.simulateSend(a));
         assertThat(heard).containsExactly("since 100");
     }
 
@@ -154,10 +154,10 @@ final class QuorumTrackerTest {
         LogAppender b = joined("b");
 
         quorum.requestLeaseRenewal(100);
-        answer(a, followers.send(a));
+        answer(a, followers.simulateSend(a));
         assertThat(heard).isEmpty();
 
-        answer(b, followers.send(b));
+        answer(b, followers.simulateSend(b));
         assertThat(heard).containsExactly("since 100");
     }
 
@@ -167,9 +167,9 @@ final class QuorumTrackerTest {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
-        long first = followers.send(a);
+        long first = followers.simulateSend(a);
         quorum.requestLeaseRenewal(MILLI * 200);
-        long second = followers.send(a);
+        long second = followers.simulateSend(a);
 
         answer(a, first);
         answer(a, second);
@@ -182,7 +182,7 @@ final class QuorumTrackerTest {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
-        long lost = followers.send(a);
+        long lost = followers.simulateSend(a);
         quorum.requestLeaseRenewal(MILLI * 300);
 
         answer(a, lost);
@@ -198,7 +198,7 @@ final class QuorumTrackerTest {
         var _ = joined("a");
 
         quorum.requestLeaseRenewal(100);
-        answer(before, followers.send(before));
+        answer(before, followers.simulateSend(before));
 
         assertThat(heard).isEmpty();
     }
@@ -210,17 +210,17 @@ final class QuorumTrackerTest {
         var _ = joined("a");
         var _ = joined("b");
         followers.setTimeSinceReply("b", QuorumTracker.UNREACHABLE_AFTER.dividedBy(2));
-        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+        assertThat(quorum.drainReachabilityChanges()).isEmpty();
 
         followers.setTimeSinceReply("b", QuorumTracker.UNREACHABLE_AFTER.multipliedBy(2));
-        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.drainReachabilityChanges()).isEqualTo(Map.of("b", false));
         var _ = joined("b"); // Ratis has made a new sender
         followers.setTimeSinceReply("b", Duration.ofDays(1));
-        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+        assertThat(quorum.drainReachabilityChanges()).isEmpty();
 
         followers.setTimeSinceReply("b", Duration.ZERO);
-        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", true));
-        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+        assertThat(quorum.drainReachabilityChanges()).isEqualTo(Map.of("b", true));
+        assertThat(quorum.drainReachabilityChanges()).isEmpty();
     }
 
     /** The proof of a leader can run out for a moment, without an election. */
@@ -229,10 +229,10 @@ final class QuorumTrackerTest {
         var _ = joined("a");
         var _ = joined("b");
         followers.setTimeSinceReply("b", Duration.ofDays(1));
-        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.drainReachabilityChanges()).isEqualTo(Map.of("b", false));
         quorum.resetReportedReachability();
-        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
-        assertThat(quorum.takeReachabilityChanges()).isEmpty();
+        assertThat(quorum.drainReachabilityChanges()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.drainReachabilityChanges()).isEmpty();
     }
 
     @Test
@@ -241,7 +241,7 @@ final class QuorumTrackerTest {
             var _ = joined(name);
             followers.setTimeSinceReply(name, Duration.ofDays(1));
         }
-        assertThat(quorum.takeReachabilityChanges().keySet()).containsExactly("a", "b", "c");
+        assertThat(quorum.drainReachabilityChanges().keySet()).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -264,7 +264,7 @@ final class QuorumTrackerTest {
     void joined_tellsSo() {
         followers.setMembers(SELF, "a", "b");
 
-        quorum.registerFollower(followers.logAppender("b"));
+        quorum.registerFollower(followers.fakeLogAppender("b"));
 
         assertThat(heard).containsExactly("joined");
     }

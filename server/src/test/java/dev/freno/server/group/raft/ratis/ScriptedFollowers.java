@@ -41,32 +41,32 @@ public final class ScriptedFollowers {
         ScriptedFollowers followers = new ScriptedFollowers();
         followers.setTimeSinceReply(follower, Duration.ofDays(1));
         QuorumTracker quorum =
-                new QuorumTracker(fake(QuorumTracker.Listener.class, Map.of("onFollowerJoined", arguments -> 0)));
-        quorum.registerFollower(followers.logAppender(follower));
+                new QuorumTracker(createStub(QuorumTracker.Listener.class, Map.of("onFollowerJoined", arguments -> 0)));
+        quorum.registerFollower(followers.fakeLogAppender(follower));
         return quorum;
     }
 
     /** Sets the members of the raft group, with no membership change in progress. */
     void setMembers(String... names) {
-        current = peers(names);
+        current = toRaftPeers(names);
         previous = List.of();
     }
 
     /** Simulates a membership change in progress, which needs a majority of both the old and the new members. */
     void setJointMembers(List<String> before, List<String> after) {
-        previous = peers(before.toArray(String[]::new));
-        current = peers(after.toArray(String[]::new));
+        previous = toRaftPeers(before.toArray(String[]::new));
+        current = toRaftPeers(after.toArray(String[]::new));
     }
 
     void setTerm(long newTerm) {
         term = newTerm;
     }
 
-    int heartbeats() {
+    int heartbeatCount() {
         return heartbeats;
     }
 
-    private static List<RaftPeer> peers(String... names) {
+    private static List<RaftPeer> toRaftPeers(String... names) {
         return Stream.of(names)
                 .map(name -> RaftPeer.newBuilder().setId(name).build())
                 .toList();
@@ -82,9 +82,9 @@ public final class ScriptedFollowers {
         entries.put(name, entry);
     }
 
-    private FollowerInfo follower(String name) {
+    private FollowerInfo fakeFollowerInfo(String name) {
         long silence = silences.getOrDefault(name, Duration.ZERO).toMillis();
-        return fake(
+        return createStub(
                 FollowerInfo.class,
                 Map.of(
                         "getMatchIndex",
@@ -94,14 +94,14 @@ public final class ScriptedFollowers {
     }
 
     /** Creates a fake log appender for a follower, which has not sent any request yet. */
-    LogAppender logAppender(String name) {
+    LogAppender fakeLogAppender(String name) {
         LogAppender[] made = new LogAppender[1];
-        made[0] = fake(
+        made[0] = createStub(
                 LogAppender.class,
                 Map.of(
                         "getFollowerId", arguments -> RaftPeerId.valueOf(name),
-                        "getFollower", arguments -> follower(name),
-                        "getServer", arguments -> division(),
+                        "getFollower", arguments -> fakeFollowerInfo(name),
+                        "getServer", arguments -> fakeRatisServer(),
                         "isRunning", arguments -> true,
                         "getCallId", arguments -> numbers.getOrDefault(made[0], 0L),
                         "triggerHeartbeat", arguments -> ++heartbeats));
@@ -109,21 +109,21 @@ public final class ScriptedFollowers {
     }
 
     /** Simulates that a log appender sends a request, and returns the request's call id. */
-    long send(LogAppender sender) {
+    long simulateSend(LogAppender sender) {
         long number = numbers.getOrDefault(sender, 0L);
         numbers.put(sender, number + 1);
         return number;
     }
 
-    private RaftServer.Division division() {
-        DivisionInfo info = fake(DivisionInfo.class, Map.of("getCurrentTerm", arguments -> term));
-        RaftConfiguration conf = fake(
+    private RaftServer.Division fakeRatisServer() {
+        DivisionInfo info = createStub(DivisionInfo.class, Map.of("getCurrentTerm", arguments -> term));
+        RaftConfiguration conf = createStub(
                 RaftConfiguration.class,
                 Map.of("getCurrentPeers", arguments -> current, "getPreviousPeers", arguments ->
                         (Collection<RaftPeer>) previous));
-        RaftLog log =
-                fake(RaftLog.class, Map.of("getLastCommittedIndex", arguments -> 0L, "getFlushIndex", arguments -> 0L));
-        return fake(
+        RaftLog log = createStub(
+                RaftLog.class, Map.of("getLastCommittedIndex", arguments -> 0L, "getFlushIndex", arguments -> 0L));
+        return createStub(
                 RaftServer.Division.class,
                 Map.of(
                         "getInfo", arguments -> info,
@@ -141,7 +141,7 @@ public final class ScriptedFollowers {
     }
 
     @SuppressWarnings("ReferenceEquality") // A fake object is equal only to itself.
-    static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> answers) {
+    static <T> T createStub(Class<T> type, Map<String, Function<Object[], Object>> answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
                     case "hashCode" -> System.identityHashCode(self);

@@ -1,0 +1,105 @@
+package dev.freno.cli.job;
+
+import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeResponse;
+import dev.freno.cli.request.NodeCommand;
+import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.responses.CheckResponse;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/**
+ * The base of {@code freno wait} and {@code freno run}, which block until a check returns HTTP 200. The reason for
+ * waiting is printed whenever it changes.
+ */
+abstract class ThrottleWaitingCommand extends NodeCommand {
+    /** The longest {@code wait} parameter of a single long-polling check. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    private static final long LEAST_PAUSE_MILLIS = 500;
+    private static final List<String> WRONG_NAME = List.of("NO_SUCH_STORE", "NO_APP");
+
+    @Mixin
+    private CheckFlags job = new CheckFlags();
+
+    private String lastReason = "";
+
+    /**
+     * Whether a node has ever accepted the app, the store and the login of this command. From then on, an error such as
+     * "no such store" is retried, because an operator may be changing the configuration.
+     */
+    private boolean wasCheckAccepted;
+
+    /** Whether the check failed for a reason that waiting cannot fix, such as a wrong store name or login. */
+    private boolean isPermanentFailure;
+
+    /** Sends one check, and returns the exit code that corresponds to the answer. */
+    final int sendCheck(NodeClient node, Duration wait) {
+        try {
+            NodeRequest target =
+                    job.buildRequest("/check").withParameter("wait", wait.isZero() ? null : wait.toMillis() + "ms");
+            NodeResponse answer = node.sendRequest("GET", target.toString(), wait);
+            CheckResponse check = CheckResponse.fromJson(answer.fields());
+            String reason = DisplayFormat.nullToEmpty(check.reason());
+            if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+                // Send the next check to another node, because HTTP 404 can mean that this node has no leader.
+                node.switchToNextNode();
+            }
+            boolean isWrong = exitCodeFor(answer) == EXIT_USAGE || WRONG_NAME.contains(reason);
+            wasCheckAccepted |= answer.isOk()
+                    || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && check.reason() != null);
+            isPermanentFailure = isWrong && !wasCheckAccepted;
+            printIfReasonChanged(
+                    answer.isOk() ? "" : reason + check.message(),
+                    check.reason() != null
+                            ? TextSanitizer.sanitizeLine(job.describeAnswer(check))
+                            : describeRefusal(answer));
+            return exitCodeFor(answer);
+        } catch (NoAnswerException e) {
+            isPermanentFailure = false;
+            printIfReasonChanged("no answer", e.getMessage() + ".");
+            return EXIT_NO_ANSWER;
+        }
+    }
+
+    private void printIfReasonChanged(String reason, String sentence) {
+        if (!lastReason.equals(reason)) {
+            lastReason = reason;
+            printToStderr(sentence);
+        }
+    }
+
+    /**
+     * Repeats the check until the job may write or the limit expires (null: no limit). Returns the exit code for the
+     * last answer.
+     */
+    final int awaitPermission(NodeClient node, @Nullable Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + (limit == null ? Long.MAX_VALUE / 2 : limit.toNanos());
+        int outcome = sendCheck(node, Duration.ZERO);
+        while (outcome != EXIT_OK && !isPermanentFailure) {
+            long sentNanos = System.nanoTime();
+            if (end - sentNanos <= 0) {
+                return outcome;
+            }
+            Duration wait = Duration.ofNanos(Math.min(end - sentNanos, MAX_WAIT.toNanos()));
+            outcome = sendCheck(node, wait);
+            if (outcome != EXIT_OK && System.nanoTime() - sentNanos < wait.toNanos()) {
+                // The request returned early, or no node answered. Pause for a random time, so that jobs do not retry
+                // together.
+                long pause = ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
+                long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+                TimeUnit.MILLISECONDS.sleep(Math.clamp(left, 0, pause));
+            }
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,84 @@
+package dev.freno.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.CommandNode;
+import dev.freno.cli.CommandNode.ExitCodeAndOutput;
+import dev.freno.cli.ConnectionCountingFreno;
+import dev.freno.cli.FakeFreno;
+import dev.freno.cli.request.NodeClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ThrottleWaitingCommandTest {
+    private static ExitCodeAndOutput run(String command, String store, String servers, String... more) {
+        return CommandNode.runWithoutServer(
+                Stream.concat(Stream.of(command, "-a", "job", "-s", store, "--server", servers), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    /** "job must wait on main1", with exit code 0. */
+    @Test
+    void check_ofAnExemptApp_saysThatItMayWrite() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/check/job/mysql/main1", """
+                {"StatusCode":200,"Value":5.5,"Threshold":1,"Message":"","Reason":"EXEMPT","Host":"replica-1:3306",
+                 "Rule":"job/main1","RuleReason":"invoices"}""")) {
+            ExitCodeAndOutput checked = run("check", "main1", node.url());
+            assertThat(checked.exitCode()).isZero();
+            assertThat(checked.out())
+                    .isEqualTo("job may write to main1: a rule for job/main1 exempts it (invoices).\n");
+        }
+    }
+
+    /** It asked the first node forever, which had no leader, while the second one had. */
+    @Test
+    void wait_whenANodeHasNoLeader_asksTheNextOne() {
+        try (FakeFreno lost =
+                        FakeFreno.ofThisImplementation().respondToCheck("job", "mysql/main1", 404, 0, 0, "No leader");
+                FakeFreno fine =
+                        FakeFreno.ofThisImplementation().respondToCheck("job", "mysql/main1", 200, 0.1, 1, "")) {
+            String both = lost.url() + "," + fine.url();
+
+            assertThat(run("wait", "main1", both, "--for", "1m").exitCode()).isZero();
+            assertThat(run("check", "main1", both).exitCode()).isEqualTo(1);
+        }
+    }
+
+    /** It ended with an error, and the job with it, while an operator replaced the configuration. */
+    @Test
+    void wait_whenTheStoreIsMissingForAMoment_goesOnWaiting() {
+        String unknown = "{\"StatusCode\":404,\"Reason\":\"NO_SUCH_STORE\"}";
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondToCheck("job", "mysql/main1", 200, 0.1, 1, "")) {
+            node.queueResponses(
+                    "/check/job/mysql/main1", "{\"StatusCode\":429,\"Reason\":\"THRESHOLD_EXCEEDED\"}", unknown);
+            assertThat(run("wait", "main1", node.url()).exitCode()).isZero();
+
+            node.queueResponses("/check/job/mysql/main1", unknown);
+            assertThat(run("wait", "main1", node.url()).exitCode())
+                    .as("wrong from the start")
+                    .isEqualTo(1);
+        }
+    }
+
+    /** It kept its connection to a node without a leader, though the balancer knew others. */
+    @Test
+    void wait_whenTheNodeBehindItsConnectionHasNoLeader_opensAnother() throws IOException {
+        try (ConnectionCountingFreno balancer = ConnectionCountingFreno.withLeaderlessFirstNode()) {
+            assertThat(run("wait", "fine", balancer.url(), "--for", "1m").exitCode())
+                    .isZero();
+        }
+    }
+
+    /** While a node was frozen, a command that should have been paused wrote for 6 s. */
+    @Test
+    void limit_ofACheck_isShort() {
+        assertThat(NodeClient.requestTimeout("/check/job/mysql/main1", Duration.ZERO))
+                .isEqualTo(Duration.ofSeconds(2));
+        assertThat(NodeClient.requestTimeout("/check/job/mysql/main1?wait=30000ms", Duration.ofSeconds(30)))
+                .isEqualTo(Duration.ofSeconds(32));
+        assertThat(NodeClient.requestTimeout("/throttle-app/job", Duration.ZERO))
+                .isEqualTo(Duration.ofSeconds(6));
+    }
+}

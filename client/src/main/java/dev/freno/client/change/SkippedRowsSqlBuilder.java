@@ -1,0 +1,45 @@
+package dev.freno.client.change;
+
+import dev.freno.client.change.checkpoint.CheckpointStore;
+import dev.freno.client.change.checkpoint.KeyListMetadata;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.RowKey;
+import dev.freno.client.change.sql.SqlTemplate;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Generates SQL for the rows that a job has kept, so that the user can review the rows and then change them. */
+final class SkippedRowsSqlBuilder {
+    private static final int KEYS_PER_STATEMENT = 5_000;
+
+    private SkippedRowsSqlBuilder() {}
+
+    static String buildStatements(
+            Connection connection,
+            ChangePlan plan,
+            ChangeWithWhereClause matching,
+            CheckpointStore store,
+            KeyListMetadata list)
+            throws SQLException {
+        List<RowKey> keys = new ArrayList<>();
+        for (int part = 0; part < list.keptParts(); part++) {
+            keys.addAll(
+                    RowKey.decodeOneKeyPerLine(store.readKeyListPart(connection, list.skippedRowsListName(), part)));
+        }
+        List<String> statements = new ArrayList<>();
+        for (int first = 0; first < keys.size(); first += KEYS_PER_STATEMENT) {
+            ChunkRows rows =
+                    new ChunkRows.ByKeys(keys.subList(first, Math.min(keys.size(), first + KEYS_PER_STATEMENT)));
+            String condition =
+                    plan.key().of(matching.alias()).chunkCondition(rows).inlineParametersAsLiterals(connection);
+            for (SqlTemplate statement : matching.statementsWithoutCondition()) {
+                statements.add(statement.replacePlaceholders(alias -> condition));
+            }
+        }
+        return String.join(";\n", statements);
+    }
+}

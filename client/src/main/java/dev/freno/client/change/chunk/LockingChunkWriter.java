@@ -1,0 +1,187 @@
+package dev.freno.client.change.chunk;
+
+import dev.freno.client.change.family.ChildTableTree;
+import dev.freno.client.change.family.ChildrenFirstDeleter;
+import dev.freno.client.change.plan.ArchiveMoveForeignKeys;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.IdempotencyGuardFinder;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.RowKey;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.TableRowCount;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks the matching rows of a chunk with {@code SELECT … FOR UPDATE}, and then changes exactly those rows by their
+ * keys. The extra query is needed by jobs that must verify the outcome for each row, such as a move to an archive
+ * table.
+ */
+public final class LockingChunkWriter implements ChunkWriter {
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final ChangeWithWhereClause matching;
+    private final RowSelector selector;
+    private final StatementChunkWriter statements;
+    private final String refusalIfStillMatching;
+
+    /** Deletes rows together with their child rows; null unless the job runs with {@code --children-first}. */
+    private final @Nullable ChildrenFirstDeleter families;
+
+    /**
+     * Creates a writer that locks rows before changing them, without accessing the database yet.
+     *
+     * @param refusalIfStillMatching the error to report if rows still match after an {@code UPDATE}, so that a restart
+     *     would update them twice; empty if updated rows may still match
+     */
+    public LockingChunkWriter(
+            Dialect dialect,
+            ChangePlan plan,
+            ChangeWithWhereClause matching,
+            RowSelector selector,
+            String refusalIfStillMatching) {
+        this.dialect = dialect;
+        this.plan = plan;
+        this.matching = matching;
+        this.selector = selector;
+        this.statements = new StatementChunkWriter(plan, matching.statementsWithoutCondition());
+        this.refusalIfStillMatching = refusalIfStillMatching;
+        ChildTableTree family = matching.childTables();
+        this.families = family == null
+                ? null
+                : new ChildrenFirstDeleter(
+                        dialect, family, plan.key(), matching.from(), matching.alias(), matching.where());
+    }
+
+    @Override
+    public boolean needsRepeatableRead() {
+        ChildTableTree family = matching.childTables();
+        return !selector.canLockRows() || (family != null && !family.canLockAllTables());
+    }
+
+    @Override
+    public Result writeChunk(Connection connection, Request request) throws SQLException {
+        long began = System.nanoTime();
+        List<RowKey> keys = selector.lockMatchingRows(connection, request.rows());
+        long searchNanos = System.nanoTime() - began;
+        Result result = changeLockedRows(connection, keys, request.size());
+        return new Result(
+                result.changed(),
+                result.tables(),
+                searchNanos + result.nanos(),
+                result.kept(),
+                List.of(),
+                null,
+                result.isComplete());
+    }
+
+    /**
+     * Changes the rows with these keys, which the caller has already locked and tested against the condition.
+     *
+     * @param size the maximum number of rows that one transaction may delete, including child rows
+     */
+    public Result changeLockedRows(Connection connection, List<RowKey> keys, int size) throws SQLException {
+        if (keys.isEmpty()) {
+            return Result.of(0, plan.initialTableRowCounts(), 0);
+        }
+        if (families != null) {
+            return deleteWithChildren(connection, families, keys, size);
+        }
+        ChunkRows rows = new ChunkRows.ByKeys(keys);
+        ArchiveMoveForeignKeys move = matching.move();
+        long deletedBefore = 0;
+        if (move != null) {
+            requireNoCascadingChildren(connection, move, rows);
+            deletedBefore = dialect.rowsDeletedBySession(connection);
+        }
+        Result result = statements.writeChunk(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
+        long affected = result.tables().get(result.tables().size() - 1).rows();
+        // Fail if the statement changed more rows than there are keys. On PostgreSQL, a table that inherits from the
+        // job's table can contain rows with the same primary key values.
+        if (affected > (move == null ? Set.copyOf(keys).size() : keys.size())) {
+            throw new IllegalStateException(
+                    "rolled back, because several rows of " + plan.key().table()
+                            + " and of the tables that inherit from it have the same key. Run a job for each of these tables");
+        }
+        // The DELETE can affect fewer rows than were locked: either ON DELETE CASCADE removed some of the rows first,
+        // or a trigger or a row security policy kept them. Count the rows that remain.
+        long kept =
+                matching.deletesRows() && affected < keys.size() ? plan.key().countRows(connection, rows) : 0;
+        if (move != null) {
+            long deleted = dialect.rowsDeletedBySession(connection) - deletedBefore;
+            // Subtract the archive rows that a REPLACE overwrote, which the server counts as deleted rows, too.
+            verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
+        }
+        if (!refusalIfStillMatching.isEmpty()
+                && !selector.selectMatchingLockedRows(connection, IdempotencyGuardFinder.findGuardCondition(plan), keys)
+                        .isEmpty()) {
+            throw new IllegalArgumentException(refusalIfStillMatching);
+        }
+        return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
+    }
+
+    private Result deleteWithChildren(Connection connection, ChildrenFirstDeleter deleter, List<RowKey> keys, int size)
+            throws SQLException {
+        long began = System.nanoTime();
+        ChildrenFirstDeleter.DeletedRows deleted = deleter.delete(connection, keys, size);
+        List<TableRowCount> counts = new ArrayList<>();
+        deleted.rowsByTable()
+                .forEach((table, rows) -> counts.add(
+                        counts.isEmpty()
+                                ? plan.toTableRowCount(0, rows)
+                                : new TableRowCount(table, TableRowCount.Action.DELETED, rows)));
+        return new Result(
+                counts.get(0).rows(), counts, System.nanoTime() - began, 0, List.of(), null, deleted.isFinished());
+    }
+
+    /**
+     * Fails if moving these rows would delete child rows through {@code ON DELETE CASCADE}. The parent rows are locked,
+     * so no child row can be inserted after this check.
+     */
+    private void requireNoCascadingChildren(Connection connection, ArchiveMoveForeignKeys move, ChunkRows rows)
+            throws SQLException {
+        Condition parents = plan.key().chunkCondition(rows);
+        for (ForeignKey key : move.cascades()) {
+            String select = "SELECT 1 FROM " + key.child() + " WHERE (" + String.join(", ", key.columns())
+                    + ") IN (SELECT " + String.join(", ", key.parentColumns()) + " FROM "
+                    + plan.key().table() + " WHERE " + parents.sql() + ") LIMIT 1";
+            if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
+                throw new IllegalStateException("rolled back, because the foreign key " + key.name()
+                        + " would delete rows of " + key.child().replace("`", "")
+                        + " without a copy. Move those rows first, and run the same command again");
+            }
+        }
+    }
+
+    /**
+     * Verifies that a move has deleted exactly the rows that it copied. The {@code INSERT} and the {@code DELETE} are
+     * limited to the same locked keys, so it suffices that both affect one row per key. {@link StatementChunkWriter} has
+     * already checked the count of the {@code INSERT}.
+     *
+     * @param deletedInAll the number of deleted rows including those deleted by triggers, if the server counts them
+     */
+    private void verifyMovedRowCount(Connection connection, int keys, long deleted, long deletedInAll)
+            throws SQLException {
+        String table = plan.key().table().replace("`", "");
+        if (deleted != keys) {
+            throw new IllegalStateException("rolled back: " + keys + " rows of " + table + " were copied, but "
+                    + deleted + " deleted. A trigger or row level security keeps the others in the table");
+        }
+        if (deletedInAll > deleted
+                && deletedInAll
+                        > deleted
+                                * dialect.handlerDeletesPerRow(
+                                        connection, plan.key().table())) {
+            throw new IllegalStateException("rolled back: a trigger deletes further rows when one of " + table
+                    + " is moved, and these would have no copy");
+        }
+    }
+}

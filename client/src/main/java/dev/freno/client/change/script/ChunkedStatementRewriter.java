@@ -1,0 +1,449 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.ParsedQuery.TokenRange;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.sql.UniqueKeyFinder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a statement without {@code {chunk}} into a task that can run in chunks. Generates equivalent tasks, best
+ * first, and returns the first task that can be planned against the database's catalog.
+ */
+final class ChunkedStatementRewriter {
+    /** MySQL's error for a subquery on the table being changed. A job can still run such a statement, in two steps. */
+    private static final int READS_TARGET_IN_MYSQL = 1093;
+
+    /**
+     * MySQL's error for {@code EXPLAIN} on a view without the {@code SHOW VIEW} privilege. The statement itself can
+     * still run.
+     */
+    static final int HIDDEN_VIEW_IN_MYSQL = 1345;
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final boolean childrenFirst;
+
+    /** A task that can run in chunks, together with its plan. */
+    record PlannedTask(ChangeTask task, ChangePlan plan) {}
+
+    ChunkedStatementRewriter(Connection connection, boolean childrenFirst) throws SQLException {
+        this.childrenFirst = childrenFirst;
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+    }
+
+    /**
+     * Returns the possible ways to run a statement in chunks, best first. The statement's {@code WITH} clause must
+     * already be inlined, and the statement must have passed the {@link StatementSafetyChecks}.
+     *
+     * @throws IllegalArgumentException if the statement cannot be split into chunks
+     * @throws SQLException if the database rejects the statement itself
+     */
+    List<ChangeTask> findChunkingCandidates(SqlTemplate statement) throws SQLException {
+        validate(statement);
+        List<ChangeTask> tasks = candidatesForValidatedStatement(statement);
+        if (tasks.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "freno finds no table in this statement that it could split into chunks");
+        }
+        return tasks;
+    }
+
+    private List<ChangeTask> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
+        if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
+            return candidatesForDeleteOrUpdate(withoutAntiJoins(qualifyAssignments(new ParsedQuery(statement, 0))));
+        }
+        ParsedQuery query = findMainQuery(statement);
+        if (query == null) {
+            throw new IllegalArgumentException(
+                    "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
+        }
+        if (query.startsWithKeyword("SELECT")) {
+            refuseIfReadingInsertTarget(query);
+        }
+        List<ChangeTask> tasks = new ArrayList<>(chunkingCandidatesPerTable(
+                query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
+        // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
+        ParsedQuery inner = query.startsWithKeyword("SELECT") ? query.subquery(query.sources.get(0)) : null;
+        while (inner != null && !inner.sources.isEmpty()) {
+            tasks.addAll(chunkingCandidatesPerTable(inner, inner.sources));
+            inner = inner.subquery(inner.sources.get(0));
+        }
+        return tasks;
+    }
+
+    /**
+     * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
+     * executes both statements in one transaction.
+     */
+    ChangeTask createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
+        validate(copy);
+        validate(delete);
+        ParsedQuery deleted = singleTableQuery(delete);
+        ParsedQuery copied = singleTableQuery(copy);
+        if (deleted == null || copied == null) {
+            throw new IllegalStateException("not a move: " + copy);
+        }
+        // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
+        FromItem source = deleted.sources.get(0);
+        String rows = deleted.sql.textOfTokenRange(source.start(), deleted.tail);
+        copied = new ParsedQuery(
+                copy.of(copied.sql.replaceTokens(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
+        return new ChangeTask.Statements(
+                null, List.of(copied.withChunkPlaceholder(source), deleted.withChunkPlaceholder(source)));
+    }
+
+    /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
+    static boolean isCopyAndDelete(SqlTemplate copy, SqlTemplate delete) {
+        ParsedQuery copied =
+                copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE") ? singleTableQuery(copy) : null;
+        ParsedQuery deleted = delete.tokenEquals(0, "DELETE") ? singleTableQuery(delete) : null;
+        return copied != null && deleted != null && fromAndWhereTokens(copied).equals(fromAndWhereTokens(deleted));
+    }
+
+    private static List<String> fromAndWhereTokens(ParsedQuery query) {
+        List<String> words =
+                new ArrayList<>(query.sql.normalizedTokens(query.sources.get(0).start(), query.where));
+        words.addAll(query.hasWhere() ? query.sql.normalizedTokens(query.where + 1, query.tail) : List.of("TRUE"));
+        return words;
+    }
+
+    /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
+    private static @Nullable ParsedQuery singleTableQuery(SqlTemplate statement) {
+        ParsedQuery query = findMainQuery(statement);
+        if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
+            return null;
+        }
+        return query.startsWithKeyword("DELETE")
+                ? SingleTableRewriter.withoutJoin(query, query.sources.get(0))
+                : SingleTableRewriter.withoutAlias(query);
+    }
+
+    /**
+     * Returns the query that selects a statement's rows: the statement itself, the {@code SELECT} of an {@code INSERT},
+     * or the {@code DELETE} or {@code UPDATE} in a {@code WITH} statement. Null if there is no such query, as in
+     * {@code INSERT … VALUES}.
+     */
+    static @Nullable ParsedQuery findMainQuery(SqlTemplate statement) {
+        boolean isInsert = statement.tokenEquals(0, "INSERT") || statement.tokenEquals(0, "REPLACE");
+        Set<String> verbs = isInsert ? Set.of("SELECT") : Set.of("DELETE", "UPDATE");
+        int end = isInsert ? statement.findKeyword(0, "VALUES", "SET") : statement.tokens.size();
+        ParsedQuery query = IntStream.range(0, end)
+                .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, verbs))
+                .mapToObj(i -> new ParsedQuery(statement, i))
+                .findFirst()
+                .orElse(null);
+        return query == null || query.sources.isEmpty() ? null : query;
+    }
+
+    /**
+     * Uses {@code EXPLAIN} to let the database check a statement's syntax, names and privileges without executing it.
+     */
+    void validate(SqlTemplate statement) throws SQLException {
+        try {
+            Sql.execute(connection, dialect.explainPrefix() + statement.replacePlaceholders(alias -> "TRUE"));
+        } catch (SQLException refused) {
+            if (refused.getErrorCode() != READS_TARGET_IN_MYSQL && refused.getErrorCode() != HIDDEN_VIEW_IN_MYSQL) {
+                throw refused;
+            }
+        }
+    }
+
+    private List<ChangeTask> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {
+        List<FromItem> targets = query.changedTables();
+        if (query.tail < query.end
+                || targets.stream().anyMatch(target -> target.table().isEmpty())) {
+            return List.of();
+        }
+        if (targets.size() != 1) {
+            return targets.isEmpty() ? List.of() : chunkingCandidatesPerTable(query, query.sources);
+        }
+        List<ChangeTask> tasks = new ArrayList<>();
+        ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
+        if (single != null
+                && (query.sources.size() == 1
+                        || query.startsWithKeyword("DELETE")
+                        || isSetClauseIndependentOfJoin(single))) {
+            ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
+                    ? AntiJoins.rewriteNotIn(SingleTableRewriter.flattenSameTableInSubquery(
+                            single, rowIdentifierColumns(targets.get(0))))
+                    : single;
+            tasks.add(SingleTableRewriter.toChangeTask(simple));
+        }
+        if (query.sources.size() > 1) {
+            tasks.addAll(chunkingCandidatesPerTable(query, targets));
+        }
+        return tasks;
+    }
+
+    /**
+     * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
+     */
+    private ParsedQuery withoutAntiJoins(ParsedQuery query) throws SQLException {
+        ParsedQuery result = query;
+        for (int i = query.sources.size() - 1;
+                i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
+                i--) {
+            FromItem source = result.sources.get(i);
+            if (source.join() == ParsedQuery.JoinType.LEFT
+                    && !result.changedTables().contains(source)) {
+                SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
+                        result, source, UniqueKeyFinder.findColumns(connection, dialect, source.table()));
+                // Validate the rewritten statement, because the original may use a column of the removed table without
+                // its alias.
+                result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
+            }
+        }
+        return result;
+    }
+
+    private Set<String> rowIdentifierColumns(FromItem table) throws SQLException {
+        Set<String> identifiers = new HashSet<>();
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table.table());
+        if (key.size() == 1) {
+            identifiers.add(key.get(0).replaceAll("[`\"]", ""));
+        }
+        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            identifiers.add("ctid");
+        }
+        return identifiers;
+    }
+
+    /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
+    private boolean isSetClauseIndependentOfJoin(ParsedQuery withoutJoin) throws SQLException {
+        SqlTemplate sql = withoutJoin.sql;
+        if (!sql.isPostgres()
+                && withoutJoin.splitAtCommas(withoutJoin.assignments()).size() > 1) {
+            // In a single-table UPDATE, MySQL lets each assignment see the results of earlier assignments, so removing
+            // the join could change the result.
+            return false;
+        }
+        return isValid(sql.of(sql.replaceTokens(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+    }
+
+    private boolean isValid(SqlTemplate statement) throws SQLException {
+        try {
+            validate(statement);
+            return true;
+        } catch (SQLException unknownColumn) {
+            rethrowIfRetryable(unknownColumn);
+            return false;
+        }
+    }
+
+    private static List<ChangeTask> chunkingCandidatesPerTable(ParsedQuery query, List<FromItem> sources) {
+        return sources.stream()
+                .filter(source -> !source.table().isEmpty())
+                .<ChangeTask>map(source ->
+                        new ChangeTask.Statements(source.table(), List.of(query.withChunkPlaceholder(source))))
+                .toList();
+    }
+
+    /**
+     * Adds the table's name or alias to each unqualified column in the {@code SET} clause of a multi-table
+     * {@code UPDATE}. MySQL resolves such columns itself, but freno's planner needs the qualifier.
+     */
+    private ParsedQuery qualifyAssignments(ParsedQuery query) throws SQLException {
+        SqlTemplate sql = query.sql;
+        if (!query.startsWithKeyword("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
+            return query;
+        }
+        SqlTemplate qualified = sql;
+        List<TokenRange> assignments = query.splitAtCommas(query.assignments());
+        for (int i = assignments.size() - 1; i >= 0; i--) {
+            int at = assignments.get(i).start();
+            List<String> name = sql.qualifiedNameAt(at);
+            for (FromItem source : name.size() == 1 ? query.sources : List.<FromItem>of()) {
+                if (!source.table().isEmpty()
+                        && dialect.writableColumns(connection, source.table()).stream()
+                                .anyMatch(
+                                        column -> sql.unquoteIdentifier(column).equalsIgnoreCase(name.get(0)))) {
+                    qualified = sql.of(qualified.replaceTokens(
+                            at, at + 1, source.qualifier() + "." + sql.textOfTokenRange(at, at + 1)));
+                    break;
+                }
+            }
+        }
+        return new ParsedQuery(qualified, 0);
+    }
+
+    /**
+     * Refuses an {@code INSERT … SELECT} that reads its own target table. A single statement does not see its own
+     * inserted rows, but each chunk would see the rows of earlier chunks. Reading the target is allowed if the
+     * statement only looks up each row's copy by key.
+     */
+    private void refuseIfReadingInsertTarget(ParsedQuery select) throws SQLException {
+        SqlTemplate sql = select.sql;
+        List<SqlTemplate.TableReference> uses = sql.tableReferences();
+        FromItem first = select.sources.get(0);
+        for (SqlTemplate.TableReference use : uses.subList(1, uses.size())) {
+            boolean isTarget = use.name().equalsIgnoreCase(uses.get(0).name())
+                    && dialect.quotedTableName(connection, use.table())
+                            .equals(dialect.quotedTableName(
+                                    connection, uses.get(0).table()));
+            if (isTarget && use.at() != first.start() && !isLookedUpByKey(use, select, first)) {
+                throw new IllegalArgumentException("this statement reads " + use.table()
+                        + ", into which it inserts, so each chunk would see the rows of the chunks before it");
+            }
+        }
+    }
+
+    private boolean isLookedUpByKey(SqlTemplate.TableReference use, ParsedQuery select, FromItem copied)
+            throws SQLException {
+        SqlTemplate sql = select.sql;
+        List<String> key = copied.table().isEmpty()
+                ? List.of()
+                : UniqueKeyFinder.findColumns(connection, dialect, copied.table()).stream()
+                        .map(column -> sql.unquoteIdentifier(column))
+                        .toList();
+        ParsedQuery lookup = new ParsedQuery(sql, use.enclosingQueryStart());
+        int open = sql.tokens.get(lookup.verb).group();
+        FromItem target = lookup.sources.stream()
+                .filter(source -> source.start() == use.at())
+                .findFirst()
+                .orElse(null);
+        if (key.isEmpty() || target == null) {
+            return false;
+        }
+        if (key.size() == 1 && sql.tokenEquals(open - 1, "IN") && sql.tokenEquals(open - 2, "NOT")) {
+            return select.refersToColumn(
+                            sql.qualifiedNameAt(sql.tokenEquals(open - 4, ".") ? open - 5 : open - 3),
+                            copied,
+                            key.get(0))
+                    && isCopiedColumn(
+                            lookup,
+                            sql.qualifiedNameAt(lookup.verb + (sql.tokenEquals(lookup.verb + 1, "DISTINCT") ? 2 : 1)),
+                            target,
+                            findTargetColumn(key.get(0), select, copied));
+        }
+        List<ParsedQuery.ColumnEquality> equalities = lookup.columnEqualities(target);
+        for (String column : key) {
+            String copy = findTargetColumn(column, select, copied);
+            if (equalities.stream()
+                    .noneMatch(equality -> select.refersToColumn(equality.left(), copied, column)
+                            && isCopiedColumn(lookup, equality.right(), target, copy))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether a column name refers to the column of the {@code INSERT} target that receives the copied key. */
+    private static boolean isCopiedColumn(
+            ParsedQuery lookup, List<String> name, FromItem target, @Nullable String copy) {
+        return !name.isEmpty() && lookup.refersToColumn(name, target, copy == null ? name.get(name.size() - 1) : copy);
+    }
+
+    /**
+     * Returns the target column that an {@code INSERT … SELECT} fills from the given column of the source table.
+     *
+     * @return empty if no column is filled from that column; null if the target columns cannot be paired with the
+     *     selected values, as after several consecutive constants
+     */
+    private @Nullable String findTargetColumn(String column, ParsedQuery select, FromItem copied) throws SQLException {
+        SqlTemplate sql = select.sql;
+        SqlTemplate.TableReference into = sql.tableReferences().get(0);
+        int open = into.at() + 2 * sql.qualifiedNameAt(into.at()).size() - 1;
+        List<String> filled = sql.tokenEquals(open, "(") && open + 1 < select.verb
+                ? IntStream.iterate(open + 1, i -> i < sql.findClosingParenthesis(open), i -> i + 2)
+                        .mapToObj(i -> sql.textOfTokenRange(i, i + 1))
+                        .toList()
+                : dialect.writableColumns(connection, into.table());
+        List<List<String>> values = new ArrayList<>();
+        for (ParsedQuery.TokenRange item : select.splitAtCommas(new ParsedQuery.TokenRange(
+                select.tokenIndexAfterModifiers(), select.findKeyword(select.verb, select.where, "FROM")))) {
+            if (sql.tokenEquals(item.end() - 1, "*")) {
+                dialect.writableColumns(connection, copied.table())
+                        .forEach(name -> values.add(List.of(sql.unquoteIdentifier(name))));
+            } else {
+                List<String> name = sql.qualifiedNameAt(item.start());
+                int end = item.start() + 2 * name.size() - 1;
+                // Check whether this SELECT item is a plain column, with or without an alias.
+                boolean isPlain = end == item.end() || !sql.qualifiedNameAt(end).isEmpty();
+                values.add(isPlain ? name : List.of());
+            }
+        }
+        if (values.size() != filled.size()) {
+            return null;
+        }
+        for (int i = 0; i < filled.size(); i++) {
+            if (select.refersToColumn(values.get(i), copied, column)) {
+                return sql.unquoteIdentifier(filled.get(i));
+            }
+        }
+        return "";
+    }
+
+    /** Returns the first task that can be planned. If none can, throws the error of the first task. */
+    PlannedTask planFirstUsableCandidate(List<ChangeTask> tasks) throws SQLException {
+        IllegalArgumentException firstRefusal = null;
+        for (ChangeTask task : tasks) {
+            try {
+                return new PlannedTask(task, planTask(task));
+            } catch (IllegalArgumentException refused) {
+                firstRefusal = firstRefusal == null ? refused : firstRefusal;
+            }
+        }
+        throw Objects.requireNonNull(firstRefusal);
+    }
+
+    /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */
+    ChangePlan planTask(ChangeTask task) throws SQLException {
+        ChangePlan plan = ChangePlan.of(connection, dialect, task);
+        return childrenFirst ? plan.withChildRowsDeletedFirst(connection, dialect) : plan;
+    }
+
+    /** Rethrows a retryable error, such as a lost connection or a timeout, which does not prove the statement wrong. */
+    static void rethrowIfRetryable(SQLException failure) throws SQLException {
+        if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
+            throw failure;
+        }
+    }
+
+    /** Returns equivalent statements to suggest in place of a refused statement; empty if there is no suggestion. */
+    List<String> suggestAlternative(SqlTemplate statement) throws SQLException {
+        String byKeys = rewriteSelfJoinByKeys(statement);
+        return byKeys == null ? CteInliner.rewriteAsInsertAndDelete(statement) : List.of(byKeys);
+    }
+
+    /**
+     * Rewrites a {@code DELETE} whose targets are several aliases of one table as a statement that deletes the same
+     * rows by their keys; null for other statements.
+     */
+    private @Nullable String rewriteSelfJoinByKeys(SqlTemplate statement) throws SQLException {
+        if (!statement.tokenEquals(0, "DELETE")) {
+            return null;
+        }
+        ParsedQuery query = new ParsedQuery(statement, 0);
+        List<FromItem> targets = query.changedTables();
+        if (targets.size() < 2
+                || targets.stream().map(FromItem::table).distinct().count() > 1) {
+            return null;
+        }
+        String table = targets.get(0).table();
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table);
+        return targets.stream()
+                .map(target -> "(" + String.join(", ", key) + ") IN (SELECT * FROM (SELECT DISTINCT "
+                        + key.stream()
+                                .map(column -> target.qualifier() + "." + column)
+                                .collect(Collectors.joining(", "))
+                        + " FROM " + query.fromClause() + " WHERE " + query.whereCondition() + ") AS found)")
+                .collect(Collectors.joining(" OR ", "DELETE FROM " + table + " WHERE ", ""));
+    }
+}

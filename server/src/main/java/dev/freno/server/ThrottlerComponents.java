@@ -1,0 +1,102 @@
+package dev.freno.server;
+
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.counters.NodeCounters;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.group.Group;
+import dev.freno.server.net.HttpFetcher;
+import dev.freno.server.sources.HostDiscoveryFactory;
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.stores.NodeGroupEventDispatcher;
+import dev.freno.server.stores.RunningStore;
+import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.probe.ProbeThreads;
+import dev.freno.server.stores.report.StoreListener;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * The components that answer checks: the stores, their host discovery and their probes. A full node adds HTTP, a group
+ * and features.
+ *
+ * @param checker decides checks from the latest state that the stores have published
+ * @param running the stores; empty before {@link RunningStores#start}
+ * @param inventory discovers the stores' hosts; idle before {@link HostInventory#start}
+ * @param background runs short tasks that a check must not wait for
+ */
+record ThrottlerComponents(
+        StoreRegistry stores,
+        Checker checker,
+        NodeCounters counters,
+        RunningStores running,
+        HostInventory inventory,
+        ScheduledExecutorService background) {
+    /** A random generator that all threads may share, because it delegates to {@link ThreadLocalRandom}. */
+    private static final RandomGenerator RANDOM =
+            () -> ThreadLocalRandom.current().nextLong();
+
+    /**
+     * The dependencies of {@link ThrottlerComponents} that differ between a full node and a {@link EmbeddedNode}.
+     *
+     * @param group supplies the rules and the leadership
+     * @param groupToStores passes changes in the group on to the stores
+     * @param standbyInterval the minimum probe interval while this node is a follower
+     * @param listeners creates the listener for a store's probe results
+     */
+    record NodeDependencies(
+            Vertx vertx,
+            Group group,
+            NodeGroupEventDispatcher groupToStores,
+            IdleStoreSettings dormancy,
+            Duration standbyInterval,
+            Function<LiveStore, StoreListener> listeners,
+            EventPublisher events,
+            TimeSource moments) {}
+
+    /** Creates and connects the components that answer checks. No store is running yet. */
+    static ThrottlerComponents createComponents(NodeDependencies node, ShutdownSequence shutdown) {
+        TimeSource moments = node.moments();
+        StoreRegistry stores = new StoreRegistry(StoreKinds.typeNames(), List.of());
+        Checker checker = new Checker(stores, node.group(), moments, RANDOM);
+        NodeCounters counters = shutdown.add("counters", new NodeCounters(stores, checker, node.group(), moments));
+
+        HttpFetcher fetcher = shutdown.add("host checks", new HttpFetcher(node.vertx()));
+        ProbeThreads threads = shutdown.add("threads that ask servers", new ProbeThreads(moments));
+        ScheduledExecutorService background = RunningStores.newTimerThread();
+        HostInventory inventory = shutdown.add("inventory", new HostInventory(node.events(), moments, RANDOM));
+        NodeGroupEventDispatcher groupToStores = node.groupToStores();
+        groupToStores.setCallbacks(counters::countLeadershipChange, inventory::refreshHostsNow, node.group()::rules);
+        groupToStores.onChange(checker.waitingCheckCounts()::reevaluateWaitingChecks);
+        RunningStores running = shutdown.add(
+                "stores",
+                new RunningStores(new RunningStores.StoreDependencies(
+                        stores,
+                        node.dormancy(),
+                        inventory,
+                        shutdown.add("host sources", new HostDiscoveryFactory(node.vertx(), moments))::create,
+                        groupToStores,
+                        new RunningStore.SharedServices(
+                                threads,
+                                counters.probeMeters(),
+                                counters.hostHealthCheckMeters(),
+                                fetcher,
+                                background,
+                                moments,
+                                RANDOM,
+                                node.standbyInterval(),
+                                node.listeners(),
+                                node.events()),
+                        background,
+                        counters::onStoresChanged)));
+        return new ThrottlerComponents(stores, checker, counters, running, inventory, background);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.freno.server.http.check;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.WaitingChecks;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Answers the checks of a bulk job that runs in the same process as freno. URLs and responses are the same as over
+ * HTTP, but no connection is needed. Thread-safe.
+ */
+public final class InProcessCheckApi {
+    private final Checker checker;
+    private final WaitingChecks waiting;
+
+    public InProcessCheckApi(Checker checker, WaitingChecks waiting) {
+        this.checker = checker;
+        this.waiting = waiting;
+    }
+
+    /**
+     * The response to an in-process check.
+     *
+     * @param status the HTTP status code
+     * @param body the JSON body, identical to the one sent over HTTP
+     */
+    public record CheckReply(int status, String body) {}
+
+    /**
+     * Answers a check at once or, if the target has a {@code wait} parameter, as soon as the check is allowed or the
+     * wait ends.
+     *
+     * @param target the path and query, as over HTTP
+     * @return fails with an {@link IllegalArgumentException} if the target is not a valid check
+     */
+    public CompletableFuture<CheckReply> answerCheck(String target) {
+        try {
+            CheckRequest parsed = CheckUrlParser.parse(target);
+            if (parsed == null) {
+                throw new IllegalArgumentException("no check: " + target);
+            }
+            CheckRequest check = checker.resolveFallbackStore(parsed);
+            checker.recordClientRequestForLoad(check, checker.now());
+            long untilNanos =
+                    checker.now().nanos() + CheckUrlParser.parseWaitTime(target).toNanos();
+            return waiting.answerCheck(check, checker.newConstantRandomGenerator(), check.app(), untilNanos, end -> {})
+                    .thenApply(verdict -> {
+                        int status = VerdictFormatter.httpStatus(verdict).code();
+                        return new CheckReply(
+                                status,
+                                VerdictFormatter.jsonBody(status, verdict, check)
+                                        .toString());
+                    })
+                    .toCompletableFuture();
+        } catch (RequestRejectedException invalid) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(invalid));
+        } catch (IllegalArgumentException invalid) {
+            return CompletableFuture.failedFuture(invalid);
+        }
+    }
+}

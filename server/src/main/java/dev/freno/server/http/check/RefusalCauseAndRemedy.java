@@ -1,0 +1,182 @@
+package dev.freno.server.http.check;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.server.stores.report.StoreReport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cause of a refused check and its remedy. {@code /explain} shows the remedy, and the tables of
+ * {@code docs/messages.md} are generated from both texts. Commands and names are in backticks.
+ *
+ * @param cause why the check was refused; empty if it was allowed
+ */
+public record RefusalCauseAndRemedy(String cause, String remedy) {
+    /**
+     * Returns the advice for a refused check, or null if the check was allowed.
+     *
+     * @param store the report of the checked store; null if there is no such store
+     */
+    public static @Nullable RefusalCauseAndRemedy of(CheckVerdict verdict, @Nullable StoreReport store) {
+        if (verdict.isAllowed()) {
+            return null;
+        }
+        if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
+            return of(verdict.reason());
+        }
+        if (measured.blockingRequiredStore() != null) {
+            return of(measured.blockingRequiredStore().verdict(), null);
+        }
+        MetricCheckResult finding = VerdictFormatter.mostRelevantMetricResult(measured);
+        KnownProblem cause = store == null ? null : store.causeOf(finding);
+        return cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
+    }
+
+    public static RefusalCauseAndRemedy of(KnownProblem cause) {
+        return new RefusalCauseAndRemedy(cause.description(), cause.remedy());
+    }
+
+    /** Returns the remedy for display in a terminal, with quotes instead of backticks. */
+    public String remedyAsPlainText() {
+        return remedy.replace('`', '\'');
+    }
+
+    public static RefusalCauseAndRemedy of(CheckReason reason) {
+        return switch (reason) {
+            case OK, EXEMPT -> new RefusalCauseAndRemedy("", "");
+            case THRESHOLD_EXCEEDED ->
+                new RefusalCauseAndRemedy(
+                        "A replica lags, or another metric is above its threshold. `Host` in the answer names the"
+                                + " server.",
+                        "Wait, or find out which transaction or lock delays the server. If jobs can do without that server,"
+                                + " leave it out with `freno skip-host`.");
+            case THRESHOLD_AHEAD ->
+                new RefusalCauseAndRemedy("The lag grows so fast that it is about to pass the threshold.", "Wait.");
+            case READ_ONLY ->
+                new RefusalCauseAndRemedy(
+                        "The primary accepts no writes, for example during a switchover.",
+                        "If the primary should accept writes, turn off `read_only` in MySQL, or"
+                                + " `default_transaction_read_only` in PostgreSQL.");
+            case RECOVERING ->
+                new RefusalCauseAndRemedy(
+                        "The store was behind, and must first be healthy for `RecoveryDurationMillis`.", "Wait.");
+            case SHARE_DOMAIN ->
+                new RefusalCauseAndRemedy(
+                        "Another group of the share domain reports the store as unhealthy.",
+                        "Run `freno status` on a node of that group.");
+            case APP_DENIED ->
+                new RefusalCauseAndRemedy(
+                        "An operator or an alert has throttled this app.",
+                        "`freno throttled` shows the throttle, who set it, and why. `freno unthrottle` with the"
+                                + " same app and store ends the throttle. If an alert set the throttle, silence the alert"
+                                + " first.");
+            case LOW_PRIORITY ->
+                new RefusalCauseAndRemedy(
+                        "The check has low priority, and a normal check has just found the store behind.", "Wait.");
+            case NO_APP ->
+                new RefusalCauseAndRemedy(
+                        "The request names no app.", "Add the name of the job to the path: `/check/APP/mysql/STORE`.");
+            case NO_SUCH_STORE ->
+                new RefusalCauseAndRemedy(
+                        "No store has this name.",
+                        "`freno status` lists the stores. Name a PostgreSQL store with its type:"
+                                + " `postgresql/STORE`.");
+            case NOT_COLLECTED_YET ->
+                new RefusalCauseAndRemedy(
+                        "freno has just started, or the store or all its servers are new, and some servers have not"
+                                + " answered or caught up yet.",
+                        "If this lasts longer than a few seconds, see `freno status --hosts`.");
+            case NO_LEADER ->
+                new RefusalCauseAndRemedy(
+                        "No node leads the group, or the leader cannot be reached.",
+                        "`sudo freno group status` shows which nodes are down, or what is wrong with the MySQL backend.");
+            case NO_HOSTS ->
+                new RefusalCauseAndRemedy(
+                        "The store has no servers: host discovery lists none or has failed for an hour, or all"
+                                + " servers are left out.",
+                        "`freno status` has the reason, and `freno throttled` lists skipped servers. To let jobs write while all"
+                                + " replicas are skipped, list the primary, too.");
+            case PROBE_FAILED ->
+                new RefusalCauseAndRemedy(
+                        "A server has no value. The rest of the message has the reason.",
+                        "Look up the reason in the next table.");
+            case STALE ->
+                new RefusalCauseAndRemedy(
+                        "The newest value is too old: a server answers slowly, or the machine of freno is overloaded.",
+                        "Check the load on the database server and on freno's machine.");
+        };
+    }
+
+    public static RefusalCauseAndRemedy of(ProbeFailureKind failure) {
+        return switch (failure) {
+            case CONNECT ->
+                new RefusalCauseAndRemedy(
+                        "The server is down, its name is unknown, or a firewall blocks freno.",
+                        "Start the server, or fix the network. If jobs can do without it, leave it out with `freno skip-host`.");
+            case TIMEOUT ->
+                new RefusalCauseAndRemedy(
+                        "This server, or its primary, is down or answers too slowly.",
+                        "Check that the server and its primary are running. Look for high load, for locks, and for"
+                                + " a firewall that drops packets.");
+            case AUTH ->
+                new RefusalCauseAndRemedy(
+                        "The server refuses the login or a query, because of a wrong password, a missing privilege,"
+                                + " a TLS problem or its connection limit. The text in parentheses has the reason.",
+                        "Fix the reported problem, then run `sudo freno config reload` on the leader. A new"
+                                + " password in `/etc/default/freno` needs a restart of the node.");
+            case LOGIN_METHOD ->
+                new RefusalCauseAndRemedy(
+                        "The account has an authentication method that freno does not support, or uses only over"
+                                + " TLS.",
+                        "Change the account's authentication method, or set `TLS.Mode` to `verify-full`.");
+            case BARRED ->
+                new RefusalCauseAndRemedy(
+                        "The server has blocked freno's machine after too many interrupted connection attempts"
+                                + " (`max_connect_errors`).",
+                        "Run `flush hosts` on MariaDB, or `truncate performance_schema.host_cache` on MySQL.");
+            case QUERY ->
+                new RefusalCauseAndRemedy(
+                        "The server answered with an error, or the connection broke.",
+                        "freno's log has the error. Check `MetricQuery` and the account's privileges.");
+            case PARSE ->
+                new RefusalCauseAndRemedy(
+                        "The query did not return a single number of 0 or more.",
+                        "Check `MetricQuery`, and whether the table that it reads has a row.");
+            case NO_DATA ->
+                new RefusalCauseAndRemedy(
+                        "There is no value for this server or metric. The text in parentheses has the reason.",
+                        "If WAL archiving fails, fix the archiving. Otherwise, check the metric's query, and"
+                                + " whether its data source still works.");
+            case NOT_CAUGHT_UP ->
+                new RefusalCauseAndRemedy(
+                        "The standby has not yet replayed the WAL that the primary had written when freno started.",
+                        "Wait. If the standby does not catch up, check its log, and the load on the standby and the"
+                                + " primary.");
+            case NOT_A_REPLICA ->
+                new RefusalCauseAndRemedy(
+                        "The server does not replicate from another one.",
+                        "If the server is the primary, list its replicas, and set `\"Ask\": \"replicas\"` for the"
+                                + " metric. If it should be a replica, start its replication. Otherwise, remove it from the"
+                                + " configuration. A server without replicas needs a metric other than the lag.");
+            case REPLICATION_BROKEN ->
+                new RefusalCauseAndRemedy(
+                        "Replication has stopped, or the server does not receive the primary's changes. The text in"
+                                + " parentheses has the reason.",
+                        "The log of the server has the error. On MySQL and MariaDB, `show replica status` has it, too.");
+            case PRIMARY_UNKNOWN ->
+                new RefusalCauseAndRemedy(
+                        "freno cannot query this replica's replication source, or several servers report that they"
+                                + " are the primary.",
+                        "Create freno's account on the replication source. If freno cannot reach the source's"
+                                + " address, set `Primary` (MySQL and MariaDB).");
+            case PRIMARY_UNCLEAR -> of(KnownProblem.TWO_POSSIBLE_PRIMARIES);
+            case STALE ->
+                new RefusalCauseAndRemedy(
+                        "The last value is too old: the server answers slowly, or the machine of freno is overloaded.",
+                        "Check the load on the database server and on freno's machine.");
+        };
+    }
+}

@@ -1,0 +1,52 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWritable;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code /explain}: how a check would be answered now, and why.
+ *
+ * @param statusCode the HTTP status that the check would get
+ * @param reason the reason code that the check would get, such as {@code THRESHOLD_EXCEEDED}
+ * @param text a summary in a few sentences
+ * @param advice what an operator can do about a refusal; null if there is no advice
+ */
+public record ExplainCheckResponse(
+        int statusCode,
+        String reason,
+        String text,
+        @Nullable String advice,
+        List<DecisionStep> steps) implements JsonWritable {
+    /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
+    public record DecisionStep(String name, String text) implements JsonWritable {
+        static DecisionStep fromJson(JsonFields json) {
+            return new DecisionStep(json.getString("Step"), json.getString("Text"));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            json.put("Step", name).put("Text", text);
+        }
+    }
+
+    public static ExplainCheckResponse fromJson(JsonFields json) {
+        return new ExplainCheckResponse(
+                (int) json.getLong("StatusCode", 0),
+                json.getString("Reason"),
+                json.getString("Text"),
+                json.getStringOrNull("Advice"),
+                json.mapObjectArray("Steps", DecisionStep::fromJson));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("StatusCode", statusCode)
+                .put("Reason", reason)
+                .put("Text", text)
+                .putIfNotNull("Advice", advice)
+                .putRecords("Steps", steps);
+    }
+}

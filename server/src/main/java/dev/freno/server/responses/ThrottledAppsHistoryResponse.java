@@ -1,0 +1,41 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWritable;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+
+/**
+ * The response of {@code /history/apps}: each app that had to wait for a store between two ISO 8601 times.
+ *
+ * @param apps one item for each pair of app and store, the longest total wait first
+ */
+public record ThrottledAppsHistoryResponse(
+        String from, String to, List<ThrottledAppEntry> apps, List<MissingTimeRange> missing) implements JsonWritable {
+    /** How long one app was refused permission to write to one store. The store is named as {@code type/name}. */
+    public record ThrottledAppEntry(String app, String store, AppThrottledTime time) implements JsonWritable {
+        static ThrottledAppEntry fromJson(JsonFields json) {
+            return new ThrottledAppEntry(
+                    json.getString("App"), json.getString("Store"), AppThrottledTime.fromJson(json));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            time.write(json.put("App", app).put("Store", store));
+        }
+    }
+
+    public static ThrottledAppsHistoryResponse fromJson(JsonFields json) {
+        return new ThrottledAppsHistoryResponse(
+                json.getString("From"),
+                json.getString("To"),
+                json.mapObjectArray("Held", ThrottledAppEntry::fromJson),
+                MissingTimeRange.listFromJson(json));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("From", from).put("To", to).putRecords("Held", apps);
+        MissingTimeRange.writeJsonArray(json, missing);
+    }
+}

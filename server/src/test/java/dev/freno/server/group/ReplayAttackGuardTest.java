@@ -1,0 +1,62 @@
+package dev.freno.server.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.time.Moment;
+import dev.freno.server.group.ReplayAttackGuard.ReplayCheckResult;
+import org.junit.jupiter.api.Test;
+
+class ReplayAttackGuardTest {
+    private static final long START = 1_000_000;
+    private final ReplayAttackGuard used = new ReplayAttackGuard(at(START));
+
+    private static Moment at(long millis) {
+        return new Moment(millis * 1_000_000, millis);
+    }
+
+    private ReplayCheckResult use(long signed, String name, long now) {
+        return used.acceptNonceOnce(new NodeMessageSigner.TimestampAndNonce(signed, name), at(now));
+    }
+
+    @Test
+    void stamp_isGoodOnce() {
+        assertThat(use(START, "a", START)).isEqualTo(ReplayCheckResult.TAKEN);
+        assertThat(use(START, "a", START + 10_000)).isEqualTo(ReplayCheckResult.USED);
+        assertThat(use(START, "b", START + 10_000)).isEqualTo(ReplayCheckResult.TAKEN);
+        assertThat(use(START, "c", START + 10_001)).isEqualTo(ReplayCheckResult.OTHER_TIME);
+    }
+
+    /** A node that was started again does not know what was done before. */
+    @Test
+    void stamp_fromBeforeTheStart_isRefused() {
+        assertThat(use(START - 1, "a", START)).isEqualTo(ReplayCheckResult.OTHER_TIME);
+    }
+
+    /** If the clock was hours ahead at the start and then set right, the commands of other nodes were refused for hours. */
+    @Test
+    void stamp_whenTheClockWasSetBackSinceTheStart_isGood() {
+        long right = START - 500_000;
+        Moment now = new Moment((START + 1_000) * 1_000_000, right);
+        assertThat(used.acceptNonceOnce(new NodeMessageSigner.TimestampAndNonce(right, "a"), now))
+                .isEqualTo(ReplayCheckResult.TAKEN);
+        assertThat(used.acceptNonceOnce(new NodeMessageSigner.TimestampAndNonce(right - 1_001, "b"), now))
+                .isEqualTo(ReplayCheckResult.OTHER_TIME);
+    }
+
+    /** Clocks differ: what was signed ahead of this node's clock stays good, and known, for the longest. */
+    @Test
+    void stamp_isRememberedForAsLongAsItsTimeIsGood() {
+        assertThat(use(START + 10_000, "a", START)).isEqualTo(ReplayCheckResult.TAKEN);
+        assertThat(use(START + 10_000, "a", START + 20_000)).isEqualTo(ReplayCheckResult.USED);
+        assertThat(use(START + 10_000, "a", START + 20_001)).isEqualTo(ReplayCheckResult.OTHER_TIME);
+    }
+
+    @Test
+    void memory_isBounded() {
+        for (int i = 0; i < ReplayAttackGuard.MAX_STAMPS; i++) {
+            assertThat(use(START, "n" + i, START)).isEqualTo(ReplayCheckResult.TAKEN);
+        }
+        assertThat(use(START, "more", START)).isEqualTo(ReplayCheckResult.USED);
+        assertThat(use(START + 20_001, "more", START + 20_001)).isEqualTo(ReplayCheckResult.TAKEN);
+    }
+}

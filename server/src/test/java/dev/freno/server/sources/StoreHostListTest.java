@@ -1,0 +1,195 @@
+package dev.freno.server.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.InstanceKey;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StoreHostListTest {
+    private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final long REFRESH = 10;
+
+    private static InstanceKey host(String name) {
+        return new InstanceKey(name, 1);
+    }
+
+    /** Reads for example {@code a b? c-}: a is there, of b the source is not sure, c is removed. */
+    private static DiscoveredHosts answer(String text) {
+        Set<InstanceKey> hosts = new HashSet<>();
+        Map<InstanceKey, String> unsure = new HashMap<>();
+        Set<InstanceKey> removed = new HashSet<>();
+        for (String word : text.strip().split(" ", -1)) {
+            if (word.endsWith("?")) {
+                unsure.put(host(word.substring(0, 1)), "SHUNNED");
+            } else if (word.endsWith("-")) {
+                removed.add(host(word.substring(0, 1)));
+            } else if (!word.isEmpty()) {
+                hosts.add(host(word));
+            }
+        }
+        return new DiscoveredHosts(hosts, unsure, removed, Duration.ZERO, null);
+    }
+
+    /**
+     * A story of answers ten seconds apart, each with a look every second after it. What is written small answers freno; a name behind
+     * "dead" does not, from the beginning.
+     */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', nullValues = "-", textBlock = """
+            what the source says, in turn         | who is dead | who counts after the last
+            a b                                   | -           | a b
+            a b ; a b?                            | -           | a b
+            a b ; a                               | -           | a b
+            a b ; a b? ; a b ; a b? ; a           | -           | a b
+            a b ; ''                              | -           | a b
+            a b ; a b-                            | -           | a
+            a b ; a b? ; a b-                     | -           | a
+            a b ; a b?                            | b           | a
+            a b ; a                               | b           | a
+            a b ; a b                             | b           | a b
+            a ; a b?                              | -           | a
+            a ; a c- ; a c                        | -           | a c
+            a b?                                  | -           | a b
+            a b?                                  | b           | a
+            a b-                                  | -           | a
+            a ; b ; a ; b                         | -           | a b
+            a ; b ; c                             | a           | b c
+            """, useHeadersInDisplayName = true)
+    void hosts_afterAStory_areThoseThatCount(String story, @Nullable String dead, String wanted) {
+        StoreHostList members = null;
+        long now = 0;
+        for (String said : story.replace("''", "").split(";", -1)) {
+            members = StoreHostList.fromDiscoveredHosts(members, answer(said), now);
+            for (int second = 0; second < REFRESH; second++) {
+                now += SECOND;
+                members = members.dropUnreachableHosts(host -> !host.host().equals(dead), now);
+            }
+        }
+        assertThat(Objects.requireNonNull(members).hosts())
+                .isEqualTo(answer(wanted).hosts());
+    }
+
+    private static StoreHostList repeated(String said, StoreHostList before, long fromSecond, long toSecond) {
+        StoreHostList members = before;
+        for (long second = fromSecond; second <= toSecond; second += REFRESH) {
+            members = StoreHostList.fromDiscoveredHosts(members, answer(said), second * SECOND)
+                    .dropUnreachableHosts(host -> true, second * SECOND);
+        }
+        return members;
+    }
+
+    @Test
+    void hosts_whenOneIsNotNamedForFiveMinutes_loseItThen() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
+        assertThat(repeated("a", both, 10, 300).hosts()).isEqualTo(answer("a b").hosts());
+        assertThat(repeated("a", both, 10, 310).hosts()).isEqualTo(answer("a").hosts());
+    }
+
+    /** The source still has it on its list, and may send it readers at any moment. */
+    @Test
+    void hosts_whenOneIsInDoubtForAnHour_keepIt() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
+        StoreHostList later = repeated("a b?", both, 10, 3600);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+        assertThat(later.describeHostsMissingFromDiscovery()).isEqualTo("kept while they answer: b:1 (SHUNNED)");
+        assertThat(repeated("a", later, 3610, 3900).hosts())
+                .isEqualTo(answer("a b").hosts());
+        assertThat(repeated("a", later, 3610, 3910).hosts())
+                .isEqualTo(answer("a").hosts());
+    }
+
+    /** Nobody was there to name it while the source failed. */
+    @Test
+    void hosts_whenOneIsMissingAfterALongSilenceOfTheSource_keepItFiveMinutesFromThen() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
+        assertThat(repeated("a", both, 3600, 3890).hosts())
+                .isEqualTo(answer("a b").hosts());
+    }
+
+    /** An overloaded server does not answer each question in time. */
+    @Test
+    void hosts_whenOneInDoubtIsSilentForAMoment_keepIt() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 10 * SECOND);
+        StoreHostList doubted = StoreHostList.fromDiscoveredHosts(both, answer("a b?"), 10 * SECOND);
+        StoreHostList silent = doubted.dropUnreachableHosts(host -> false, 12 * SECOND);
+        assertThat(silent.hosts()).isEqualTo(answer("a b").hosts());
+        StoreHostList back =
+                silent.dropUnreachableHosts(host -> true, 12 * SECOND).dropUnreachableHosts(host -> false, 14 * SECOND);
+        assertThat(back.hosts()).isEqualTo(answer("a b").hosts());
+        assertThat(back.dropUnreachableHosts(host -> false, 15 * SECOND).hosts())
+                .isEqualTo(answer("a").hosts());
+    }
+
+    @Test
+    void kept_whenNobodyIsInDoubt_isNothing() {
+        assertThat(StoreHostList.fromDiscoveredHosts(null, answer("a"), 0).describeHostsMissingFromDiscovery())
+                .isNull();
+    }
+
+    /** Of a host that answers, whom it follows. */
+    private static HostProbeStatus following(boolean follows) {
+        return new HostProbeStatus() {
+            @Override
+            public boolean isReachable(InstanceKey host) {
+                return true;
+            }
+
+            @Override
+            public boolean replicatesFromPrimary(InstanceKey host) {
+                return follows;
+            }
+        };
+    }
+
+    private static StoreHostList lookedAt(
+            StoreHostList before, DiscoveredHosts said, HostProbeStatus contact, long from, long to) {
+        StoreHostList members = before;
+        for (long second = from; second <= to; second++) {
+            members =
+                    second % REFRESH == 0 ? StoreHostList.fromDiscoveredHosts(members, said, second * SECOND) : members;
+            members = members.dropUnreachableHosts(contact, second * SECOND);
+        }
+        return members;
+    }
+
+    /** While Patroni was stopped on a standby's machine, the standby left after five minutes, and at once when it restarted. */
+    @Test
+    void hosts_whenOneRunsUnnamed_keepItWhileItFollowsThePrimary() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
+        DiscoveredHosts said =
+                answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
+        StoreHostList later = lookedAt(both, said, following(true), 1, 3600);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+        assertThat(later.describeHostsMissingFromDiscovery())
+                .isEqualTo("kept while they answer: b:1 (not named, but running)");
+        // It restarts, which its source sees a little later than freno.
+        later = lookedAt(later, said, host -> host.host().equals("a"), 3601, 3620);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+        later = lookedAt(later, answer("a"), host -> host.host().equals("a"), 3621, 3640);
+        assertThat(later.hosts()).isEqualTo(answer("a").hosts());
+        later = lookedAt(later, said, following(true), 3641, 3660);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+    }
+
+    @Test
+    void hosts_whenOneRunsUnnamedForOthers_loseItAfterFiveMinutesUntilItIsNamed() {
+        StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
+        DiscoveredHosts said =
+                answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
+        StoreHostList later = lookedAt(both, said, following(false), 1, 300);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+        later = lookedAt(later, said, following(false), 301, 700);
+        assertThat(later.hosts()).isEqualTo(answer("a").hosts());
+        later = lookedAt(later, answer("a b"), following(false), 701, 710);
+        assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
+    }
+}

@@ -1,0 +1,69 @@
+package dev.freno.server.stores.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.server.CapturedLog;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import dev.freno.server.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which stores may become dormant. */
+class IdleStoreSettingsTest {
+    private final CapturedLog log = new CapturedLog(IdleStoreSettings.class);
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void release() {
+        log.close();
+    }
+
+    private NodeConfig config(String nodeKeys, String clusterKeys) throws IOException {
+        Path file = Files.writeString(directory.resolve("freno.conf.json"), """
+            {"RaftDataDir": "/d"%s, "Stores": {"MySQL": {"ThrottleThreshold": 1, "Clusters": {
+               "a": {%s "StaticHostsSettings": {"Hosts": ["h"]}}}}}}
+            """.formatted(nodeKeys, clusterKeys));
+        ConfigResult result =
+                ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS);
+        assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
+        return ((ConfigResult.Loaded) result).config();
+    }
+
+    private static boolean maySleep(NodeConfig config, boolean sharesHealth) {
+        IdleStoreSettings dormancy = IdleStoreSettings.DEFAULT.withShareDomainEnabled(sharesHealth);
+        dormancy.warnIfSettingHasNoEffect(config);
+        return dormancy.newOnDemandProbing(config.stores().getFirst(), 0)
+                .becomeDormantIfIdle(Duration.ofHours(1).toNanos());
+    }
+
+    @Test
+    void of_aStoreWithADormantRate_maySleepUnlessTheRateIsTheSame() throws IOException {
+        assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), false)).isTrue();
+        assertThat(maySleep(config("", "\"DormantProbeMillis\": 50,"), false)).isFalse();
+        assertThat(maySleep(config("", "\"DormantProbeMillis\": 0,"), false)).isFalse();
+        assertThat(maySleep(config("", ""), false)).isFalse();
+        assertThat(log.lines()).isEmpty();
+    }
+
+    /** Between two slow probes its health would look bad to the other leaders, and they would refuse its writers. */
+    @Test
+    void of_aNodeThatSharesItsHealth_areAlwaysAwake() throws IOException {
+        assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), true)).isFalse();
+        assertThat(log.lines())
+                .singleElement()
+                .asString()
+                .startsWith("WARN DormantProbeMillis has no effect with a ShareDomain");
+    }
+}

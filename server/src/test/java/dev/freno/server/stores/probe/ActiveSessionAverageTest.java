@@ -1,0 +1,53 @@
+package dev.freno.server.stores.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.server.net.QueryResult;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ActiveSessionAverageTest {
+    private static final long STEP = Duration.ofMillis(100).toNanos();
+
+    private final ActiveSessionAverage busy = new ActiveSessionAverage();
+
+    private static QueryResult count(@Nullable Object count) {
+        return new QueryResult(List.of("count"), List.<@Nullable Object[]>of(new @Nullable Object[] {count}), 1);
+    }
+
+    private double mean(int count, long atNanos) {
+        return ((Value) busy.addSample(count(count), atNanos)).value();
+    }
+
+    @Test
+    void add_beginsWithTheFirstCountAndFollowsTheOthersWithinASecond() {
+        assertThat(mean(8, 0)).isEqualTo(8);
+        assertThat(mean(0, STEP)).isBetween(6.0, 7.0);
+        double mean = 8;
+        for (int i = 2; i <= 15; i++) {
+            double next = mean(0, i * STEP);
+            assertThat(next).isLessThan(mean);
+            mean = next;
+        }
+        assertThat(mean).isLessThan(0.5);
+    }
+
+    /** A store that nobody asks about is asked every few seconds. */
+    @Test
+    void add_afterALongPause_isTheCountAlone() {
+        mean(8, 0);
+        assertThat(mean(2, 100 * STEP)).isCloseTo(2, within(0.01));
+    }
+
+    @Test
+    void add_ofNoNumber_isAFailureAndChangesNothing() {
+        mean(8, 0);
+        assertThat(busy.addSample(count(null), STEP)).isInstanceOf(Failure.class);
+        assertThat(mean(8, 2 * STEP)).isEqualTo(8);
+    }
+}

@@ -393,17 +393,6 @@
             <formatAnnotations/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <!-- Once for all modules: the formatter takes longer to warm up than to read a module. -->
-            <id>format</id>
-            <inherited>false</inherited>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -417,42 +406,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:StatementSwitchToExpressionSwitch:OFF -XepOpt:NullAway:AnnotatedPackages=dev.freno -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What surely is a mistake, and what tests are prone to. All that the sources have to pass would take five times as long. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingFail:WARN -Xep:UnusedVariable:WARN -Xep:UnusedMethod:WARN -Xep:UnusedNestedClass:WARN -Xep:DefaultCharset:WARN</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -514,6 +469,73 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Checks the format, and compiles with Error Prone and NullAway. .ci/lint runs it as: ./mvnw -Plint test-compile -->
+      <id>lint</id>
+      <build>
+        <!-- A directory of its own, because Maven would not check a file that an ordinary build has compiled already. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Once for all modules: the formatter takes longer to warm up than to read a module. -->
+                <id>format</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:StatementSwitchToExpressionSwitch:OFF -XepOpt:NullAway:AnnotatedPackages=dev.freno -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Only errors, and the warnings that are typical of tests. All checks would take five times as long. -->
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:MissingFail:WARN -Xep:UnusedVariable:WARN -Xep:UnusedMethod:WARN -Xep:UnusedNestedClass:WARN -Xep:DefaultCharset:WARN</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Also the patient tests, and those against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
       <id>with-mysql</id>

@@ -417,6 +417,10 @@
         <configuration>
           <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xmx512m</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <!-- Prints only the totals and the failures of a module, instead of two lines for each test class. -->
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <!-- One process: they mostly wait, and do so side by side. What cannot bear that is @Isolated. -->
           <properties>
             <configurationParameters>
@@ -439,6 +443,10 @@
         <configuration>
           <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xmx1g</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <!-- Prints only the totals and the failures of a module, instead of two lines for each test class. -->
+          <statelessTestsetInfoReporter>
+            <disable>true</disable>
+          </statelessTestsetInfoReporter>
           <!-- The tests of a process share one embedded cluster. -->
           <forkCount>${it.forks}</forkCount>
           <reuseForks>true</reuseForks>

@@ -26,14 +26,16 @@ record LagSeries(List<LagSample> points) {
      */
     double[] maxLagPerBucket(int parts, double span) {
         double[] highest = new double[parts];
+        boolean[] isMeasured = new boolean[parts];
         for (LagSample point : points) {
             int index = (int) (point.at() / span * parts);
             if (index < parts) {
                 highest[index] = Math.max(highest[index], point.lag());
+                isMeasured[index] = true;
             }
         }
         for (int i = 1; i < parts && i * span / parts <= lastMeasurementTime(); i++) {
-            highest[i] = highest[i] == 0 ? highest[i - 1] : highest[i];
+            highest[i] = isMeasured[i] ? highest[i] : highest[i - 1];
         }
         return highest;
     }

@@ -21,6 +21,12 @@ class LagChartTest {
         return new LagChart(width, 4, 20, 3.9, THRESHOLD, (colour, text) -> text);
     }
 
+    /** The chart went on showing the last lag after the replica had caught up completely. */
+    @Test
+    void maxLagPerBucket_whenTheLagFallsToZero_isZero() {
+        assertThat(lags(2, 0, 0).maxLagPerBucket(6, 3)).containsExactly(2, 2, 0, 0, 0, 0);
+    }
+
     @Test
     void plot_showsWhereTheLagIsOverTheThreshold() {
         LagChart chart = chart(28);

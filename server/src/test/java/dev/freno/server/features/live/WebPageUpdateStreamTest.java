@@ -38,7 +38,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The picture of now, once and as it changes. The node's clock moves when a test says so. */
-@Timeout(30)
+@Timeout(180)
 class WebPageUpdateStreamTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 

@@ -67,17 +67,16 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.2</archunit.version>
 
-    <!-- Tags of the integration tests that run; empty for all. -->
-    <it.groups/>
-    <it.excludedGroups>mysql | patient</it.excludedGroups>
+    <!-- Tests with these tags run only in .ci/run, or on request: see CONTRIBUTING.md. -->
+    <excludedGroups>mysql | slow</excludedGroups>
     <!-- What tests log goes to CLASS-output.txt beside their reports, so that the console shows only results. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- How many classes of unit tests run side by side, in one process. -->
     <test.threads>8</test.threads>
-    <!-- How many processes run a module's integration tests side by side; each takes up to half a gigabyte. Four are as much as two cores
-      bear, and most tests are those of the server, which run while the other modules have their turns. -->
+    <!-- How many JVMs run a module's integration tests side by side; each takes up to half a gigabyte. Modules with many tests set more.
+      Maven builds two modules at a time, and two cores bear about five of these JVMs. -->
     <it.forks>1</it.forks>
-    <!-- Before their number: modules whose tests can run beside those of others have one, and so other ports. See FreePorts. -->
+    <!-- A digit before the number of each test JVM, so that modules that are tested at the same time get different ports. See FreePorts. -->
     <lab.place/>
 
     <!-- What a JVM of ours needs to start without warnings: Netty and Ratis load natives and use Unsafe. The optimizing compiler
@@ -421,7 +420,7 @@
           <statelessTestsetInfoReporter>
             <disable>true</disable>
           </statelessTestsetInfoReporter>
-          <!-- One process: they mostly wait, and do so side by side. What cannot bear that is @Isolated. -->
+          <!-- Unit test classes mostly wait, so they run side by side in one JVM, unless they are @Isolated. -->
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
@@ -451,9 +450,6 @@
           <forkCount>${it.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <runOrder>alphabetical</runOrder>
-          <!-- What needs a real MySQL, or waits for the clocks of other programs, runs in .ci/run: see CONTRIBUTING.md. -->
-          <groups>${it.groups}</groups>
-          <excludedGroups>${it.excludedGroups}</excludedGroups>
           <!-- Only for classes with @Execution(CONCURRENT). Nodes of a raft group would lose their leaders, and take longer. -->
           <properties>
             <configurationParameters>
@@ -545,7 +541,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Also the patient tests, and those against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
+      <!-- Also the slow tests, and those against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
       <id>with-mysql</id>
       <activation>
         <property>
@@ -553,15 +549,15 @@
         </property>
       </activation>
       <properties>
-        <it.excludedGroups/>
+        <excludedGroups/>
       </properties>
     </profile>
     <profile>
       <!-- Only the tests against a real MySQL. -->
       <id>mysql</id>
       <properties>
-        <it.groups>mysql</it.groups>
-        <it.excludedGroups/>
+        <groups>mysql</groups>
+        <excludedGroups/>
       </properties>
       <build>
         <plugins>

@@ -13,6 +13,7 @@
 
   <properties>
     <lab.place>3</lab.place>
+    <it.forks>2</it.forks>
   </properties>
 
   <dependencies>

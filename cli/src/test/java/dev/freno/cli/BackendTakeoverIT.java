@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes without stores on one MySQL backend: what becomes of a leader that ends, and what the command reports of the
  * group.
  */
-@Tag("patient")
+@Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 final class BackendTakeoverIT {
     private final MariaDbTestServer backend = SharedTestCluster.cluster().primary();

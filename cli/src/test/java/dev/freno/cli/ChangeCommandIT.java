@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The job itself, on MariaDB, with an account that has no rights but for its own tables. */
+@Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 class ChangeCommandIT {
     private static final int ROWS = 60_000;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Jobs that are killed, and jobs that are started twice. {@code -Dfaults.moments=50} tries so many moments for each
  * kind of work, {@code -Dfaults.seed=7} other ones than usual.
  */
-@Tag("patient")
+@Tag("slow")
 class ChangeFaultsIT {
     private static final long SEED = Long.getLong("faults.seed", 1);
     private static final int MOMENTS = Integer.getInteger("faults.moments", 1);

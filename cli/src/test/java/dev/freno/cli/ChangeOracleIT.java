@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Generated deletes, updates and moves. {@code -Doracle.cases=2000 -Doracle.seed=7} makes other ones than usual; a
  * failure names its seed, which with one case repeats it.
  */
-@Tag("patient")
+@Tag("slow")
 class ChangeOracleIT {
     private static final long SEED = Long.getLong("oracle.seed", 1);
     private static final int CASES = Integer.getInteger("oracle.cases", 20);

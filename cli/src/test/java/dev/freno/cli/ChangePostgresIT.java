@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The job itself, on PostgreSQL with a standby to which its account cannot log in. */
 @ExtendWith(LogsOnFailure.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("patient")
+@Tag("slow")
 class ChangePostgresIT {
     private static final int ROWS = 60_000;
 

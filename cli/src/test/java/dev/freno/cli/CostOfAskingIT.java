@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How often the files of {@code clients} ask, and over how many connections. */
+@Tag("slow")
 class CostOfAskingIT {
     private static final int CALLS = 100;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The group's commands against nodes that have a secret. */
-@Tag("patient")
+@Tag("slow")
 final class GroupCommandIT {
     private static final int MISUSED = 2;
     private static final Duration SOON = NodeUnderTest.SOON;

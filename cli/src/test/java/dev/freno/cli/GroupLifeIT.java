@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a group of three in the course of its life. No rule that was acknowledged is lost by any of it. */
 @ExtendWith(LogsOnFailure.class)
-@Tag("patient")
+@Tag("slow")
 class GroupLifeIT {
     @TempDir
     private Path directory;

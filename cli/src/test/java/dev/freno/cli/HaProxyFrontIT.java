@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code packaging/haproxy.cfg} in front of three nodes: what a client sees through it when the leader changes. */
 @ExtendWith(LogsOnFailure.class)
-@Tag("patient")
+@Tag("slow")
 final class HaProxyFrontIT {
     private static final Path CONFIG = FrenoProcess.PROJECT.resolve("packaging/haproxy.cfg");
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that connect and then say nothing, each of which costs memory. */
 @ExtendWith(LogsOnFailure.class)
-@Tag("patient")
+@Tag("slow")
 class IdleConnectionsIT {
     private static final String CHECK = "/check/app/mysql/main";
     private static final int MAX_RESIDENT_MEBIBYTES = 400;

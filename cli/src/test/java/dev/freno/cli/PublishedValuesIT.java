@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What readers of memcached see when the process that publishes is killed, frozen or stopped. */
 @ExtendWith(LogsOnFailure.class)
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
-@Tag("patient")
+@Tag("slow")
 class PublishedValuesIT {
     private static final String KEY = "freno/mysql/main";
     private static final long FRESHNESS_MILLIS = 1_200;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plays the cases of {@code clients/cases.md} to all clients, which have to do the same. */
-@Tag("patient")
+@Tag("slow")
 class ClientsIT {
     private static final Path CLIENTS = Path.of("../clients");
     private static final Path JOBS = Path.of("src/test/resources/jobs");

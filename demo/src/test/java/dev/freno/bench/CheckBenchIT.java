@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shortest form of {@code freno bench check}: one round in which each connection asks once, beside another node of ours. */
-@Tag("patient")
+@Tag("slow")
 class CheckBenchIT {
     @Test
     void check_besideAnother_printsATableInWhichAllIsAnswered() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shortest form of {@code freno bench delete}: one round, few rows, and a tool that leaves them all. */
-@Tag("patient")
+@Tag("slow")
 class DeleteBenchIT {
     @Test
     void delete_withACommandThatLeavesRows_measuresOursAndNamesIt() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shortest form of {@code freno bench orphans}. */
-@Tag("patient")
+@Tag("slow")
 class OrphanPurgeBenchIT {
     @Test
     void orphans_ofAFewRows_measuresMemoryAndTransactions() throws Exception {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shortest form of {@code freno bench postgresql}: one round, and few rows. */
-@Tag("patient")
+@Tag("slow")
 class PostgresBenchIT {
     @Test
     void postgresql_withFewRows_hasALineForEachJob() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shortest form of {@code freno bench change}. It fails if a tool leaves rows. */
-@Tag("patient")
+@Tag("slow")
 class PurgeToolsBenchIT {
     @ParameterizedTest
     @ValueSource(strings = {"mariadb", "postgresql"})

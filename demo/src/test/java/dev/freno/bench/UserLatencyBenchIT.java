@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shortest form of {@code freno bench users}: one round of a second for each way. */
-@Tag("patient")
+@Tag("slow")
 class UserLatencyBenchIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demonstration, told once in plain lines, as where there is no terminal. */
-@Tag("patient")
+@Tag("slow")
 class DemoIT {
     @TempDir
     private Path directory;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same with PostgreSQL: a class of its own, so that it can run beside {@link DemoIT}. */
-@Tag("patient")
+@Tag("slow")
 class DemoPostgresIT {
     @TempDir
     private Path directory;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The client for Java before a real group and real replication, while nodes die and the network breaks. */
-@Tag("patient")
+@Tag("slow")
 class ClientIT {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final Duration LOOK = Duration.ofSeconds(3);

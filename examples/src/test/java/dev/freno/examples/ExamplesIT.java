@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The example projects, as the build has just made them from installed artifacts, do their work before a real node and a real
  * database. Each begins while the store is behind, and has to wait for it.
  */
-@Tag("patient")
+@Tag("slow")
 class ExamplesIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Path PROJECTS = Path.of("target", "projects").toAbsolutePath();

@@ -15,9 +15,11 @@ import java.util.Properties;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a cluster can be configured to do, and what is left when it is closed. */
+@Tag("slow")
 final class LabOptionsIT {
 
     private static final List<String> HUNDREDS =

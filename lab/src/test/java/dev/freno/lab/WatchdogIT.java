@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("patient")
+@Tag("slow")
 final class WatchdogIT {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(60);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * A whole node before real replication, and a store that nobody asks about: its hosts are left in peace, and the first check
  * after that is answered by what is true then.
  */
-@Tag("patient")
+@Tag("slow")
 class DormancyIT {
     private static final String STORE = "quiet";
     private static final int FRESHNESS_MILLIS = 3_000;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes before real replication, and a store that is dormant on all of them. */
-@Tag("patient")
+@Tag("slow")
 class DormantGroupIT {
     private static final String STORE = "quiet";
 

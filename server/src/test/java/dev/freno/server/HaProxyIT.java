@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
  * that all have the same port, as the hosts of a store do.
  */
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
-@Tag("patient")
+@Tag("slow")
 class HaProxyIT {
     private static final String POOL = "main_ro";
     private static final List<String> HOSTS = List.of("127.0.0.2", "127.0.0.3", "127.0.0.4");

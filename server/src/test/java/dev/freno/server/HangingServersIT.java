@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Servers that take connections, and then do not answer: freno neither waits forever nor fills them with its sessions. */
-@Tag("patient")
+@Tag("slow")
 class HangingServersIT {
     /**
      * The most sessions while probes hang. That is fewer than the 5 that docs/databases.md asks for, because these tests

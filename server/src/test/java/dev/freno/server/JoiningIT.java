@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts that join while their store is served, before real replication. */
-@Tag("patient")
+@Tag("slow")
 class JoiningIT {
     /** More than a replica that is fine lags behind on a busy machine. */
     private static final double THRESHOLD = 3;

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Another server takes over while a job writes. {@code -Dfailovers=10} does each kind so often, and the log has the
  * times.
  */
-@Tag("patient")
+@Tag("slow")
 @EnabledIf("dev.freno.lab.Patroni#isInstalled")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PatroniIT {

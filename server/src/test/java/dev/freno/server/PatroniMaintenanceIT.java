@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real servers, and a Patroni that names some of them. */
-@Tag("patient")
+@Tag("slow")
 class PatroniMaintenanceIT {
     /** freno asks for the hosts every ten seconds or so. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);

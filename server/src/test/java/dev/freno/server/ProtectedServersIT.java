@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose ProxySQL and whose backend let nobody in without TLS. One server stands for both. */
-@Tag("patient")
+@Tag("slow")
 class ProtectedServersIT {
     private static MariaDbCluster lab;
 

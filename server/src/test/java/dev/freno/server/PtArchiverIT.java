@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugins of {@code packaging/pt-archiver} in the real tools, before a real node. */
 @EnabledIf("isInstalled")
-@Tag("patient")
+@Tag("slow")
 class PtArchiverIT {
     private static final int ROWS = 250;
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -26,10 +26,12 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three whole nodes with all that protects a group: a secret, TLS, and logins for all but checks. */
+@Tag("slow")
 final class SecuredGroupIT {
     private static final String TOKEN = Credentials.newToken(new Random(1));
     private static final String CHECK = "/check/app/mysql/main";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Three whole nodes before real replication: what those do that do not lead, and what becomes of answers when that changes. */
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
-@Tag("patient")
+@Tag("slow")
 class WarmFollowersIT {
     private static final String STORE = "main";
     private static final String STEADY = "steady";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Places that know the hosts of a store, and what they make of one that is behind, or takes the writes. */
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
-@Tag("patient")
+@Tag("slow")
 class WaveringSourceIT {
     private static final List<String> STORES = List.of("haproxy", "proxysql", "vitess");
     private static final int HOSTGROUP = 20;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the launcher's collector does with garbage that has grown old. */
-@Tag("patient")
+@Tag("slow")
 class HeapTrimmerIT {
     private static final int MEBI = 1 << 20;
     private static final int FEW = 30;

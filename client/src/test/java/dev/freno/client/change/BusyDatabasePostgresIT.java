@@ -16,9 +16,11 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On PostgreSQL. */
+@Tag("slow")
 class BusyDatabasePostgresIT extends BusyDatabaseContract {
     private PostgresCluster lab;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On PostgreSQL. */
-@Tag("patient")
+@Tag("slow")
 class ChunkedJobPostgresIT extends ChunkedJobContract {
     private PostgresCluster lab;
 

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The quick part of {@code freno bench change-oracle}. A failure names its seed, which that command repeats with
  * {@code --jobs 1 --seed N}.
  */
+@Tag("slow")
 class BusyDatabaseOracleIT {
     private static final int JOBS = 40;
 

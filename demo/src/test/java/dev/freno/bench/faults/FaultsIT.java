@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code freno bench faults}: three nodes, hurt for a quarter of a minute. */
-@Tag("patient")
+@Tag("slow")
 class FaultsIT {
     /** It kills the leader, freezes the next and unplugs another, and then stalls a database if there is time left. */
     private static final long SEED = 21_195;

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever stands in a file, reading it gives a configuration or problems, and never an exception. */
+@Tag("slow")
 class ConfigFuzzTest {
     private static final Pattern VALUE = Pattern.compile("(: |\\[)(\"[^\"]*\"|-?[0-9.]+|true|false)");
     private static final List<String> VALUES = List.of(

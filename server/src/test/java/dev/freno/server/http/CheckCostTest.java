@@ -10,9 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a check costs, by what can be measured on any machine: the memory that the node takes to answer it. */
+@Tag("slow")
 class CheckCostTest {
     private static final int CHECKS = 5_000;
 

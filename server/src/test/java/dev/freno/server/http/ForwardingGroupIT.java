@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with a secret that lead by raft: whichever is asked, the leader answers, and goes on answering when another one leads. */
-@Tag("patient")
+@Tag("slow")
 class ForwardingGroupIT {
     private static final TimeSource CLOCK = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * D50: the original had no limits against clients that send garbage, too much, too slowly, or do not read. After each
  * test the node still answers.
  */
+@Tag("slow")
 @Order(1) // takes longest, so it begins first
 class HostileClientsTest {
     private static final HttpLimits SHORT = new HttpLimits(

@@ -19,9 +19,11 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a name server sends, a look-up finds hosts or fails in its own way. */
+@Tag("slow")
 class DnsFuzzTest {
     private static final String NAME = "db.example";
     private static final int MAX_MESSAGE = 0xffff;

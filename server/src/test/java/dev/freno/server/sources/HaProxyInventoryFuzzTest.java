@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A store whose HAProxy sends anything harms neither the store beside it nor the next answer. */
+@Tag("slow")
 class HaProxyInventoryFuzzTest {
     private static final int BODIES = 100;
     private static final List<InstanceKey> HOSTS = List.of(new InstanceKey("db1", 3306));

@@ -7,9 +7,11 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a page holds, reading it gives hosts or the one typed failure, and not more hosts than there are rows. */
+@Tag("slow")
 class StatsPageFuzzTest {
     private static final int BODIES = 20_000;
     private static final Set<String> POOLS = Set.of("main_ro", "reloading", "empty");

@@ -29,9 +29,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever vtctld sends, its source gives hosts or fails in its own way, and harms nobody else. */
+@Tag("slow")
 class VitessFuzzTest {
     private static final List<String> KEYS = List.of(
             "alias",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * The default metric in all that databases do to people. The primary is P, its replicas are R1 and R2. After each trial it is looked at
  * whether a check was allowed too much, and whether all stores are allowed writes again.
  */
-@Tag("patient")
+@Tag("slow")
 class DatabasesIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
     private static final int MANY = 100;

@@ -3,7 +3,7 @@ package dev.freno.server.trials;
 import org.junit.jupiter.api.Tag;
 
 /** Routine maintenance on MariaDB with GTIDs and {@code log_slave_updates}. */
-@Tag("patient")
+@Tag("slow")
 class MaintenanceMariaDbIT extends MaintenanceScenarios {
     @Override
     ReplicaSet startServers() {

@@ -5,7 +5,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** MariaDB with its default of {@code log_slave_updates=OFF}: a promoted replica starts with an empty binary log. */
-@Tag("patient")
+@Tag("slow")
 class MaintenanceWithoutReplicaLogIT extends MaintenanceFixture {
     @Override
     ReplicaSet startServers() {

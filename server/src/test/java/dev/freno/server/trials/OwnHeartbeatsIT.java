@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Heartbeats that are written on every server, each into a row of its own, as by {@code pt-heartbeat --update} on all of them. */
-@Tag("patient")
+@Tag("slow")
 class OwnHeartbeatsIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A real Alertmanager tells a group of nodes, one of which does not lead. */
-@Tag("patient")
+@Tag("slow")
 class AlertmanagerIT {
     private static final String TOKEN = "a-token-of-some-length";
 

@@ -27,10 +27,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The page in a real browser, before a real node that watches real replication. */
+@Tag("slow")
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageIT {
     private static final String KEYS = LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \""

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The page in a real browser, before a node that shows its stores once and then nothing new, though the connection stays. */
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
-@Tag("patient")
+@Tag("slow")
 class SilentNodePageIT {
     private static final String PICTURE = """
         data: {"Now":%d,"Node":"n1","Leader":"n1","Open":null,"Nodes":[{"Name":"n1","Up":true}],\

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever a peer sends, its report is read or refused. */
+@Tag("slow")
 class PeerHealthFuzzTest {
     private static final String REPORT = """
             {"mysql/main":{"LastHealthyAt":"2022-11-01T10:00:00.123Z","SecondsSinceLastHealthy":0},\

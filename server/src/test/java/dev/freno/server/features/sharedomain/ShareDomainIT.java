@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
  * The leaders of two domains with the same store. One is a whole node before real replication; of the other there is what
  * decides checks, with a value that is always fine.
  */
-@Tag("patient")
+@Tag("slow")
 class ShareDomainIT {
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);

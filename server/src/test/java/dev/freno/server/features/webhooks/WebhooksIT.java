@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** Nodes tell a small HTTP server what happens, with the sentence that the page shows. */
-@Tag("patient")
+@Tag("slow")
 class WebhooksIT {
     @Test
     void store_thatRefuses_isToldOnceByAGroup_andAsTheConfigurationSaysByNow() throws Exception {

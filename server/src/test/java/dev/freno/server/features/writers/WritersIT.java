@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Three accounts write to a real primary, and one of them never asks freno. It is named while the store refuses writes. */
-@Tag("patient")
+@Tag("slow")
 class WritersIT {
     private static final List<String> WRITERS = List.of("nightly_report", "batch", "shop");
 

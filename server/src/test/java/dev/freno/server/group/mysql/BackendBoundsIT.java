@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** More than a group takes: commands, rules, rows. */
-@Tag("patient")
+@Tag("slow")
 final class BackendBoundsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

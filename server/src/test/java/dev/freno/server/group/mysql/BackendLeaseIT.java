@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Who leads, of two nodes that meet in a MySQL backend. */
-@Tag("patient")
+@Tag("slow")
 final class BackendLeaseIT {
     private static final Logger LOG = LoggerFactory.getLogger(BackendLeaseIT.class);
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose backend goes and comes: what it says, and that it recovers by itself. */
-@Tag("patient")
+@Tag("slow")
 final class BackendOutageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Followers told leaders that they had entries which they had not, or did not keep: acknowledged commands were lost. */
-@Tag("patient")
+@Tag("slow")
 final class FalseSuccessIT {
     private static final int ROUNDS = 100;
 

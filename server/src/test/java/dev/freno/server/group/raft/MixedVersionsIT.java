@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three nodes is upgraded to a freno that does not exist yet, and the others are of today. */
-@Tag("patient")
+@Tag("slow")
 final class MixedVersionsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How nodes with and without data come into their group. */
-@Tag("patient")
+@Tag("slow")
 final class RaftAdmissionIT {
     @TempDir
     private Path directory;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log advised to restore a damaged data directory from a copy. In a group that lost rules that had been acknowledged. */
-@Tag("patient")
+@Tag("slow")
 final class RaftAdviceIT {
     @TempDir
     private Path directory;

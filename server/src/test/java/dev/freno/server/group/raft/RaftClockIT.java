@@ -25,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose clock was ahead for some seconds deleted throttles on all nodes for good. */
+@Tag("slow")
 final class RaftClockIT {
     private final AtomicLong passedMillis = new AtomicLong();
     private final AtomicLong aheadMillis = new AtomicLong();

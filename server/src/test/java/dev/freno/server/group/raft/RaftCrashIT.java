@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node killed at any moment has, when it is back, every command it acknowledged, and the others in their order. */
-@Tag("patient")
+@Tag("slow")
 final class RaftCrashIT {
     private static final int ROUNDS = Integer.getInteger("raft.crash.rounds", 5);
     private static final int MOST_COMMANDS = 600;

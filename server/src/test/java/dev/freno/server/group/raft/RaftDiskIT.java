@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that takes no more, for which directories stand in where files are to be created. */
-@Tag("patient")
+@Tag("slow")
 final class RaftDiskIT {
     private static final int BATCH = 100;
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is acknowledged is there after a restart, or the node says that it is not. */
-@Tag("patient")
+@Tag("slow")
 final class RaftDurabilityIT {
     private static final int BATCH = 100;
 

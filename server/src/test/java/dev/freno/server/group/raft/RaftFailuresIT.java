@@ -21,10 +21,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What befalls one node of three: it is away for long, its disk takes no more, it gives leadership away. */
+@Tag("slow")
 final class RaftFailuresIT {
     /** A name so long that a few hundred commands fill a file of the log. */
     private static final String LONG = "a".repeat(480);

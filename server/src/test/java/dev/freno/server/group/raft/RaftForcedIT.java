@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When the others were back, two nodes answered as leader for as long as one of them was forced to. */
+@Tag("slow")
 final class RaftForcedIT {
     @TempDir
     private Path directory;

@@ -18,10 +18,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each package starts a node before it is configured. The group of one that it made then stood in the way of every other group. */
+@Tag("slow")
 final class RaftGroupOfOneIT {
     @TempDir
     private Path directory;

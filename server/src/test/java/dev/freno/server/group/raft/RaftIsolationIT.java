@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that is cut off, and whose messages arrive late: at no instant do two claim to lead. */
-@Tag("patient")
+@Tag("slow")
 final class RaftIsolationIT {
     private static final int ROUNDS = 6;
 

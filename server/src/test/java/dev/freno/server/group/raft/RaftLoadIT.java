@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("patient")
+@Tag("slow")
 final class RaftLoadIT {
     @TempDir
     private Path directory;

@@ -10,10 +10,12 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that was away follows soon after it is back. */
+@Tag("slow")
 final class RaftReturnIT {
     @TempDir
     private Path directory;

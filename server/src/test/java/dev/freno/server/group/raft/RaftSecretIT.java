@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose raft ports are protected by one secret. Whoever reached them had full control. */
-@Tag("patient")
+@Tag("slow")
 final class RaftSecretIT {
     private static final GroupSecret OURS = GroupSecret.random();
     private static final GroupSecret OTHER = GroupSecret.random();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A stop of a node while another one hangs: it takes connections, as the kernel does for a process that is frozen, and
  * says nothing. Ratis waits three seconds for each connection to it.
  */
-@Tag("patient")
+@Tag("slow")
 final class RaftStopIT {
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final int ANSWER_MILLIS = 60_000;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leaders that Ratis leaves in place, although they can no longer do their work. */
-@Tag("patient")
+@Tag("slow")
 class StuckLeaderIT {
     /** A leader whose disk hung without an error kept leading, and every command failed. */
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts that do not answer, in every way in which a host can fail to. */
-@Tag("patient")
+@Tag("slow")
 class DeadHostsIT {
     private static final int REFUSING = 800;
     private static final int HANGING = 200;

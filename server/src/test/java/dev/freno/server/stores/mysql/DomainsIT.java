@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real MariaDB replicas that do not get every replication domain, or not at one pace. */
-@Tag("patient")
+@Tag("slow")
 class DomainsIT {
     private static final double SMALL = 1;
     private static final double BEHIND = 3;

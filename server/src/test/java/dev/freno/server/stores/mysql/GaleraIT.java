@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-@Tag("patient")
+@Tag("slow")
 @EnabledIf("dev.freno.lab.GaleraCluster#isInstalled")
 class GaleraIT {
     /**

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The queries known by name, asked of real MariaDB replication. */
+@Tag("slow")
 class NamedQueriesIT {
     private static final double DELAY_SECONDS = 3;
 

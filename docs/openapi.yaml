@@ -1,4 +1,4 @@
-# All routes of a node. Tests hold this file against the table of routes and against real answers.
+# All routes of a node. Tests compare this file with the node's route table and with real answers.
 # Nodes serve it as /docs/openapi.json, and as a page at /docs/routes.
 openapi: 3.1.1
 info:
@@ -6,9 +6,10 @@ info:
   summary: May this app write to this store now?
   version: "1"
   description: >-
-    Every route that answers GET answers HEAD alike. Keys and routes may be added; none will change its meaning.
-    In a path only parameters may be escaped; an escape elsewhere is 404. Numbers are decimal. A request whose lines do not
-    end in CR LF is 400, and one with an HTTP version that does not exist 501.
+    Every route that answers GET also answers HEAD, with the same status. Later versions may add keys and routes, but
+    will not change the meaning of existing ones. In a path, only the parameters may be percent-encoded;
+    percent-encoding elsewhere gets 404. Numbers are decimal. A request whose lines do not end in CR LF gets 400, and a
+    request with an unknown HTTP version gets 501.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers:
   - url: /
@@ -20,20 +21,20 @@ security:
 
 tags:
   - name: Checks
-    description: May an app write? Only 200 means go.
+    description: Ask whether an app may write. Only status 200 allows the write.
   - name: Rules
     description: >-
-      What apps may do is changed by POST and DELETE and, unless `MutatingGet` is false, by GET, as the original has it.
-      200 means that the group has committed the change.
+      Throttles, skips and exemptions are set and ended with POST and DELETE. As in the original freno, GET works too,
+      unless `MutatingGet` is false. Status 200 means that the group has committed the change.
   - name: Stores and apps
-    description: What the node knows of the stores, and of those who ask.
+    description: The current state of the stores, and of the apps that send checks.
   - name: Past
-    description: What happened, and how stores and apps were.
+    description: Events, and the recorded history of stores and apps.
   - name: Node and group
-    description: Whether the node lives, and who leads.
+    description: Whether the node is running, and which node is the leader.
   - name: Metrics
   - name: Page
-    description: The page in the browser, and this documentation. These files hold no data.
+    description: The web page and this manual. These are static files, which contain no data about stores or apps.
 
 paths:
   /check/{app}/{storeType}/{storeName}:
@@ -68,7 +69,7 @@ paths:
     get:
       tags: [Checks]
       operationId: checkIfExists
-      summary: The same; a store that is not configured is fine.
+      summary: The same check, but a store that is not configured gets 200.
       responses: *check
   /check-read/{app}/{storeType}/{storeName}/{threshold}:
     x-level: ask
@@ -83,7 +84,7 @@ paths:
     get:
       tags: [Checks]
       operationId: checkRead
-      summary: Is the value of the store at most this threshold, instead of the store's own?
+      summary: Is the store's value at most the threshold in the path? The store's configured threshold is not used.
       responses: *check
   /check-read-if-exists/{app}/{storeType}/{storeName}/{threshold}:
     x-level: ask
@@ -98,7 +99,7 @@ paths:
     get:
       tags: [Checks]
       operationId: checkReadIfExists
-      summary: The same; a store that is not configured is fine.
+      summary: The same check, but a store that is not configured gets 200.
       responses: *check
   /explain/{app}/{storeType}/{storeName}:
     x-level: observe
@@ -110,9 +111,13 @@ paths:
     get:
       tags: [Checks]
       operationId: explain
-      summary: What a check would be answered now, and why, in sentences. Nothing is counted or held back by it.
+      summary: >-
+        Explains in sentences which answer a check would get now, and why. The request does not count as a check, and
+        does not affect other checks.
       responses:
-        '200': {description: The answer and the way to it, content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}}
+        '200':
+          description: The answer that a check would get, and the steps that led to it
+          content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
         default: {$ref: '#/components/responses/Refused'}
 
   /throttle-app/{app}:
@@ -137,7 +142,7 @@ paths:
     delete:
       tags: [Rules]
       operationId: unthrottle
-      summary: Ends that.
+      summary: Ends the throttle.
       responses: *done
   /throttle-app/{app}/ratio/{ratio}:
     x-level: operate
@@ -185,7 +190,7 @@ paths:
     get:
       tags: [Rules]
       operationId: throttledApps
-      summary: The throttles in force, by app, or app and store.
+      summary: The active throttles.
       responses:
         '200':
           description: Throttles by `app` or `app/store`
@@ -199,17 +204,17 @@ paths:
       - $ref: '#/components/parameters/reason'
     get: &skip
       tags: [Rules]
-      summary: Leaves a host out of every value, for 60 minutes or as told.
+      summary: Leaves a host out of all metrics, for `ttlMinutes` or by default 60 minutes.
       responses: *done
     post: &skipByPost
       tags: [Rules]
-      summary: Leaves a host out of every value, for 60 minutes or as told.
+      summary: Leaves a host out of all metrics, for `ttlMinutes` or by default 60 minutes.
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Skip'}}}}
       responses: *done
     delete:
       tags: [Rules]
       operationId: recoverHost
-      summary: Ends that.
+      summary: Ends the skip, so that the host counts again.
       responses: *done
   /skip-host/{hostName}/ttl/{ttlMinutes}:
     x-level: operate
@@ -226,7 +231,7 @@ paths:
       - $ref: '#/components/parameters/reason'
     get: &recover
       tags: [Rules]
-      summary: Lets a host count again.
+      summary: Ends the skip, so that the host counts again.
       responses: *done
     post: *recover
   /skipped-hosts:
@@ -234,10 +239,10 @@ paths:
     get:
       tags: [Rules]
       operationId: skippedHosts
-      summary: The hosts that are left out, and until when.
+      summary: The skipped hosts, and when each skip ends.
       responses:
         '200':
-          description: The end by host
+          description: The time at which each skip ends, by host
           content: {application/json: {schema: {type: object, additionalProperties: {type: string, format: date-time}}}}
         default: {$ref: '#/components/responses/Refused'}
   /exempt-app/{app}:
@@ -249,17 +254,17 @@ paths:
       - $ref: '#/components/parameters/reason'
     get: &exempt
       tags: [Rules]
-      summary: Lets the app write although a store is behind, for 30 minutes or as told.
+      summary: Lets the app write although a store is behind, for `ttlMinutes` or by default 30 minutes.
       responses: *done
     post: &exemptByPost
       tags: [Rules]
-      summary: Lets the app write although a store is behind, for 30 minutes or as told.
+      summary: Lets the app write although a store is behind, for `ttlMinutes` or by default 30 minutes.
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Exempt'}}}}
       responses: *done
     delete:
       tags: [Rules]
       operationId: unexempt
-      summary: Ends that.
+      summary: Ends the exemption.
       responses: *done
   /exempt-app/{app}/ttl/{ttlMinutes}:
     x-level: operate
@@ -286,7 +291,7 @@ paths:
     get:
       tags: [Rules]
       operationId: exemptedApps
-      summary: The exemptions in force, by app, or app and store.
+      summary: The active exemptions.
       responses:
         '200':
           description: Exemptions by `app` or `app/store`
@@ -296,12 +301,19 @@ paths:
     x-level: operate
     parameters:
       - $ref: '#/components/parameters/app'
-      - {name: store, in: query, description: Only on this store; without its type, schema: {type: string, pattern: '^[^/]*$'}}
-      - {name: for, in: query, description: 'For how long after each message, such as `90s` or `2h`; 15 minutes by default, a day at most', schema: {type: string, pattern: '^\d{1,6}[smh]$'}}
+      - name: store
+        in: query
+        description: Hold the app only on this store. Name the store without its type, such as `main1`
+        schema: {type: string, pattern: '^[^/]*$'}
+      - name: for
+        in: query
+        description: >-
+          How long the app is held after each notification, such as `90s` or `2h`; 15 minutes by default, a day at most
+        schema: {type: string, pattern: '^\d{1,6}[smh]$'}
     post:
       tags: [Rules]
       operationId: alert
-      summary: Takes messages of Alertmanager. Has the app wait while an alert fires.
+      summary: Receives notifications from Alertmanager, and throttles the app while an alert fires.
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AlertMessage'}}}}
       responses: *done
   /rules:
@@ -309,7 +321,7 @@ paths:
     get:
       tags: [Rules]
       operationId: rules
-      summary: All lists, with when, by whom and why each rule was set.
+      summary: All throttles, skipped hosts and exemptions, with when, by whom and why each was set.
       responses:
         '200': {description: All rules in force, content: {application/json: {schema: {$ref: '#/components/schemas/Rules'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -317,13 +329,18 @@ paths:
   /now:
     x-level: observe
     parameters:
-      - {name: after, in: query, description: The `Id` of an earlier answer; then only what is new since, schema: {type: string}}
+      - name: after
+        in: query
+        description: The `Id` of an earlier answer. The new answer then has only the changes since that one
+        schema: {type: string}
     get:
       tags: [Stores and apps]
       operationId: now
-      summary: Stores, hosts, who waits, rules, nodes and the newest events at one moment.
+      summary: A snapshot of the stores, hosts, waiting apps, rules, nodes and newest events.
       responses:
-        '200': {description: 'Everything, or what is new', content: {application/json: {schema: {$ref: '#/components/schemas/Now'}}}}
+        '200':
+          description: The whole snapshot or, with `after`, only the changes
+          content: {application/json: {schema: {$ref: '#/components/schemas/Now'}}}
         default: {$ref: '#/components/responses/Refused'}
   /events/stream:
     x-level: observe
@@ -331,8 +348,8 @@ paths:
       tags: [Stores and apps]
       operationId: stream
       summary: >-
-        The same as `/now`, and then each second what has changed, as server-sent events. A stream ends when the node stops, and when
-        logins change: connect again.
+        Sends the snapshot of `/now`, and then the changes once a second, as server-sent events. The stream ends when
+        the node stops or its logins change; the client should then reconnect.
       responses:
         '200': {description: 'Each message is a [Now](#body-now)', content: {text/event-stream: {schema: {type: string}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -341,7 +358,7 @@ paths:
     get:
       tags: [Stores and apps]
       operationId: stores
-      summary: Everything behind the verdicts, host by host, as this node sees it.
+      summary: The values on which checks are decided, for each store and host, as this node has measured them.
       responses:
         '200':
           description: Stores by `type/name`
@@ -355,21 +372,21 @@ paths:
     get:
       tags: [Stores and apps]
       operationId: store
-      summary: The same of one store.
+      summary: The same report as `/stores`, for one store.
       responses:
         '200': {description: The store, content: {application/json: {schema: {$ref: '#/components/schemas/Store'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /aggregated-metrics:
     x-level: observe
     parameters:
-      - {name: brief, in: query, description: '`true` for three decimals', schema: {type: string}}
+      - {name: brief, in: query, description: '`true` rounds the values to three decimals', schema: {type: string}}
     get:
       tags: [Stores and apps]
       operationId: aggregatedMetrics
-      summary: The value of each metric as a text, or `error` and why there is none.
+      summary: The value of each metric as a string. If a metric has no value, the string is `error:` and the reason.
       responses:
         '200':
-          description: 'Texts by `type/name`; further metrics of a store by `type/name/metric`'
+          description: Strings by `type/name`; the key of a further metric of a store is `type/name/metric`
           content: {application/json: {schema: {type: object, additionalProperties: {type: string, pattern: '^(error: .+|-?\d+\.\d+)$'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /metrics-health:
@@ -377,10 +394,11 @@ paths:
     get:
       tags: [Stores and apps]
       operationId: metricsHealth
-      summary: When each store was within its threshold last.
+      summary: When each store was last within its threshold.
       responses:
         '200':
-          description: By `type/name`; from the start of the node, where it never was
+          description: >-
+            Stores by `type/name`. For a store that has never been healthy, the time is when the node began to watch it
           content: {application/json: {schema: {type: object, additionalProperties: {$ref: '#/components/schemas/Health'}}}}
         default: {$ref: '#/components/responses/Refused'}
   /recent-apps:
@@ -389,7 +407,7 @@ paths:
       - $ref: '#/components/parameters/nodes'
     get: &recent
       tags: [Stores and apps]
-      summary: Who asked in the last 24 hours, and from where.
+      summary: The apps that have sent checks in the last 24 hours, and from which addresses.
       responses:
         '200':
           description: By `app/address`
@@ -398,7 +416,11 @@ paths:
   /recent-apps/{lastMinutes}:
     x-level: observe
     parameters:
-      - {name: lastMinutes, in: path, required: true, description: Only those of so many minutes; 0 for all, schema: {type: integer, minimum: 0}}
+      - name: lastMinutes
+        in: path
+        required: true
+        description: List only the apps that have sent a check within this many minutes; 0 for all apps
+        schema: {type: integer, minimum: 0}
       - $ref: '#/components/parameters/nodes'
     get: *recent
 
@@ -407,17 +429,27 @@ paths:
     parameters:
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
-      - {name: app, in: query, description: Only what concerns this app, schema: {type: string}}
-      - {name: store, in: query, description: 'Only what concerns this store: `mysql/main1` or `main1`', schema: {type: string}}
-      - {name: topic, in: query, description: Only one of these, schema: {$ref: '#/components/schemas/Topic'}}
-      - {name: limit, in: query, description: How many at most, schema: {type: integer, minimum: 1, maximum: 5000, default: 200}}
+      - {name: app, in: query, description: List only the events of this app, schema: {type: string}}
+      - name: store
+        in: query
+        description: 'List only the events of this store: `mysql/main1` or `main1`'
+        schema: {type: string}
+      - name: topic
+        in: query
+        description: List only the events of this topic
+        schema: {$ref: '#/components/schemas/Topic'}
+      - name: limit
+        in: query
+        description: The maximum number of events
+        schema: {type: integer, minimum: 1, maximum: 5000, default: 200}
       - $ref: '#/components/parameters/format'
       - $ref: '#/components/parameters/nodes'
     get:
       tags: [Past]
       operationId: events
       summary: >-
-        What happened in the whole group, the newest first. When hundreds of hosts fail at once, some are listed and the rest is counted.
+        The events of the whole group, newest first. If hundreds of hosts fail at once, only some of them are listed,
+        and the others are counted.
       responses:
         '200':
           description: Events
@@ -430,15 +462,21 @@ paths:
       - $ref: '#/components/parameters/storeName'
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
-      - {name: points, in: query, description: Into how many steps the time is divided at most, schema: {type: integer, minimum: 1, maximum: 1000, default: 300}}
+      - name: points
+        in: query
+        description: The maximum number of steps into which the time range is divided
+        schema: {type: integer, minimum: 1, maximum: 1000, default: 300}
       - {name: zone, in: query, description: 'The time zone of the summary, such as `Europe/Berlin`', schema: {type: string, default: UTC, pattern: '^[A-Z][A-Za-z_/+-]*$'}}
-      - {name: hosts, in: query, description: '`false` leaves out the values of single hosts, which saves the node most of the work', schema: {type: string}}
+      - name: hosts
+        in: query
+        description: '`false` leaves out the values of individual hosts, which saves the node most of the work'
+        schema: {type: string}
       - $ref: '#/components/parameters/format'
       - $ref: '#/components/parameters/nodes'
     get:
       tags: [Past]
       operationId: storeHistory
-      summary: How a store was, with its hosts, and the apps that asked.
+      summary: The recorded history of a store, of its hosts, and of the apps that checked it.
       responses:
         '200':
           description: Lists with a value for each step
@@ -453,10 +491,10 @@ paths:
     get:
       tags: [Past]
       operationId: heldApps
-      summary: Which apps were held on which stores, the longest first.
+      summary: Which apps were held on which stores, the longest wait first.
       responses:
         '200':
-          description: For how long, and because of what
+          description: How long each app was held, and the cause
           content:
             application/json:
               schema:
@@ -485,8 +523,11 @@ paths:
       - $ref: '#/components/parameters/app'
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
-      - {name: points, in: query, description: Into how many steps the time is divided at most, schema: {type: integer, minimum: 1, maximum: 1000, default: 120}}
-      - {name: store, in: query, description: Only its checks on this store, schema: {type: string}}
+      - name: points
+        in: query
+        description: The maximum number of steps into which the time range is divided
+        schema: {type: integer, minimum: 1, maximum: 1000, default: 120}
+      - {name: store, in: query, description: Include only the app's checks of this store, schema: {type: string}}
       - $ref: '#/components/parameters/format'
       - $ref: '#/components/parameters/nodes'
     get:
@@ -504,8 +545,15 @@ paths:
     parameters:
       - $ref: '#/components/parameters/storeType'
       - $ref: '#/components/parameters/storeName'
-      - {name: threshold, in: query, required: true, description: 'The threshold to try, as the configuration would have it', schema: {type: number, minimum: 0}}
-      - {name: metric, in: query, description: Of a store with several; its first by default, schema: {type: string}}
+      - name: threshold
+        in: query
+        required: true
+        description: The threshold to try, in the same unit as `ThrottleThreshold` in the configuration
+        schema: {type: number, minimum: 0}
+      - name: metric
+        in: query
+        description: The metric to which the threshold applies, if the store has several; by default the first metric
+        schema: {type: string}
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
       - $ref: '#/components/parameters/nodes'
@@ -516,7 +564,7 @@ paths:
         For how long apps would have been held with another threshold. Other metrics, failures, rules and exemptions stay as they were.
       responses:
         '200':
-          description: What was, and what would have been
+          description: How long apps were really held, and how long they would have been held
           content: {application/json: {schema: {$ref: '#/components/schemas/WhatIf'}}}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -528,10 +576,10 @@ paths:
     get:
       tags: [Node and group]
       operationId: leaderCheck
-      summary: For load balancers. 200 on the node that may answer for the group, else 404.
+      summary: For load balancers. 200 if this node acts as the leader of its group, otherwise 404.
       responses:
-        '200': {description: It leads, content: {application/json: {schema: {const: HTTP 200}}}}
-        '404': {description: It does not, content: {application/json: {schema: {const: HTTP 404}}}}
+        '200': {description: This node is the leader, content: {application/json: {schema: {const: HTTP 200}}}}
+        '404': {description: This node is not the leader, content: {application/json: {schema: {const: HTTP 404}}}}
   /raft/leader: {$ref: '#/components/pathItems/Leader'}
   /consensus/leader: {$ref: '#/components/pathItems/Leader'}
   /raft/state: {$ref: '#/components/pathItems/State'}
@@ -541,18 +589,23 @@ paths:
     get:
       tags: [Node and group]
       operationId: status
-      summary: The node as a member of its group.
+      summary: The role of this node in its group.
       responses:
-        '200': {description: Its status, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
+        '200':
+          description: The status of the node
+          content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
         default: {$ref: '#/components/responses/Refused'}
   /group:
     x-level: observe
     parameters:
-      - {name: look, in: query, description: '`true` to ask them all now, which takes up to three seconds', schema: {type: string}}
+      - name: look
+        in: query
+        description: '`true` queries all nodes of the group now, which takes up to three seconds'
+        schema: {type: string}
     get:
       tags: [Node and group]
       operationId: group
-      summary: The nodes of the group, as this one knows them.
+      summary: The members of the group, as this node last observed them.
       responses:
         '200': {description: All members, content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -563,28 +616,33 @@ paths:
       operationId: hostname
       summary: The name of the machine.
       responses:
-        '200': {description: Its name, content: {application/json: {schema: {type: string}}}}
+        '200': {description: The host name, content: {application/json: {schema: {type: string}}}}
         default: {$ref: '#/components/responses/Refused'}
   /config/memcache:
     x-level: observe
     get:
       tags: [Node and group]
       operationId: memcache
-      summary: Where values are published.
+      summary: The memcached servers and the key prefix to which freno writes the values of the stores.
       responses:
-        '200': {description: Two keys of the configuration, content: {application/json: {schema: {$ref: '#/components/schemas/Memcache'}}}}
+        '200':
+          description: '`MemcacheServers` and `MemcachePath` from the configuration'
+          content: {application/json: {schema: {$ref: '#/components/schemas/Memcache'}}}
         default: {$ref: '#/components/responses/Refused'}
   /help:
     x-level: observe
     parameters:
-      - {name: levels, in: query, description: '`true` for an object with the level of each', schema: {type: string}}
+      - name: levels
+        in: query
+        description: '`true` returns an object with the access level that each route requires'
+        schema: {type: string}
     get:
       tags: [Node and group]
       operationId: help
       summary: All routes.
       responses:
         '200':
-          description: A list, or levels by route
+          description: A list of the routes, or the access level of each route
           content:
             application/json:
               schema:
@@ -598,7 +656,7 @@ paths:
     get:
       tags: [Metrics]
       operationId: metrics
-      summary: For Prometheus. [The most important ones](metrics.md).
+      summary: The node's metrics, for Prometheus. See [the most important ones](metrics.md).
       responses:
         '200': {description: The text format of Prometheus, content: {text/plain: {schema: {type: string}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -615,8 +673,8 @@ paths:
 
 components:
   securitySchemes:
-    login: {type: http, scheme: basic, description: A person}
-    token: {type: http, scheme: bearer, description: A program}
+    login: {type: http, scheme: basic, description: The name and password of a user}
+    token: {type: http, scheme: bearer, description: The token of a program}
     certificate: {type: mutualTLS}
 
   pathItems:
@@ -624,31 +682,33 @@ components:
       x-level: open
       get:
         tags: [Node and group]
-        summary: 200 while the process lives.
+        summary: 200 while the process is running.
         responses:
-          '200': {description: It lives, content: {application/json: {schema: {$ref: '#/components/schemas/Message'}}}}
+          '200':
+            description: The process is running
+            content: {application/json: {schema: {$ref: '#/components/schemas/Message'}}}
     Leader:
       x-level: observe
       get:
         tags: [Node and group]
-        summary: The name of the leader; 500 where none is known.
+        summary: The name of the leader; 500 if no leader is known.
         responses:
-          '200': {description: Its name, content: {application/json: {schema: {type: string}}}}
-          '500': {description: None is known}
+          '200': {description: The name of the leader, content: {application/json: {schema: {type: string}}}}
+          '500': {description: No leader is known}
           default: {$ref: '#/components/responses/Refused'}
     State:
       x-level: observe
       get:
         tags: [Node and group]
-        summary: What the node is in its group.
+        summary: The role of this node in its group.
         responses:
-          '200': {description: Its role, content: {application/json: {schema: {enum: [Leader, Follower, Candidate]}}}}
+          '200': {description: The role, content: {application/json: {schema: {enum: [Leader, Follower, Candidate]}}}}
           default: {$ref: '#/components/responses/Refused'}
     Vars:
       x-level: observe
       get:
         tags: [Metrics]
-        summary: Counters and gauges by the names that the original gives them.
+        summary: Counters and gauges, under the names that the original freno uses.
         responses:
           '200': {description: Numbers by name, content: {application/json: {schema: {type: object, additionalProperties: {type: number}}}}}
           default: {$ref: '#/components/responses/Refused'}
@@ -659,58 +719,140 @@ components:
         summary: For browsers.
         responses:
           '200': {description: A page or an icon}
-          '304': {description: The browser has it}
+          '304': {description: The browser's cached copy is up to date}
     File:
       x-level: open
       parameters:
-        - {name: file, in: path, required: true, description: Its name, schema: {type: string}}
+        - {name: file, in: path, required: true, description: The name of the file, schema: {type: string}}
       get:
         tags: [Page]
-        summary: What these pages need.
+        summary: Files that the web page and the manual load, such as scripts and images.
         responses:
           '200': {description: The file}
-          '304': {description: The browser has it}
-          '404': {description: There is none of this name}
+          '304': {description: The browser's cached copy is up to date}
+          '404': {description: There is no file with this name}
 
   parameters:
-    app: {name: app, in: path, required: true, description: 'The name of the app; `all` in a rule for those without one of their own', schema: {type: string, maxLength: 128}}
+    app:
+      name: app
+      in: path
+      required: true
+      description: The name of the app. In a rule, `all` stands for every app that has no rule of its own
+      schema: {type: string, maxLength: 128}
     storeType: {name: storeType, in: path, required: true, description: '`mysql` or `postgresql`', schema: {type: string, maxLength: 128}}
     storeName: {name: storeName, in: path, required: true, description: The name of the store, schema: {type: string, maxLength: 128}}
-    threshold: {name: threshold, in: path, required: true, description: The highest value that is fine, schema: {type: number, minimum: 0}}
-    hostName: {name: hostName, in: path, required: true, description: '`name`, `name:port` or `[2001:db8::1]:3306`; with `@` and the name of a store behind it, in that store only', schema: {type: string, maxLength: 260}}
-    p: {name: p, in: query, description: '`low` for a low-priority check: refused while normal ones are held', schema: {type: string}}
+    threshold:
+      name: threshold
+      in: path
+      required: true
+      description: The highest value at which the check gets 200
+      schema: {type: number, minimum: 0}
+    hostName:
+      name: hostName
+      in: path
+      required: true
+      description: >-
+        `name`, `name:port` or `[2001:db8::1]:3306`. Append `@` and the name of a store to limit the rule to that store
+      schema: {type: string, maxLength: 260}
+    p:
+      name: p
+      in: query
+      description: >-
+        `low` gives the check low priority. It is then refused for a second whenever a check of normal priority has
+        found the store behind
+      schema: {type: string}
     wait: {name: wait, in: query, description: 'Answer when the app may write, or after this time: `500ms`, `5s`, `1m`, at most 60 s', schema: {type: string, pattern: '^\d+(ms|s|m)?$'}}
-    load: {name: load, in: query, description: 'If it is there: tells the load in the header `X-Freno-Load`, too', schema: {type: string}}
-    ttlMinutes: {name: ttlMinutes, in: query, description: For how long; 0 is for ever for an app and 60 for a host, schema: {type: integer, minimum: 0, maximum: 5256000}}
-    ttlMinutesInPath: {name: ttlMinutes, in: path, required: true, description: For how long; 0 is for ever for an app and 60 for a host, schema: {type: integer, minimum: 0, maximum: 5256000}}
-    exemptMinutes: {name: ttlMinutes, in: query, description: For how long; 30 by default, schema: {type: integer, minimum: 1, maximum: 1440}}
-    exemptMinutesInPath: {name: ttlMinutes, in: path, required: true, description: For how long, schema: {type: integer, minimum: 1, maximum: 1440}}
+    load:
+      name: load
+      in: query
+      description: If this parameter is present, the answer also has the store's load in the header `X-Freno-Load`
+      schema: {type: string}
+    ttlMinutes:
+      name: ttlMinutes
+      in: query
+      description: How long the rule lasts, in minutes. With 0, a throttle never expires, and a skip lasts 60 minutes
+      schema: {type: integer, minimum: 0, maximum: 5256000}
+    ttlMinutesInPath:
+      name: ttlMinutes
+      in: path
+      required: true
+      description: How long the rule lasts, in minutes. With 0, a throttle never expires, and a skip lasts 60 minutes
+      schema: {type: integer, minimum: 0, maximum: 5256000}
+    exemptMinutes:
+      name: ttlMinutes
+      in: query
+      description: How long the exemption lasts, in minutes; 30 by default
+      schema: {type: integer, minimum: 1, maximum: 1440}
+    exemptMinutesInPath:
+      name: ttlMinutes
+      in: path
+      required: true
+      description: How long the exemption lasts, in minutes
+      schema: {type: integer, minimum: 1, maximum: 1440}
     ratio: {name: ratio, in: query, description: Which share of the checks is refused, schema: {type: number, minimum: 0, maximum: 1}}
     ratioInPath: {name: ratio, in: path, required: true, description: Which share of the checks is refused, schema: {type: number, minimum: 0, maximum: 1}}
-    store_name: {name: store_name, in: query, description: 'Only on this store; without its type. It can also be called `store`', schema: {type: string, pattern: '^[^/]*$'}}
-    reason: {name: reason, in: query, description: 'Why, for those who ask later', schema: {type: string, maxLength: 200}}
-    from: {name: from, in: query, description: 'The beginning: `2026-01-02T07:00Z`, milliseconds since 1970, or how long ago, such as `-30m`. An hour ago by default', schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}}
-    to: {name: to, in: query, description: The end in the same way. Now by default, schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}}
+    store_name:
+      name: store_name
+      in: query
+      description: >-
+        Limits the rule to this store. Name the store without its type, such as `main1`. The parameter can also be
+        called `store`
+      schema: {type: string, pattern: '^[^/]*$'}
+    reason:
+      name: reason
+      in: query
+      description: Why you send the command, as a note for other operators
+      schema: {type: string, maxLength: 200}
+    from:
+      name: from
+      in: query
+      description: >-
+        The start of the time range: `2026-01-02T07:00Z`, milliseconds since 1970, or a time relative to now, such as
+        `-30m`. By default an hour ago
+      schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}
+    to:
+      name: to
+      in: query
+      description: The end of the time range, in the same formats as `from`. By default now
+      schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}
     format: {name: format, in: query, description: '`csv` for a table, as with `Accept: text/csv`', schema: {type: string}}
-    nodes: {name: nodes, in: query, description: '`this` for what this node knows alone', schema: {type: string}}
+    nodes:
+      name: nodes
+      in: query
+      description: '`this` returns only the data of the node that you ask, instead of the data of all nodes'
+      schema: {type: string}
 
   headers:
     RetryAfter:
       description: >-
-        For jobs that come back later: after how many seconds. For as long as the store has refused so far; under a throttle of all
-        checks, until it ends, and of a share of them, 1; where there is no such store or no app, 60
+        After how many seconds a job should ask again, from 1 to 60. If the store refuses writes, this is the time for
+        which it has refused them so far. For a throttle that refuses all checks, it is the time until the throttle
+        ends; for a throttle that refuses only a share of the checks, it is 1. If the store is unknown or the app is
+        missing, it is 60
       schema: {type: integer, minimum: 1, maximum: 60}
 
   responses:
-    Check: {description: Write, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
+    Check: {description: The app may write, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
     Unknown: {description: 'No such store, nothing collected yet, or no leader', headers: &again {Retry-After: {$ref: '#/components/headers/RetryAfter'}}, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
-    Held: {description: This app must hold, headers: *again, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
-    Behind: {description: The store is behind, headers: *again, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
-    Wrong: {description: 'Something is wrong: a host does not answer, or values are stale', headers: *again, content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}}
-    Done: {description: The group has committed it, content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}}
+    Held:
+      description: The app is throttled, the check has low priority, or the request names no app
+      headers: *again
+      content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}
+    Behind:
+      description: The store refuses writes, for example because a replica is behind
+      headers: *again
+      content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}
+    Wrong:
+      description: 'freno cannot measure the store: it has no hosts, a probe has failed, or the values are stale'
+      headers: *again
+      content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}
+    Done:
+      description: The group has committed the change
+      content: {application/json: {schema: {$ref: '#/components/schemas/Done'}}}
     Refused:
       description: >-
-        400 what was asked is wrong, 401 a login is missing, 403 it does not suffice, 404 there is no such thing, 503 not now
+        400 if the request is invalid, 401 if the login is missing or wrong, 403 if the login lacks the permission, 404
+        if the requested item does not exist, 503 if the node cannot serve the request at the moment
       content: {application/json: {schema: {$ref: '#/components/schemas/Message'}}}
 
   schemas:
@@ -719,15 +861,23 @@ components:
       required: [StatusCode, Message]
       properties:
         StatusCode: {type: integer, description: The status of the answer}
-        Message: {type: string, description: The same in words}
+        Message: {type: string, description: 'The error message, or `OK`'}
     Done:
       type: object
       required: [StatusCode, Message]
       properties:
         StatusCode: {type: integer}
         Message: {type: string}
-        Done: {type: string, description: 'What was done, and what still holds an app that was freed, in sentences; by POST and DELETE'}
-        Warning: {type: string, description: 'If nothing has the name that the command is about: there is no such store or host, or a similar name is known'}
+        Done:
+          type: string
+          description: >-
+            Only for POST and DELETE: sentences that describe what was done and, if a throttle was ended, what still
+            holds the app
+        Warning:
+          type: string
+          description: >-
+            Present if the name in the command may be a mistake: no store or host has this name, or freno knows a
+            similar name
     Reason:
       enum: [OK, NO_LEADER, NO_SUCH_STORE, NO_APP, LOW_PRIORITY, APP_DENIED, NOT_COLLECTED_YET, NO_HOSTS, PROBE_FAILED, STALE, THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, SHARE_DOMAIN, EXEMPT, READ_ONLY, RECOVERING]
     Check:
@@ -735,22 +885,49 @@ components:
       required: [StatusCode, Value, Threshold, Message, Reason]
       properties:
         StatusCode: {type: integer, description: 'The status: 200, 404, 417, 429 or 500'}
-        Value: {type: number, description: 'The value of the store itself that decided; 0 where there is none'}
-        Threshold: {type: number, description: The highest value that is fine}
-        Message: {type: string, description: Why not; empty for 200}
-        MetricName: {type: string, description: 'The store that was checked, `type/name`: the fallback where the requested one is not configured'}
-        Dependencies: {type: array, items: {$ref: '#/components/schemas/Check'}, description: 'What the stores that this one requires were found to be, without `BlockingMetricName`'}
-        BlockingMetricName: {type: string, description: 'Unless the status is 200: the store that refuses, which may be a required one'}
-        Reason: {$ref: '#/components/schemas/Reason', description: The same for programs}
-        Host: {type: string, description: 'The host behind the value or the failure, `host:port`'}
-        Metric: {type: string, description: 'The metric that decided; `default` where the configuration names none'}
-        AgeMillis: {type: integer, description: 'How old the value is, from when its query was sent'}
-        Rule: {type: string, description: 'The throttle that refused, as `/throttled-apps` names it, or the exemption that allowed'}
-        RuleReason: {type: string, description: Why that was set}
-        RuleBy: {type: string, description: 'Who had logged in to set it; of an exemption'}
-        RuleUntil: {type: string, format: date-time, description: 'When it ends; of an exemption'}
-        Load: {type: number, description: 'How near the store is to a refusal: 0 is idle, above 1 is refused or about to be. 0 for an app that is exempt'}
-        Metrics: {type: array, items: {$ref: '#/components/schemas/MetricCheck'}, description: 'Of a store with several metrics, all of them'}
+        Value:
+          type: number
+          description: The value of the checked store's metric, never that of a required store; 0 if there is no value
+        Threshold: {type: number, description: The highest value at which a check gets 200}
+        Message: {type: string, description: Why the check was refused; empty for 200}
+        MetricName:
+          type: string
+          description: >-
+            The store that was checked, as `type/name`. If the requested store is not configured, this is the fallback
+            cluster
+        Dependencies:
+          type: array
+          items: {$ref: '#/components/schemas/Check'}
+          description: >-
+            The result for each store that this store requires (`RequiredClusters`), without `BlockingMetricName`
+        BlockingMetricName:
+          type: string
+          description: The store that refuses the check, which may be a required store; absent for 200
+        Reason: {$ref: '#/components/schemas/Reason', description: 'The reason for the status, as a code for programs'}
+        Host: {type: string, description: 'The host that has the reported value or failure, as `host:port`'}
+        Metric:
+          type: string
+          description: >-
+            The metric that `Value` belongs to. For 200, that is the lag, or the first metric if there is no lag metric;
+            otherwise it is the metric that refused. The name is `default` if the configuration names no metrics
+        AgeMillis: {type: integer, description: 'The age of the value, counted from when its query was sent'}
+        Rule:
+          type: string
+          description: >-
+            The throttle that refused the check, under its key in `/throttled-apps`, or the exemption that allowed the
+            check
+        RuleReason: {type: string, description: The reason that was given for that rule}
+        RuleBy: {type: string, description: 'Only for an exemption: the user or token that set it'}
+        RuleUntil: {type: string, format: date-time, description: 'Only for an exemption: when it ends'}
+        Load:
+          type: number
+          description: >-
+            How near the store is to refusing writes: 0 is idle, and above 1 it refuses writes or is about to. 0 for an
+            exempt app
+        Metrics:
+          type: array
+          items: {$ref: '#/components/schemas/MetricCheck'}
+          description: The result for each metric, if the store has several metrics
     MetricCheck:
       type: object
       required: [Value, Threshold, Reason, Metric]
@@ -765,23 +942,25 @@ components:
       type: object
       required: [StatusCode, Reason, Text, Steps]
       properties:
-        StatusCode: {type: integer, description: What a check would be answered}
+        StatusCode: {type: integer, description: The status that a check would get}
         Reason: {$ref: '#/components/schemas/Reason'}
         Text: {type: string, description: 'The answer in a sentence, to paste into a chat'}
         Advice: {type: string, description: 'What to do about a refusal'}
         Steps:
           type: array
-          description: What was looked at, in this order
+          description: The steps of the decision, in order
           items: {type: object, required: [Step, Text], properties: {Step: {type: string}, Text: {type: string}}}
 
     Throttle:
       type: object
       additionalProperties: false
-      description: What the query can say as well. At most 4 KiB.
+      description: The parameters of a throttle, as an alternative to the query string. At most 4 KiB.
       properties:
         ttlMinutes: {type: integer, minimum: 0, maximum: 5256000}
         ratio: {type: number, minimum: 0, maximum: 1}
-        store: {type: string, description: 'Only on this store; without its type'}
+        store:
+          type: string
+          description: Limits the rule to this store. Name the store without its type, such as `main1`
         reason: {type: string, maxLength: 200}
     Skip:
       type: object
@@ -794,11 +973,16 @@ components:
       additionalProperties: false
       properties:
         ttlMinutes: {type: integer, minimum: 1, maximum: 1440}
-        store: {type: string, description: 'Only on this store; without its type'}
+        store:
+          type: string
+          description: Limits the rule to this store. Name the store without its type, such as `main1`
         reason: {type: string, maxLength: 200}
     AlertMessage:
       type: object
-      description: 'As [a webhook of Alertmanager](https://prometheus.io/docs/alerting/latest/configuration/#webhook_config) gets it, up to 1 MiB; other keys are ignored'
+      description: >-
+        The body that [a webhook of
+        Alertmanager](https://prometheus.io/docs/alerting/latest/configuration/#webhook_config) receives, up to 1 MiB;
+        other keys are ignored
       required: [groupKey, alerts]
       properties:
         groupKey: {type: string, minLength: 1}
@@ -824,7 +1008,7 @@ components:
       type: object
       required: [ExpireAt, Ratio]
       properties:
-        ExpireAt: {type: string, format: date-time, description: '`0001-01-01T00:00:00Z` for ever'}
+        ExpireAt: {type: string, format: date-time, description: '`0001-01-01T00:00:00Z` if the throttle never expires'}
         Ratio: {type: number, description: The share of checks that are refused}
         Reason: {type: string, description: Why it was set}
     Rules:
@@ -838,12 +1022,16 @@ components:
             required: [App, Ratio, ExpireAt, SetAt]
             properties:
               App: {type: string}
-              Store: {type: string, description: The only store it is for}
-              Alert: {type: string, description: The group of alerts that holds the app; absent where somebody has said so}
+              Store:
+                type: string
+                description: The store to which the rule is limited; absent if it applies to all stores
+              Alert:
+                type: string
+                description: The Alertmanager group that has set the throttle; absent if no alert has set it
               Ratio: {type: number}
               ExpireAt: {type: string, format: date-time}
-              SetAt: {type: string, format: date-time, description: '`1970-01-01T00:00:00Z` where it is not known'}
-              By: {type: string, description: Who had logged in}
+              SetAt: {type: string, format: date-time, description: '`1970-01-01T00:00:00Z` if the time is unknown'}
+              By: {type: string, description: The user or token that set the rule}
               From: {type: string, description: 'The address of the client, or of a proxy that is not in `TrustedProxies`'}
               Reason: {type: string}
         SkippedHosts:
@@ -865,7 +1053,9 @@ components:
             required: [App, ExpireAt, SetAt]
             properties:
               App: {type: string}
-              Store: {type: string, description: The only store it is for}
+              Store:
+                type: string
+                description: The store to which the rule is limited; absent if it applies to all stores
               ExpireAt: {type: string, format: date-time}
               SetAt: {type: string, format: date-time}
               By: {type: string}
@@ -876,10 +1066,16 @@ components:
       type: object
       required: [Reason, Message, Metrics]
       properties:
-        Reason: {$ref: '#/components/schemas/Reason', description: As a check says it}
+        Reason:
+          $ref: '#/components/schemas/Reason'
+          description: The reason code that a check would get from this store
         Message: {type: string}
-        BlockingMetricName: {type: string, description: 'The required store that refuses, if this one does not'}
-        Dormant: {type: boolean, description: Whether its hosts are asked seldom since nobody asks about it}
+        BlockingMetricName:
+          type: string
+          description: The required store that refuses writes, if this store itself allows them
+        Dormant:
+          type: boolean
+          description: Whether freno probes the hosts less often because no client checks the store
         Metrics: {type: object, additionalProperties: {$ref: '#/components/schemas/Metric'}, description: By name}
         Writers: {$ref: '#/components/schemas/Writers'}
         Inventory:
@@ -888,32 +1084,46 @@ components:
           description: Where the hosts come from
           properties:
             Source: {type: string}
-            Hosts: {type: integer, description: How many it gave at last}
-            AgeMillis: {type: integer, description: How long ago it was asked}
-            Failing: {type: boolean, description: 'Whether it gives none now; the hosts stay the same meanwhile'}
-            Message: {type: string, description: 'Why it fails, or what an operator should know'}
+            Hosts: {type: integer, description: The number of hosts that host discovery has provided}
+            AgeMillis: {type: integer, description: The time since host discovery last succeeded}
+            Failing:
+              type: boolean
+              description: Whether host discovery is failing now; freno keeps the previous hosts meanwhile
+            Message: {type: string, description: 'Why host discovery fails, or another note for operators'}
     Writers:
       type: object
-      description: Who writes, by account of the primary. Only on the node that leads, and not while the store is dormant
+      description: >-
+        The database accounts that write on the primary. Only the leader reports them, and only while the store is not
+        dormant
       properties:
-        Message: {type: string, description: 'Whom to speak to while the store refuses writes; or why it is not known who writes, and what would change that'}
-        Silent: {type: string, description: The account that the message names}
+        Message:
+          type: string
+          description: >-
+            While the store refuses writes, a notice that names the account that writes without sending checks. If freno
+            cannot measure who writes, the reason and how to fix it
+        Silent: {type: string, description: The account that `Message` names}
         Unit: {enum: [BYTES, ROWS], description: What the server counts}
-        Seconds: {type: integer, description: The time that shares are of}
+        Seconds: {type: integer, description: The length of the period over which the shares are measured}
         Accounts:
           type: array
-          description: Up to ten, the greatest share first
+          description: Up to ten accounts, the largest share first
           items:
             type: object
             required: [Name, Share, PerSecond, Total, Asks, Apps, SilentMillis]
             properties:
               Name: {type: string}
-              Share: {type: number, description: Of all that accounts have written in that time}
+              Share: {type: number, description: The account's share of all writes in that period}
               PerSecond: {type: integer}
-              Total: {type: integer, description: Since this node began to count}
-              Asks: {enum: ['YES', 'NO', NEED_NOT, UNKNOWN], description: 'Whether one of its apps has asked freno within ten minutes; `UNKNOWN` in the first half minute of a leader'}
-              Apps: {type: array, items: {type: string}, description: Those that write by it}
-              SilentMillis: {type: integer, description: 'For how long none of them has asked, as far as this node knows'}
+              Total: {type: integer, description: How much the account has written since this node began to count}
+              Asks:
+                enum: ['YES', 'NO', NEED_NOT, UNKNOWN]
+                description: >-
+                  Whether one of the account's apps has sent a check in the last ten minutes; `UNKNOWN` during the first
+                  half minute after the node became the leader
+              Apps: {type: array, items: {type: string}, description: The apps that write with this account}
+              SilentMillis:
+                type: integer
+                description: For how long this node has seen no check from any of these apps
     Metric:
       type: object
       required: [Threshold, Reason, Message, Hosts]
@@ -923,21 +1133,27 @@ components:
         Load: {type: number}
         Reason: {$ref: '#/components/schemas/Reason'}
         Message: {type: string}
-        Host: {type: string, description: The one that decides}
+        Host: {type: string, description: The host whose value or failure decides the metric}
         AgeMillis: {type: integer}
         Hosts: {type: object, additionalProperties: {$ref: '#/components/schemas/Host'}, description: 'By `host:port`'}
     Host:
       type: object
       required: [Counted]
       properties:
-        Counted: {type: boolean, description: Whether it takes part in the value}
-        Why: {enum: [IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED, JOINING], description: Why not}
+        Counted: {type: boolean, description: Whether the host counts towards the value of the metric}
+        Why:
+          enum: [IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED, JOINING]
+          description: Why the host does not count
         Awaits: {enum: [FIRST_HTTP_CHECK, PRIMARY, FIRST_READING, GRACE], description: What a joining host waits for}
         Value: {type: number}
         Failure: {enum: [CONNECT, TIMEOUT, AUTH, LOGIN_METHOD, BARRED, QUERY, PARSE, NO_DATA, NOT_A_REPLICA, NOT_CAUGHT_UP, REPLICATION_BROKEN, PRIMARY_UNKNOWN, PRIMARY_UNCLEAR, STALE], description: Why it has no usable value}
-        Message: {type: string, description: The same in words}
-        AgeMillis: {type: integer, description: Since its query was sent or the failed attempt began}
-        Detail: {type: string, description: 'Why, in the words of the server or of freno, where there is more to say'}
+        Message: {type: string, description: The failure in words}
+        AgeMillis:
+          type: integer
+          description: The time since the host's query was sent, or since the failed attempt began
+        Detail:
+          type: string
+          description: Further explanation of the value or the failure, from the database server or from freno
     Health:
       type: object
       required: [LastHealthyAt, SecondsSinceLastHealthy]
@@ -955,20 +1171,28 @@ components:
       type: object
       required: [Now, Id]
       description: >-
-        Times are milliseconds since 1970. A message with `You` has everything; others name only what has changed, as whole stores and apps.
+        Times are milliseconds since 1970. A message is either a full snapshot, or has only the stores and apps that
+        have changed, each of them complete. In `/events/stream`, a full snapshot has the key `You`. In `/now`, an
+        answer with only the changes has the key `After`.
       properties:
-        Id: {type: string, description: 'For `after`, or `Last-Event-ID`'}
-        After: {type: string, description: What this follows}
+        Id: {type: string, description: 'The id of this message, to send as `after` or `Last-Event-ID`'}
+        After: {type: string, description: The `Id` of the earlier message to which these changes apply}
         You:
           type: object
           required: [Name, May]
           properties: {Name: {type: [string, 'null']}, May: {enum: [open, ask, observe, operate, administer]}}
         Now: {type: integer}
         Node: {type: string}
-        Leader: {type: [string, 'null'], description: 'Null where none can be asked: the stores are then as this node sees them'}
+        Leader:
+          type: [string, 'null']
+          description: >-
+            Null if the group has no leader, or this node cannot reach it. The stores are then reported as this node has
+            measured them
         LeadsSince: {type: [integer, 'null']}
         NoLeaderSince: {type: [integer, 'null'], description: Since when this node has known no leader}
-        Open: {type: [string, 'null'], description: A sentence where everybody may throttle apps}
+        Open:
+          type: [string, 'null']
+          description: A warning if other machines can change rules without a login; otherwise null
         Forced: {type: boolean, description: Whether this node answers as leader because an operator forced it to}
         Warnings: {$ref: '#/components/schemas/Warnings'}
         Configuration: {$ref: '#/components/schemas/Configuration'}
@@ -994,7 +1218,12 @@ components:
                   required: [Store, Allowed, RefusedByRule, RefusedByStore]
                   properties: {Store: {type: string}, Allowed: {type: integer}, RefusedByRule: {type: integer}, RefusedByStore: {type: integer}}
         Rules: {type: array, items: {$ref: '#/components/schemas/RuleNow'}}
-        Hidden: {type: array, items: {$ref: '#/components/schemas/RuleNow'}, description: Rules that an alert hides while it refuses more}
+        Hidden:
+          type: array
+          items: {$ref: '#/components/schemas/RuleNow'}
+          description: >-
+            Throttles set by operators that are missing from `Rules` because an alert has set a stricter throttle on the
+            same app
         Skipped:
           type: array
           items:
@@ -1021,7 +1250,7 @@ components:
         Events: {type: array, items: {$ref: '#/components/schemas/Event'}}
         Gone:
           type: object
-          description: What is no more
+          description: The stores and apps that have been removed since the previous message
           properties: {Stores: {type: array, items: {type: string}}, Apps: {type: array, items: {type: string}}}
     RuleNow:
       type: object
@@ -1039,22 +1268,30 @@ components:
       required: [Name, Short, Threshold, Reason, Message, Waiting, Past, PastTo, Hosts]
       properties:
         Name: {type: string}
-        Short: {type: string, description: 'Without the type, where that is enough'}
+        Short: {type: string, description: 'The name without the store type, if that is unambiguous'}
         Metric: {type: string}
         Threshold: {type: number}
         Unit: {type: [string, 'null']}
         Reason: {$ref: '#/components/schemas/Reason'}
         Message: {type: string}
-        Since: {type: [integer, 'null'], description: Since when it refuses writes}
+        Since: {type: [integer, 'null'], description: Since when the store has been refusing writes}
         Host: {type: [string, 'null']}
         Value: {type: [number, 'null']}
         Load: {type: [number, 'null'], description: The value as a multiple of the threshold}
-        Failure: {type: [string, 'null'], description: Ends a sentence that begins with the host}
-        Hint: {type: [string, 'null'], description: 'What an operator should know, though nobody may have to wait for it'}
-        Waiting: {type: array, items: {type: string}, description: 'The apps that are refused, those with most checks first'}
+        Failure:
+          type: [string, 'null']
+          description: The problem of `Host`, as a phrase that follows its name, or the problem of the whole store
+        Hint: {type: [string, 'null'], description: 'Advice or a warning for operators, even if no job has to wait'}
+        Waiting:
+          type: array
+          items: {type: string}
+          description: The apps that the store refuses, the one with the most refused checks first
         Held: {type: array, items: {type: string}, description: 'The apps that have to wait because of a throttle, and not because of the store'}
-        Past: {type: array, items: {type: [number, 'null']}, description: The worst load of each 5 seconds of a quarter of an hour}
-        PastTo: {type: integer, description: When the last of these ended}
+        Past:
+          type: array
+          items: {type: [number, 'null']}
+          description: The highest load in each 5-second step of the last 15 minutes, oldest first
+        PastTo: {type: integer, description: The end of the last step of `Past`}
         Writers: {$ref: '#/components/schemas/Writers'}
         Hosts:
           type: array
@@ -1066,13 +1303,15 @@ components:
               Value: {type: [number, 'null']}
               AgeMillis: {type: [integer, 'null']}
               Failure: {type: [string, 'null']}
-              Detail: {type: [string, 'null'], description: 'Why, in the words of the server or of freno'}
-              Why: {type: [string, 'null'], description: Why it does not count}
+              Detail:
+                type: [string, 'null']
+                description: Further explanation of the value or the failure, from the database server or from freno
+              Why: {type: [string, 'null'], description: Why the host does not count}
         Followers:
           type: array
           description: >-
-            The same for replication slots and whatever else follows the primary. While a metric decides that replicas do not have, the
-            replicas are here, and what has that metric is in `Hosts`
+            The hosts of the store's other metrics, such as replication slots. `Hosts` always belongs to the metric that
+            decides. So while a metric such as `slots` decides, the slots are in `Hosts`, and the replicas are here
           items:
             type: object
             required: [Name, Value, AgeMillis, Failure, Why, Threshold, Unit]
@@ -1093,20 +1332,22 @@ components:
       properties:
         Id: {type: string}
         At: {type: string, format: date-time}
-        Type: {enum: [BEHIND, FAILING, OK, HAND, HOSTS, GROUP, CONFIG], description: '`HAND`: somebody did it'}
+        Type:
+          enum: [BEHIND, FAILING, OK, HAND, HOSTS, GROUP, CONFIG]
+          description: '`HAND`: a rule was set, ended or has expired, or a login or command was refused'
         Topic: {$ref: '#/components/schemas/Topic'}
         Text: {type: string, description: What happened}
-        Node: {type: string, description: The node that saw it}
+        Node: {type: string, description: The node that reported the event}
         Store: {type: string}
         Host: {type: string}
         App: {type: string}
-        By: {type: string, description: Who did it}
-        From: {type: string, description: From where}
-        Reason: {type: string, description: Why}
+        By: {type: string, description: The user or token that caused the event}
+        From: {type: string, description: The address of the client that caused the event}
+        Reason: {type: string, description: The reason that was given with the command}
     Missing:
       type: object
       required: [Node, From, To, Why]
-      description: A node that did not tell what it knows
+      description: A time range for which the answer lacks the events or the history of one node
       properties:
         Node: {type: string}
         From: {type: string, format: date-time}
@@ -1117,16 +1358,22 @@ components:
       required: [Events, More, Missing]
       properties:
         Events: {type: array, items: {$ref: '#/components/schemas/Event'}}
-        More: {type: boolean, description: Whether there are older ones}
+        More: {type: boolean, description: Whether `limit` has cut off older events}
         Missing: {type: array, items: {$ref: '#/components/schemas/Missing'}}
     HeldMillis:
       type: integer
       description: >-
-        For how long the app was held: from a check that was refused until its next one that was allowed, or for up to 80 seconds if it
-        does not ask again. Found out from steps of ten seconds, of times longer than two days from longer ones.
-    LongestMillis: {type: integer, description: For how long at a stretch}
-    HeldByHosts: {type: array, items: {type: string}, description: 'Because of which hosts, up to 5; the one that held it for longest first'}
-    HeldCause: {type: string, description: 'What held it for longest, such as `mostly by replica-2:3306` or `by a rule`'}
+        For how long the app was held: from a refused check until its next allowed check, or for up to 80 seconds if it
+        does not ask again. The time is computed from steps of ten seconds, or from longer steps if the time range
+        exceeds two days.
+    LongestMillis: {type: integer, description: The longest uninterrupted wait}
+    HeldByHosts:
+      type: array
+      items: {type: string}
+      description: Up to 5 hosts that caused the waits, the one that caused the most waiting first
+    HeldCause:
+      type: string
+      description: The main cause of the waits, such as `mostly by replica-2:3306` or `by a rule`
     HeldApp:
       type: object
       required: [HeldMillis, LongestMillis, Hosts, Cause]
@@ -1142,17 +1389,23 @@ components:
         Store: {type: string}
         From: {type: string, format: date-time}
         To: {type: string, format: date-time}
-        KnownFrom: {type: [string, 'null'], description: Since when it is known how the store was}
+        KnownFrom:
+          type: [string, 'null']
+          description: The start of the recorded history within the time range; null if nothing is recorded
         Metric: {type: string}
         Unit: {type: [string, 'null']}
-        Threshold: {type: number, description: The one that is tried}
-        InForce: {type: [number, 'null'], description: 'The one that was in force last; null if nothing is known, and for a metric that is only watched'}
-        Text: {type: string, description: The most important of it in sentences}
+        Threshold: {type: number, description: The threshold that is tried}
+        InForce:
+          type: [number, 'null']
+          description: >-
+            The last threshold that was really in force; null if nothing is recorded, or if the metric is only watched
+        Text: {type: string, description: A summary in a few sentences}
         Bound:
           enum: [UPPER, NONE, EXACT]
           description: >-
-            `UPPER`: apps that are held write less, so that there would have been less lag. `NONE`: apps that go on cause lag that nobody has
-            seen. `EXACT`: the threshold was in force
+            How reliable the simulated times are. `UPPER`: they are an upper bound, because apps that are held write
+            less and would have caused less lag. `NONE`: they are no bound, because apps that are allowed to continue
+            would have caused lag that was never recorded. `EXACT`: the tried threshold was really in force
         BoundText: {type: string}
         Apps:
           type: array
@@ -1169,8 +1422,9 @@ components:
       type: object
       required: [Store, From, To, StepMillis, Summary, Held, Times, Metrics, Hosts, Apps, Missing]
       description: >-
-        Each step shows its worst moment. Null means that there is no value. The last hour is known by the second, older times by ten
-        seconds; single hosts only for the last hour, up to 300 of them.
+        Each step has the worst value that was measured in it, or null if there is none. The last hour is recorded in
+        steps of one second, and older times in steps of ten seconds. The values of individual hosts are available only
+        for the last hour, and for up to 300 hosts.
       properties:
         Store: {type: string}
         From: {type: string, format: date-time}
@@ -1256,18 +1510,23 @@ components:
         ServiceID: {type: string, description: The name of this node}
         Healthy: {type: boolean}
         IsLeader: {type: boolean}
-        Leader: {type: string, description: Empty where none is known}
+        Leader: {type: string, description: Empty if no leader is known}
         State: {enum: [Leader, Follower, Candidate]}
         Domain: {type: string}
         ShareDomain: {type: string}
         ShareDomainServices: {type: [object, 'null'], additionalProperties: {type: string}, description: The leaders of the share domain by domain}
-        ShareDomainServicesList: {type: [array, 'null'], items: {type: string}, description: The same and this node}
+        ShareDomainServicesList:
+          type: [array, 'null']
+          items: {type: string}
+          description: The names of those leaders and of this node
         HealthyDomainServicesList: {type: [array, 'null'], items: {type: string}, description: The healthy nodes of the domain}
         Forced: {type: boolean, description: Whether leadership is forced here}
     Group:
       type: object
       required: [Leader, Members, Warnings, Configuration]
-      description: What the node does not know is left out. With raft only the leader knows who answers and who is behind.
+      description: >-
+        Values that are unknown to this node are left out. With raft, only the leader reports which members answer and
+        how far each is behind.
       properties:
         Leader: {type: [string, 'null']}
         Members:
@@ -1277,26 +1536,36 @@ components:
             required: [Name, Leads, Self]
             properties:
               Name: {type: string}
-              Http: {type: string, description: Where the other nodes reach its HTTP}
+              Http: {type: string, description: The address at which the other nodes reach this member over HTTP}
               Leads: {type: boolean}
               Self: {type: boolean}
               Answers: {type: boolean}
-              EntriesBehind: {type: integer, description: Committed changes that it has not got yet}
+              EntriesBehind:
+                type: integer
+                description: The number of committed raft log entries that the member lacks
               SinceAnswerMillis: {type: integer}
-              Version: {type: string, description: Of freno}
-              ClockAheadMillis: {type: integer, description: 'By how much its clock is ahead of that of the node that answers, at least; negative if it is behind'}
+              Version: {type: string, description: The member's version of freno}
+              ClockAheadMillis:
+                type: integer
+                description: >-
+                  The minimum amount by which the member's clock is ahead of the responding node's clock; negative if it
+                  is behind
         Warnings: {$ref: '#/components/schemas/Warnings'}
-        LeaderHttp: {type: string, description: 'As `Nodes`'}
+        LeaderHttp: {type: string, description: The HTTP address of the leader; present only together with `Nodes`}
         Nodes:
           type: array
-          description: With `look`, what each node has just said of itself. One that does not answer has `Why`.
+          description: >-
+            Only with `look=true` and raft: the state that each node has just reported. For an unreachable node, `Why`
+            has the reason.
           items:
             type: object
             required: [Name]
             properties:
               Name: {type: string}
               Why: {type: string}
-              Ready: {type: boolean, description: Of a node without data}
+              Ready:
+                type: boolean
+                description: 'Only for a node without raft data: whether it can be added to the group now'
               Role: {enum: [leader, follower, candidate, listener]}
               Term: {type: integer}
               Committed: {type: integer}
@@ -1309,18 +1578,34 @@ components:
     Warnings:
       type: array
       description: >-
-        What an operator has to know of this node: that it is forced to lead, that its disk is full, or that clocks differ. Sentences without a full stop.
+        Warnings about this node for operators, such as that it is forced to lead, that its disk is full, or that the
+        clocks differ. Each is a sentence without a full stop.
       items: {type: string}
     Configuration:
       type: object
       required: [Files, ReadAt, Since, Refused, AfterRestart]
-      description: Whether this node runs what is on its disk. Times are milliseconds since 1970.
+      description: >-
+        Whether the running configuration of this node matches its configuration files. Times are milliseconds since
+        1970.
       properties:
-        Files: {type: array, description: 'Where it looks, the later overriding keys of the earlier', items: {type: string}}
-        ReadAt: {type: integer, description: When it last read them; 0 before it has done so while running}
-        Since: {type: [integer, 'null'], description: From when on it does not run what they say; null while it does}
-        Refused: {type: array, description: 'Why they cannot be used, so that it goes on as before', items: {type: string}}
-        AfterRestart: {type: array, description: 'Keys that are changed there, in force after a restart', items: {type: string}}
+        Files:
+          type: array
+          description: The configuration files that the node reads; a later file overrides the keys of an earlier one
+          items: {type: string}
+        ReadAt:
+          type: integer
+          description: When the node last reloaded the files; 0 if it has not reloaded them since its start
+        Since:
+          type: [integer, 'null']
+          description: Since when the running configuration has differed from the files; null while they match
+        Refused:
+          type: array
+          description: The errors in the files that made the node keep its previous configuration
+          items: {type: string}
+        AfterRestart:
+          type: array
+          description: The changed keys that take effect only after a restart
+          items: {type: string}
     Memcache:
       type: object
       required: [MemcacheServers, MemcachePath]

@@ -18,7 +18,8 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   volumes:
-    - ./conf:/etc/freno:ro # the folder: with the file alone, the container would not see changes
+    # Mount the folder: if only the file were mounted, the container would not see changes.
+    - ./conf:/etc/freno:ro
     - data:/var/lib/freno
 
 services:
@@ -37,13 +38,16 @@ services:
 
   haproxy:
     image: haproxy:3.2
-    ports: ["127.0.0.1:9777:9777"] # for this machine only: everybody who reaches freno may throttle apps, unless its configuration has "Anonymous": "ask"
+    # Only this machine can reach the port, because everybody who reaches freno may throttle apps, unless the
+    # configuration has "Anonymous": "ask".
+    ports: ["127.0.0.1:9777:9777"]
     volumes: ["../haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    # It looks the nodes' names up when it starts, so it starts after them, and again when their addresses change.
+    # HAProxy resolves the names of the nodes only when it starts. So it starts after the nodes, and is restarted with
+    # them, because their IP addresses can change.
     depends_on:
       freno1: { condition: service_healthy, restart: true }
       freno2: { condition: service_healthy, restart: true }

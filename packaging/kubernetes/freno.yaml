@@ -1,7 +1,7 @@
 # Three freno nodes on Kubernetes 1.30 or newer. Change the image and the stores; then, in the namespace of your choice:
 #   kubectl create secret generic freno --from-literal=group="$(freno group secret)" --from-literal=database=PASSWORD
 #   kubectl apply -f freno.yaml
-# The pods know each other by the names that the headless Service gives them, so their addresses may change.
+# The nodes reach each other by the DNS names of the headless Service, so the IP addresses of the pods may change.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -27,7 +27,8 @@ data:
       }
     }
 ---
-# Names for the nodes among themselves, also before they are ready: without their names they never would be.
+# The headless Service provides the DNS names by which the nodes reach each other. It also publishes pods that are not
+# ready yet, because a node needs these names to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,7 +42,7 @@ spec:
     - { name: raft, port: 10008 }
     - { name: http, port: 9777 }
 ---
-# What clients ask: any node will do, because those that follow pass checks and commands on to the leader.
+# The Service for clients. Any node can answer, because followers forward checks and commands to the leader.
 apiVersion: v1
 kind: Service
 metadata:
@@ -70,9 +71,9 @@ metadata:
 spec:
   serviceName: freno-nodes
   replicas: 3
-  # The first start needs a majority, so none waits for the one before.
+  # Start all pods at once: a new group can form only when a majority of its nodes is running.
   podManagementPolicy: Parallel
-  # In a rollout a node has this long to catch up with the group before the next one goes.
+  # During a rollout, a restarted node has this many seconds to catch up with the group before the next pod is stopped.
   minReadySeconds: 10
   selector:
     matchLabels: { app.kubernetes.io/name: freno }
@@ -90,7 +91,8 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      # One machine, and one zone, should not take two nodes with it. DoNotSchedule instead of ScheduleAnyway insists on that.
+      # Spread the pods over machines and zones, so that the failure of one machine or zone does not stop two nodes. To
+      # enforce this, replace ScheduleAnyway with DoNotSchedule.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -104,7 +106,8 @@ spec:
             matchLabels: { app.kubernetes.io/name: freno }
       containers:
         - name: freno
-          image: registry.example.com/freno:1.3.0 # machines keep it: push each build of your own under another tag
+          # Machines cache an image by its tag, so push each build of your own under a new tag.
+          image: registry.example.com/freno:1.3.0
           args: [serve, --config, /etc/freno/freno.conf.json]
           env:
             - name: POD_NAME
@@ -118,8 +121,9 @@ spec:
           ports:
             - { name: http, containerPort: 9777 }
             - { name: raft, containerPort: 10008 }
-          # Both ask whether the process answers, and neither who leads. Without a leader a restart would not help, and clients
-          # should hear that there is none; with /leader-check a rollout would never get past the first pod.
+          # Both probes test only whether the process answers, not whether it is the leader. If the group has no leader,
+          # a restart would not help, and clients should still get the answer NO_LEADER. With /leader-check, followers
+          # would never become ready, so a rollout would stop at the first pod.
           readinessProbe:
             httpGet: { path: /lb-check, port: http }
             periodSeconds: 2
@@ -129,9 +133,12 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           lifecycle:
-            # Until all have heard that this pod goes, it still answers. A leader then hands over before it stops.
+            # Keep answering until Kubernetes has removed this pod from the Service everywhere. A leader then hands over
+            # its leadership before it stops.
             preStop: { sleep: { seconds: 5 } }
-          # For some thousand hosts: the heap may grow to 640 MiB, and the JVM needs more than the heap. No limit for the CPU: a leader that is held back by one looks dead to its group.
+          # The memory limit is enough for a few thousand database servers: the heap can grow to 640 MiB, and the JVM
+          # needs memory beyond the heap. There is no CPU limit, because a leader that is throttled by such a limit
+          # looks dead to the other nodes.
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 1Gi }

@@ -210,4 +210,23 @@ class AmbiguousPrimaryTest {
         cluster.skipHost(primary);
         cluster.expectAllowed();
     }
+
+    /** freno had seen no write on the new primary since the promotion, so read_only turned it back into a replica. */
+    @Test
+    void promotionOfAReplicaWithAnErrantTransaction_whenItIsMadeReadOnly_refusesUntilItReplicates() {
+        cluster.startWatching(primary, first, second);
+        first.write();
+        cluster.advanceMillis(2_500);
+        primary.switchOffMachine();
+        cluster.advanceMillis(1_500);
+        first.stopReplica().becomeWritablePrimary();
+        cluster.advanceMillis(2_500);
+        primary.start();
+        cluster.interruptFreno();
+        cluster.expectRefused(SPLIT_BRAIN);
+        first.setReadOnly(true);
+        cluster.expectStillRefused();
+        first.startReplica();
+        cluster.expectAllowed();
+    }
 }

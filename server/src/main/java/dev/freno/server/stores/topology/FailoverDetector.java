@@ -144,7 +144,8 @@ record FailoverDetector(ClusterServers store) {
      */
     private static boolean mayHaveBeenPromoted(ObservedServer server) {
         if (server.isKnownReadOnly()) {
-            return server.writeHistory().localWrites().mayHaveWrittenAsPrimary();
+            LocalWrites writes = server.writeHistory().localWrites();
+            return writes.mayHaveWrittenAsPrimary() || writes.mayHaveBeenDemoted();
         }
         return server.replicationChannels().isEmpty() || server.hasNonErrantLocalWrites();
     }

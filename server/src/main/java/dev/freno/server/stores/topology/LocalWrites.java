@@ -161,6 +161,14 @@ public record LocalWrites(
         return errant != null && errant.getClass() == own.getClass() && errant.contains(own);
     }
 
+    /**
+     * Returns whether freno saw {@code read_only} being switched on while the server may have been a primary. An idle
+     * primary shows its role by no write, so this is the only evidence that it was one.
+     */
+    boolean mayHaveBeenDemoted() {
+        return beforeReadOnly != null && !areAllErrantTransactions(beforeReadOnly);
+    }
+
     /** Returns whether freno has seen a write that the server may have made as a primary. */
     boolean mayHaveWrittenAsPrimary() {
         return kind == WriteRole.AS_PRIMARY || kind == WriteRole.UNOBSERVED;

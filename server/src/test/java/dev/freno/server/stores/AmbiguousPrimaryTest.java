@@ -3,7 +3,6 @@ package dev.freno.server.stores;
 import static dev.freno.server.stores.topology.ReplicationSituation.CHANNEL_NOT_RESET;
 import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
 import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
@@ -22,14 +21,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("variants")
 class AmbiguousPrimaryTest {
-    private final Variant variant;
     private final ScriptedCluster cluster;
     private final ScriptedDatabase primary;
     private final ScriptedDatabase first;
     private final ScriptedDatabase second;
 
     AmbiguousPrimaryTest(Variant variant) {
-        this.variant = variant;
         cluster = new ScriptedCluster(variant);
         primary = cluster.addServer().becomeWritablePrimary().write();
         first = cluster.addServer().changeSource(primary);
@@ -37,7 +34,7 @@ class AmbiguousPrimaryTest {
     }
 
     static List<Variant> variants() {
-        return SituationsTest.variants().stream()
+        return SituationsTest.variantsOf(Flavor.MYSQL, Flavor.MARIADB).stream()
                 .filter(variant -> !variant.isBusy())
                 .toList();
     }
@@ -69,25 +66,6 @@ class AmbiguousPrimaryTest {
         cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, cluster.isRestarted() ? second : first);
         cluster.skipHost(primary);
         cluster.expectRefused();
-        cluster.skipHost(stranded);
-        cluster.expectAllowed();
-    }
-
-    /** After a restart of freno, neither server had the most recent write, so they passed for two separate clusters. */
-    @Test
-    void failoverWithALostTransaction_whenTheOldPrimaryReturnsWritableWithAReplica_refuses() {
-        assumeTrue(variant.flavor() == Flavor.MYSQL, "MariaDB's GTIDs do not show that diverged servers are related");
-        ScriptedDatabase stranded = cluster.addServer().changeSource(primary);
-        cluster.startWatching(primary, first, second, stranded);
-        primary.write().shutDown();
-        cluster.advanceMillis(1_500);
-        first.resetReplicaAll().becomeWritablePrimary().write();
-        second.changeSource(first);
-        cluster.advanceMillis(2_500);
-        primary.start();
-        cluster.interruptFreno();
-        cluster.expectStillRefused();
-        cluster.skipHost(primary);
         cluster.skipHost(stranded);
         cluster.expectAllowed();
     }

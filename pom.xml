@@ -69,6 +69,8 @@
 
     <!-- Tests with these tags run only in .ci/run, or on request: see CONTRIBUTING.md. -->
     <excludedGroups>mysql | slow</excludedGroups>
+    <!-- Only slow tests need the example projects, which Maven's invoker builds. -->
+    <invoker.skip>true</invoker.skip>
     <!-- What tests log goes to CLASS-output.txt beside their reports, so that the console shows only results. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- How many classes of unit tests run side by side, in one process. -->
@@ -541,6 +543,14 @@
       </build>
     </profile>
     <profile>
+      <!-- Also the slow tests. -->
+      <id>slow</id>
+      <properties>
+        <excludedGroups>mysql</excludedGroups>
+        <invoker.skip>false</invoker.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- Also the slow tests, and those against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
       <id>with-mysql</id>
       <activation>
@@ -550,6 +560,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <invoker.skip>false</invoker.skip>
       </properties>
     </profile>
     <profile>

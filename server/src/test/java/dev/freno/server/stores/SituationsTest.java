@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The situations of the table in {@code docs/mysql.md}, and routine maintenance that once gave a wrong answer. Each
- * runbook runs on MySQL and MariaDB, with an idle and a busy primary, and with a restart of freno or a new leader in
- * the middle. At first, {@code primary} feeds the read-only replicas {@code first} and {@code second}.
+ * runbook runs on MySQL and MariaDB, with an idle and a busy primary, and with a restart of freno in the middle; {@link
+ * SituationsWithoutRestartTest} adds the other variants. At first, {@code primary} feeds the read-only replicas {@code first} and {@code second}.
  */
 @ParameterizedClass
 @MethodSource("variants")
@@ -51,7 +51,9 @@ class SituationsTest {
     }
 
     static List<Variant> variants() {
-        return variantsOf(Flavor.MYSQL, Flavor.MARIADB);
+        return variantsOf(Flavor.MYSQL, Flavor.MARIADB).stream()
+                .filter(variant -> variant.interruption() == Interruption.RESTART)
+                .toList();
     }
 
     static List<Variant> variantsOf(Flavor... flavors) {

@@ -48,6 +48,14 @@ class SimulationTest {
         }
     }
 
+    /** The promoted server still counted as read-only when it became reachable again, and a check got 200. */
+    @Test
+    void run_whenAnUnreachableReplicaIsPromoted_findsNoWrongAnswer() throws InterruptedException {
+        try (Simulation simulation = new Simulation(49281)) {
+            assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.WrongCheckResponse failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

@@ -61,6 +61,10 @@ final class ProbedServer implements ObservedServer {
     private @Nullable ServerStatus stateBeforeReload;
 
     private @Nullable Boolean isReadOnly;
+
+    /** Whether the server has been unreachable since its last position probe, which reads {@code read_only}. */
+    private boolean isReadOnlyOutdated;
+
     private @Nullable Boolean wasReadOnlyBeforeReload;
     private WriteHistory history = WriteHistory.UNKNOWN;
     private ReplicationChannelHistory channelHistory = ReplicationChannelHistory.NONE;
@@ -192,6 +196,14 @@ final class ProbedServer implements ObservedServer {
         return belongsToOtherCluster;
     }
 
+    /**
+     * Returns whether a replica may have been promoted while it was unreachable: it has come back with its replication
+     * stopped, and counts as read-only only because of a probe from before the outage.
+     */
+    boolean mayHaveBecomeWritableDuringOutage() {
+        return isReadOnlyOutdated && isKnownReadOnly() && isMySqlWithoutGaleraOrGroup() && !hasConnectedChannel();
+    }
+
     /** Returns whether a replica has a running channel to this server. */
     boolean isStreamingToReplica(ServerStatus replica) {
         return hasUniqueServerId()
@@ -247,6 +259,7 @@ final class ProbedServer implements ObservedServer {
      */
     void recordConnectionFailure(Failure why, boolean refusesConnections) {
         isReadOnly = state == null ? wasReadOnlyBeforeReload : isReadOnly;
+        isReadOnlyOutdated = true;
         ServerStatus last = state == null ? stateBeforeReload : state;
         state = last == null ? null : last.copyForUnreachableServer();
         history = failure == null ? history.recordOutage(why.atNanos()) : history;
@@ -328,6 +341,7 @@ final class ProbedServer implements ObservedServer {
      */
     void recordLatestWrite(WritePosition written, Role role, long probedNanos, long nextNanos) {
         nextPositionNanos = nextNanos;
+        isReadOnlyOutdated = false;
         if (written.error() != null) {
             missingPositionReason = written.error().withPrefixAndSuffix("cannot be asked: ", "");
             return;

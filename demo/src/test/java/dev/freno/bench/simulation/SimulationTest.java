@@ -56,6 +56,14 @@ class SimulationTest {
         }
     }
 
+    /** The host was dropped because of a failed probe from before the freeze, so its lag no longer counted. */
+    @Test
+    void run_whenAnOmittedHostReturnsAroundAFreezeOfFreno_findsNoWrongAnswer() throws InterruptedException {
+        try (Simulation simulation = new Simulation(47916)) {
+            assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.WrongCheckResponse failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

@@ -160,7 +160,7 @@ public final class StoreHostInventory {
     /** Starts a fetch if one is due, and drops unlisted hosts that have become unreachable. */
     void refreshIfDue(long now) {
         if (members != null && now - nowNanos > REACHABILITY_INTERVAL.toNanos()) {
-            members = members.extendTimeoutsAfterJvmPause(now - nowNanos);
+            members = members.extendTimeoutsAfterJvmPause(now - nowNanos, now);
         }
         nowNanos = now;
         if (isFetching

@@ -34,6 +34,8 @@ record StoreHostList(Map<InstanceKey, Member> members, Set<InstanceKey> departed
      */
     static final Duration MAX_UNREACHABLE = Duration.ofSeconds(3);
 
+    private static final Duration TIME_FOR_PROBE_AFTER_PAUSE = Duration.ofSeconds(1);
+
     private static final String MISSING = "missing";
     private static final String UNLISTED = "not named, but running";
 
@@ -86,11 +88,20 @@ record StoreHostList(Map<InstanceKey, Member> members, Set<InstanceKey> departed
         return new StoreHostList(members, departed);
     }
 
-    /** Compensates for a pause of this process, during which no probes ran, so that no host appears unreachable. */
-    StoreHostList extendTimeoutsAfterJvmPause(long nanos) {
+    /**
+     * Compensates for a pause of this process, during which no probes ran, so that no host appears unreachable. A host
+     * that was down before the pause may be back, so it gets time for another probe before it can be dropped.
+     */
+    StoreHostList extendTimeoutsAfterJvmPause(long nanos, long nowNanos) {
+        long earliestNanos =
+                nowNanos - MAX_UNREACHABLE.minus(TIME_FOR_PROBE_AFTER_PAUSE).toNanos();
         Map<InstanceKey, Member> all = new HashMap<>();
         members.forEach((host, member) -> all.put(
-                host, new Member(member.unconfirmedReason, member.sinceNanos, member.lastReachableNanos + nanos)));
+                host,
+                new Member(
+                        member.unconfirmedReason,
+                        member.sinceNanos,
+                        Math.max(member.lastReachableNanos + nanos, earliestNanos))));
         return new StoreHostList(all, departed);
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.ParameterException;
 
 @Command(
         description = {
-            "Try another threshold on the recorded past.",
+            "Show how long another threshold would have held apps.",
             "freno what-if --store main1 --threshold 0.5 --since 24h"
         },
         customSynopsis = {

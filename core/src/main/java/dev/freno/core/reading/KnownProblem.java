@@ -17,7 +17,7 @@ public enum KnownProblem {
                     + " is not in `TLS.CA`.",
             "Renew the server's certificate, or correct `TLS.CA` or the host name."),
     WRONG_PASSWORD(
-            "The account does not exist, has another password, or may not log in from this machine.",
+            "The account does not exist, has a different password, or may not log in from this machine.",
             "Correct `User` and `Password`, then run `sudo freno config reload`. A password in `/etc/default/freno` needs a restart of"
                     + " the node."),
     NOT_LET_IN_PLAIN(

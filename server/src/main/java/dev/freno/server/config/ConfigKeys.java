@@ -94,7 +94,7 @@ public final class ConfigKeys {
                 TLS | object | | | TLS for [connections to databases](#connections-to-databases)
                 Collation | string | "" | original | collation of freno's connections; empty for the default collation of utf8mb4
                 MetricQuery | string | "" | original, guards | what to measure on the hosts: the [name of a built-in metric](signals.md), or your own `select …`, `with …` or `show …`; empty for the [replication lag](lag.md)
-                Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds do not inherit the value `primary`
+                Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds, such as `lag`, do not inherit `primary` from their cluster
                 Primary | string: `host`, `host:port` | | | address of the primary, if freno [cannot discover it](mysql.md#when-the-primary-cannot-be-asked)
                 MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
@@ -105,10 +105,10 @@ public final class ConfigKeys {
                 DormantProbeMillis | integer, 0–300000 | 0 | | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | | timeout for connecting to a host, and for each query
                 CacheMillis | integer, 0–86400000 | 0 | original | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
-                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four of that metric's intervals, such as 2 s for Prometheus
+                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale, so that checks are refused. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four of that metric's intervals, such as 2 s for Prometheus
                 IgnoreHosts | list of strings | [] | original | leave out hosts whose `host:port` contains one of these strings. With `=` in front, the name must match exactly: `=db1` matches db1, but not db10
                 IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts: first those whose probes fail, then those with the highest values
-                IgnoreHostsThreshold | number | 0 | original, guards | `IgnoreHostsCount` leaves out a host that has a value only if the value is above this limit; 0 or less for any value
+                IgnoreHostsThreshold | number | 0 | original, guards | limits `IgnoreHostsCount`: a host whose probe succeeds is left out only if its value is above this number; 0 or less for no such limit
                 IgnoreDialTcpErrors | boolean | false | original | leave out hosts that cannot be reached
                 JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a healthy store may lag without blocking writes
                 HttpCheckPort | integer, -1–65535 | 0 | original | port of the [HTTP check](#http-checks) of each host; 0 or −1 for no HTTP check

@@ -129,8 +129,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                                 + " password in `/etc/default/freno` needs a restart of the node.");
             case LOGIN_METHOD ->
                 new RefusalCauseAndRemedy(
-                        "The account has an authentication method that freno does not support, or uses only over"
-                                + " TLS.",
+                        "The account has an authentication method that freno does not support, or that freno uses"
+                                + " only over verified TLS.",
                         "Change the account's authentication method, or set `TLS.Mode` to `verify-full`.");
             case BARRED ->
                 new RefusalCauseAndRemedy(

@@ -109,6 +109,11 @@ public enum KnownProblem {
             "When freno connects to the address of the replica's replication source, it reaches a"
                     + " different server than the replica does.",
             "Set `Primary` to the address at which freno reaches the primary."),
+    PRIMARY_DOWN(
+            "The replica's primary does not answer, so freno cannot tell whether the replica has all"
+                    + " transactions.",
+            "Check that the primary is running and not overloaded, and that freno can reach it. If the"
+                    + " primary has failed, start it again or promote a replica."),
     SLOT_UNREAD(
             "A replication slot retains WAL that no consumer reads.",
             "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"

@@ -440,6 +440,11 @@ final class ScriptedCluster implements AutoCloseable {
         });
     }
 
+    /** Expects that the check is refused, with the advice for this problem. */
+    void expectAdviceFor(KnownProblem problem) {
+        assertThat(refusalCause()).as(this::describe).isEqualTo(problem);
+    }
+
     void expectSituation(ReplicationSituation situation) {
         if (isLeader) {
             assertThat(diagnosis().situation()).as(this::describe).isEqualTo(situation);

@@ -17,6 +17,7 @@ import static dev.freno.server.stores.topology.ReplicationSituation.STRANDED_REP
 import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
 import static dev.freno.server.stores.topology.ReplicationSituation.WRITABLE_RELAY;
 
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.Interruption;
 import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
@@ -121,6 +122,15 @@ class SituationsTest {
         cluster.expectRefused(PRIMARY_UNREACHABLE);
         primary.start().becomeWritablePrimary();
         cluster.expectAllowed(STEADY);
+    }
+
+    /** freno advised looking for a lock on a replica that lacked nothing, or skipping that replica. */
+    @Test
+    void primaryUnreachable_advisesToLookAfterThePrimary() {
+        cluster.startWatching(first, second);
+        primary.shutDown();
+        cluster.expectRefused();
+        cluster.expectAdviceFor(KnownProblem.PRIMARY_DOWN);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.freno.server.stores.lag;
 import dev.freno.core.position.CatchUpEstimator;
 import dev.freno.core.position.PrimaryPositionHistory;
 import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
@@ -116,6 +117,10 @@ public final class ReplicaLagCalculator {
             boolean estimatesReplayTime) {
         Failure failedReading(ProbeFailureKind kind, String detail) {
             return new Failure(kind, detail, askedNanos);
+        }
+
+        Failure failedReading(ProbeFailureKind kind, KnownProblem cause, String detail) {
+            return new Failure(kind, new ReadingExplanation(detail, cause), askedNanos);
         }
     }
 
@@ -300,6 +305,7 @@ public final class ReplicaLagCalculator {
         return reported == null
                 ? replica.failedReading(
                         ProbeFailureKind.TIMEOUT,
+                        KnownProblem.PRIMARY_DOWN,
                         "its primary " + primary + " does not answer"
                                 + (replica.primaries().size() > 1 ? ", which is one of several" : ""))
                 : reported;

@@ -114,6 +114,12 @@ public enum KnownProblem {
                     + " transactions.",
             "Check that the primary is running and not overloaded, and that freno can reach it. If the"
                     + " primary has failed, start it again or promote a replica."),
+    PRIMARY_RESET(
+            "The replica has transactions of its primary that the primary no longer has, as after"
+                    + " `RESET BINARY LOGS AND GTIDS` or a restore on the primary.",
+            "If the primary's binary log was reset on purpose, finish the reset on the replicas. If the"
+                    + " primary was restored from a backup, rebuild the replicas. If freno reaches the wrong"
+                    + " server at the primary's address, set `Primary`."),
     SLOT_UNREAD(
             "A replication slot retains WAL that no consumer reads.",
             "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"

@@ -585,6 +585,20 @@ class SituationsTest {
         }
     }
 
+    /** freno advised looking for an error in the replica's log, which has none. */
+    @Test
+    void resetOfOnlyThePrimary_namesTheReset() {
+        primary.write().write().write().write().write().write().write().write();
+        cluster.startWatching(first, second);
+        primary.resetBinaryLogsAndGtids();
+        for (int writes = 0; writes < 5; writes++) {
+            primary.write();
+            cluster.advanceMillis(100);
+        }
+        cluster.advanceMillis(1_500);
+        cluster.expectAdviceFor(KnownProblem.PRIMARY_RESET);
+    }
+
     /** The replica's position from before the reset was kept: 500 until the primary had written as much again. */
     @Test
     void resetOfAllBinaryLogs_allowsOnceTheReplicasAreResetToo() {

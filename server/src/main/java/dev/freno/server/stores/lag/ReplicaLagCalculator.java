@@ -193,8 +193,9 @@ public final class ReplicaLagCalculator {
             if (applied != null && detectsBinlogReset(replica, primary, applied, clock, context.nowNanos())) {
                 return replica.failedReading(
                         ProbeFailureKind.REPLICATION_BROKEN,
+                        KnownProblem.PRIMARY_RESET,
                         "its primary " + primary + " reuses positions that this replica has applied already, so the"
-                                + " replica does not get its writes: was the primary reset, or restored from a backup?");
+                                + " replica does not get its writes");
             }
             long aheadNanos = applied == null
                     ? 0
@@ -204,9 +205,9 @@ public final class ReplicaLagCalculator {
                         ? null
                         : replica.failedReading(
                                 ProbeFailureKind.REPLICATION_BROKEN,
+                                KnownProblem.PRIMARY_RESET,
                                 "freno reaches a server at " + primary
-                                        + " that lacks what its replica has got from there:"
-                                        + " another one, or one that was restored from a backup");
+                                        + " that lacks transactions which this replica has received from there");
             }
             if (applied == null || !applied.isComparableWith(clock.newestPosition())) {
                 return replica.failedReading(

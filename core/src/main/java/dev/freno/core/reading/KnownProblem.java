@@ -120,6 +120,10 @@ public enum KnownProblem {
             "If the primary's binary log was reset on purpose, finish the reset on the replicas. If the"
                     + " primary was restored from a backup, rebuild the replicas. If freno reaches the wrong"
                     + " server at the primary's address, set `Primary`."),
+    STARTING_OR_STOPPING(
+            "The server is starting or shutting down.",
+            "Wait until the server is running again. If jobs can do without it, leave it out with"
+                    + " `freno skip-host`."),
     SLOT_UNREAD(
             "A replication slot retains WAL that no consumer reads.",
             "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"

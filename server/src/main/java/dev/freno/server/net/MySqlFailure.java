@@ -38,6 +38,7 @@ public record MySqlFailure(ProbeFailureKind kind, ReadingExplanation why, Reconn
             Map.entry(1227, KnownProblem.RIGHT_MISSING),
             Map.entry(1370, KnownProblem.RIGHT_MISSING),
             Map.entry(1049, KnownProblem.NO_SUCH_DATABASE),
+            Map.entry(1053, KnownProblem.STARTING_OR_STOPPING),
             Map.entry(1820, KnownProblem.PASSWORD_EXPIRED),
             Map.entry(1862, KnownProblem.PASSWORD_EXPIRED),
             Map.entry(3032, KnownProblem.OFFLINE_MODE),

@@ -52,6 +52,12 @@ class MySqlFailureTest {
         assertThat(MySqlFailure.of(error).kind()).isEqualTo(kind);
     }
 
+    /** During a restart, freno advised checking the query and the account's privileges. */
+    @Test
+    void of_whenTheServerShutsDown_advisesToWait() {
+        assertThat(MySqlFailure.of(sql(1053, "08S01")).why().cause()).isEqualTo(KnownProblem.STARTING_OR_STOPPING);
+    }
+
     /** The advice was to look for a wrong password, whatever had kept freno out. */
     @Test
     void cause_isKnownWhereTheServerTellsIt() {

@@ -268,7 +268,17 @@ final class PostgresLogin {
                         ReconnectPolicy.SLOWLY);
             // The server is starting up or shutting down, and accepts no connections. Recovery can last for hours, and
             // the server logs each attempt, so retry slowly.
-            case "57P03" -> new ServerException(ProbeFailureKind.QUERY, detail, ReconnectPolicy.SLOWLY);
+            case "57P03" ->
+                new ServerException(
+                        ProbeFailureKind.QUERY,
+                        new ReadingExplanation(detail, KnownProblem.STARTING_OR_STOPPING),
+                        ReconnectPolicy.SLOWLY);
+            // The server has ended the session, usually because it is shutting down.
+            case "57P01" ->
+                new ServerException(
+                        ProbeFailureKind.QUERY,
+                        new ReadingExplanation(detail, KnownProblem.STARTING_OR_STOPPING),
+                        ReconnectPolicy.SOON);
             default ->
                 detail.contains("requireAuth")
                         ? new ServerException(

@@ -94,6 +94,17 @@ class PostgresLoginTest {
                 .hasFieldOrPropertyWithValue("retry", ReconnectPolicy.SLOWLY);
     }
 
+    /** During a restart, freno advised checking the query and the account's privileges. */
+    @Test
+    void failure_ofAServerThatRestarts_advisesToWait() {
+        for (String state : List.of("57P01", "57P03")) {
+            assertThat(PostgresLogin.toServerException(new SQLException("FATAL", state))
+                            .reason()
+                            .cause())
+                    .isEqualTo(KnownProblem.STARTING_OR_STOPPING);
+        }
+    }
+
     @Test
     void connect_whereNobodyListens_isAFailureToConnect() throws IOException {
         int port;

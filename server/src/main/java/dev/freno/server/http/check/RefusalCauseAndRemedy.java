@@ -158,9 +158,10 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case NOT_A_REPLICA ->
                 new RefusalCauseAndRemedy(
                         "The server does not replicate from another one.",
-                        "If the server is the primary, list its replicas, and set `\"Ask\": \"replicas\"` for the"
-                                + " metric. If it should be a replica, start its replication. Otherwise, remove it from the"
-                                + " configuration. A server without replicas needs a metric other than the lag.");
+                        "If the server has just been promoted, the refusal ends when a replica replicates from it. If it"
+                                + " is the primary of replicas that the store does not list, list them, and set"
+                                + " `\"Ask\": \"replicas\"` for the metric. If it should be a replica, start its replication."
+                                + " A server without replicas needs a metric other than the lag.");
             case REPLICATION_BROKEN ->
                 new RefusalCauseAndRemedy(
                         "Replication has stopped, or the server does not receive the primary's changes. The text in"

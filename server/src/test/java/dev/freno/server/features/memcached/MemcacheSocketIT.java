@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,10 +59,15 @@ class MemcacheSocketIT {
             for (MemcacheCommand removal : removals) {
                 assertThat(memcached.readValue(removal.key())).isEmpty();
             }
-            Eventually.eventually("all there", SOON, () -> {
+            // On a busy machine, the values expire before all of them have been read.
+            List<MemcacheCommand> unseen = new ArrayList<>(puts);
+            Eventually.eventually("each value has been read", SOON, () -> {
                 connection.executeBatch(puts);
-                return puts.stream()
-                        .allMatch(put -> memcached.readValue(put.key()).isPresent());
+                while (!unseen.isEmpty()
+                        && memcached.readValue(unseen.getLast().key()).isPresent()) {
+                    unseen.removeLast();
+                }
+                return unseen.isEmpty();
             });
         }
     }

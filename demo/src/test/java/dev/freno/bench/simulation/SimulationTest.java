@@ -64,6 +64,15 @@ class SimulationTest {
         }
     }
 
+    /** freno stayed connected to the old primary at the virtual IP address, saw a circle, and refused all checks. */
+    @Test
+    void run_whenTheOldPrimaryReplicatesFromItsFormerAddressThroughARelay_findsNoWrongAnswer()
+            throws InterruptedException {
+        try (Simulation simulation = new Simulation(45475)) {
+            assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.WrongCheckResponse failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

@@ -208,13 +208,35 @@ public record ReplicationRoles(
                 if (followsItself
                         || (reached != null
                                 && source.isConnectedToOtherServerThan(reached)
-                                && reached.sources().stream()
-                                        .allMatch(channel -> channel.address().equals(source.address())))) {
+                                && leadsToNoOtherPrimary(source.address(), states))) {
                     movedAddresses.merge(source.address(), source.id(), (some, other) -> some.isEmpty() ? other : some);
                 }
             }
         });
         return movedAddresses;
+    }
+
+    /**
+     * Returns whether the server that freno reaches at an address has no source, or replicates from that same address,
+     * directly or through relays.
+     */
+    private static boolean leadsToNoOtherPrimary(InstanceKey address, Map<InstanceKey, ServerStatus> states) {
+        Set<InstanceKey> visited = new HashSet<>();
+        InstanceKey next = address;
+        while (visited.add(next)) {
+            ServerStatus state = states.get(next);
+            if (state == null || (state.sources().isEmpty() && !next.equals(address))) {
+                return false;
+            }
+            if (state.sources().stream().allMatch(channel -> channel.address().equals(address))) {
+                return true;
+            }
+            if (state.sources().size() > 1) {
+                return false;
+            }
+            next = state.sources().getFirst().address();
+        }
+        return false;
     }
 
     /**

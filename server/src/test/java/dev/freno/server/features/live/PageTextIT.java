@@ -7,10 +7,12 @@ import dev.freno.server.LocalNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Names and reasons on the page that are longer than their place, or that cannot be seen. */
+@Tag("slow")
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageTextIT {
     private static final String LONG_STORE = "shard-orders-eu-central-1-archive-cluster-" + "x".repeat(80);

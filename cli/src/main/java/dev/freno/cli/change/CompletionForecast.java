@@ -23,7 +23,8 @@ final class CompletionForecast {
     private Duration minSampleInterval = Duration.ZERO;
 
     /**
-     * The number of rows done at one moment of a job. {@code worked} is the elapsed time without waits for replicas.
+     * The number of rows done at one moment of a job. {@code worked} is the elapsed time without the time that the job
+     * waited because its checks were refused.
      */
     private record Sample(Duration at, Duration worked, long done) {}
 

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * files in the home directory.
  */
 final class PostgresDefaults {
-    /** The libpq options that can come from an environment variable, such as {@code sslmode} from {@code PGSSLMODE}. */
+    /**
+     * The libpq environment variables that set a connection option, in lower case and without the prefix {@code PG}:
+     * {@code sslmode} stands for {@code PGSSLMODE}, and {@code appname} for {@code PGAPPNAME}.
+     */
     private static final List<String> OPTIONS_WITH_VARIABLE = List.of("""
             host hostaddr port database user password passfile options appname sslmode requiressl sslnegotiation sslcert
             sslkey sslrootcert sslcrl sslcrldir requirepeer requireauth channelbinding gssencmode krbsrvname

@@ -12,7 +12,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Generates SQL for the rows that a job has kept, so that the user can review the rows and then change them. */
+/**
+ * Generates SQL for the rows that a job has skipped because freno could not verify that they still match the WHERE
+ * condition. The user can review those rows, and then run the SQL to change them.
+ */
 final class SkippedRowsSqlBuilder {
     private static final int KEYS_PER_STATEMENT = 5_000;
 

@@ -4,7 +4,10 @@ package dev.freno.core.reading;
 public enum ProbeFailureKind {
     /** No connection could be made: the name did not resolve, or the host refused, was unreachable or timed out. */
     CONNECT("could not connect"),
-    /** The connection was made, but the server did not answer within the deadline. */
+    /**
+     * The server accepted the connection, but did not answer within the deadline. Also used for a host whose first
+     * reading is overdue, and for a reachable replica whose lag is unknown because its primary does not answer.
+     */
     TIMEOUT("no answer in time"),
     /** The server refused the login, or requires something that freno is not configured for, such as TLS. */
     AUTH("access denied"),

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  */
 final class RequestJournal implements AutoCloseable {
     /**
-     * Once more than this many apps and hosts may have a rule, the fault suite verifies and removes all rules, so that
-     * memory and log files stay bounded.
+     * The limit on the number of apps and hosts that have a rule, or might have one after a command with an unknown
+     * outcome. Above this limit, the fault suite verifies and removes all rules, so that memory and log files stay
+     * bounded.
      */
     static final int MAX_RULES = 1_000;
 

@@ -67,7 +67,10 @@ public sealed interface Event {
         OK,
         /** A manual action: a rule was set, removed or has expired, or a login or command was refused. */
         HAND,
-        /** A store's list of hosts or its probe interval has changed. */
+        /**
+         * A store's list of hosts has changed, an HTTP health check has included or excluded a host, or the store's
+         * probe interval has changed because the store became idle or active.
+         */
         HOSTS,
         GROUP,
         CONFIG

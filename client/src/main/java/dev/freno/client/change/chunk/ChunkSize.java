@@ -9,7 +9,10 @@ public final class ChunkSize {
     private static final double FASTEST_GROWTH = 2;
     private static final double GUESSED_NANOS_PER_CHANGE = 40_000;
 
-    /** The number of keys that are read from an index with one page, and held in memory. */
+    /**
+     * The maximum number of keys that an {@link IndexChunker} fetches with one query and holds in memory, before it
+     * splits those keys into chunks.
+     */
     private static final int PAGE_ROWS = 50_000;
 
     private static final int FIXED_CHUNKS_PER_PAGE = 3;

@@ -32,10 +32,14 @@ public interface ChunkWriter {
      * The result of one chunk's transaction.
      *
      * @param changed the number of rows that the job's first statement has changed
-     * @param nanos the duration of the changes, without the preceding searches
+     * @param nanos the time spent finding and changing the chunk's rows in this transaction; for a job with a key list,
+     *     only the time spent changing the rows
      * @param kept the number of matching rows that a trigger or a row security policy prevented from being deleted
-     * @param unverifiedKeys the keys of listed rows that were skipped, because freno cannot verify that the rows still match
-     * @param checksum the value of {@link Request#checksum} for the next chunk
+     * @param unverifiedKeys the keys of skipped rows that matched when the job collected its key list, but no longer
+     *     match. freno cannot tell whether the job's own changes or another session caused that.
+     * @param checksum the expected checksum, after this chunk, of the tables that the WHERE condition reads. The next
+     *     chunk uses it to detect writes by other sessions. Null if the job keeps no checksum, or has detected such a
+     *     write.
      * @param isComplete false if the chunk was too large for one transaction, and must be repeated for its remaining
      *     rows
      */

@@ -205,8 +205,8 @@ final class ChunkedStatementRewriter {
                     && !result.changedTables().contains(source)) {
                 SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
                         result, source, UniqueKeyFinder.findColumns(connection, dialect, source.table()));
-                // Validate the rewritten statement, because the original may use a column of the removed table without
-                // its alias.
+                // Validate the rewritten statement. The rewrite moves the left-joined table into a NOT EXISTS subquery,
+                // so an unqualified column of that table elsewhere in the statement no longer resolves.
                 result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
             }
         }

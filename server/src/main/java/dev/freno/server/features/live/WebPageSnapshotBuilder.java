@@ -47,7 +47,10 @@ import org.slf4j.LoggerFactory;
  * client requests the data. Used by one thread, which may block.
  */
 final class WebPageSnapshotBuilder {
-    /** Interval at which store loads and check counts are sampled for the web page. */
+    /**
+     * Interval at which each store's load and the current leader are sampled for the web page. The same timer reads the
+     * check counters once per {@code RecentCheckStatistics.STEP}.
+     */
     static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(WebPageSnapshotBuilder.class);

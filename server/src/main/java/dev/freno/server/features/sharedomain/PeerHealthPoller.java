@@ -83,8 +83,8 @@ final class PeerHealthPoller implements AutoCloseable {
     @FunctionalInterface
     interface HealthReportFetcher {
         /**
-         * Starts the HTTP request for another leader's health report, without blocking. The result completes on any
-         * thread within {@link #DEADLINE}.
+         * Starts the request {@code GET /metrics-health} to the leader of another freno group, without blocking. The
+         * result completes on any thread within {@link #DEADLINE}.
          */
         CompletionStage<FetchedResponse> fetchHealthReport(InstanceKey peer, boolean tls);
     }

@@ -270,8 +270,10 @@ final class MetricState {
     }
 
     /**
-     * Finds a host's last reading of this metric from before a configuration reload; null if the host is new. If the
-     * reload added the metric, returns the host's reading of the old metric whose grace period ends last.
+     * Finds a host's last reading of this metric from before a configuration reload; null if the host is new. The
+     * reading holds the end of the host's grace period, the time that a new replica gets to catch up. If the reload
+     * added this metric, returns the host's reading of another metric, the one whose grace period ends last, so that
+     * adding a metric neither restarts nor shortens the grace period.
      */
     private @Nullable HostReading findEarlierReading(InstanceKey host, List<MetricState> metrics) {
         HostReading longest = null;

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when each metric of one server is probed next. Lag cannot grow faster than the clock, so a reading far below
- * the threshold stays valid for a while, and the next probe can wait. A metric that fails or exceeds its threshold is
- * probed once in every interval.
+ * Decides when each metric of one server is probed next. Lag cannot grow faster than the clock, so a lag far below the
+ * threshold stays valid for a while, and the next probe can wait. A metric that fails, or a lag at or above its
+ * threshold, is probed once in every interval. A metric that can jump, such as the number of running threads, is probed
+ * once in every interval unless {@code CacheMillis} delays the probe.
  *
  * <p>Guarded by the store's lock.
  */

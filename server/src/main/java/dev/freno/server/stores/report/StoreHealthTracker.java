@@ -127,8 +127,9 @@ public final class StoreHealthTracker {
     }
 
     /**
-     * Computes the result that a check of the store would get now. A follower node probes slowly on purpose, so there
-     * the age of the probe results causes no refusal.
+     * Computes the result that a check of the store would get now. A follower node and a dormant store probe slowly on
+     * purpose. Until fresh readings have arrived after such slow probing, readings that are too old are evaluated as of
+     * the last moment at which they were valid, so their age causes no refusal.
      */
     private CheckVerdict.MetricsVerdict evaluateStore(Moment now) {
         StoreState state = live.state();

@@ -20,9 +20,11 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +38,9 @@ class ReplayIT {
     private static PostgresCluster lab;
     private static ServerSettings.DatabaseConnector connector;
     private static DatabaseSession standby;
+
+    /** The time that the session sees while the clock is stopped; null while the clock runs. */
+    private static volatile @Nullable Long stoppedNanos;
 
     @BeforeAll
     static void start() throws ServerException {
@@ -54,7 +59,8 @@ class ReplayIT {
                 1,
                 1,
                 List.of(new CustomSelect("select sum(confl_snapshot) from pg_stat_database_conflicts", false)));
-        connector = settings.newConnector(LIMIT, () -> new Moment(System.nanoTime(), 0));
+        connector = settings.newConnector(
+                LIMIT, () -> new Moment(Objects.requireNonNullElseGet(stoppedNanos, System::nanoTime), 0));
         connect();
     }
 
@@ -157,6 +163,8 @@ class ReplayIT {
             }
         });
         Set<String> refusals = new HashSet<>();
+        // freno repeats a cancelled query only for 200 ms, which a single attempt can take on a busy machine.
+        stoppedNanos = System.nanoTime();
         try {
             var _ = eventually(
                     "questions that were ended",
@@ -169,6 +177,7 @@ class ReplayIT {
                     },
                     ended -> ended > 2);
         } finally {
+            stoppedNanos = null;
             isOver.set(true);
             job.join();
             lab.standby(0).alterSystemSetting("max_standby_streaming_delay", "-1");

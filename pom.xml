@@ -416,7 +416,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xmx512m</argLine>
+          <!-- The server's tests hold a third of a gigabyte. In a tight heap, full collections stop all tests for seconds. -->
+          <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xms1200m -Xmx1200m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- Prints only the totals and the failures of a module, instead of two lines for each test class. -->
           <statelessTestsetInfoReporter>

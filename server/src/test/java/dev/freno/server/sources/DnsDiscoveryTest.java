@@ -77,9 +77,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
                 .containsAll(six);
         assertThat(fetchHosts(server.source("replicas", RecordType.A))).containsExactly(four);
         assertThat(fetchHosts(server.source("replicas", RecordType.AAAA))).containsExactlyInAnyOrderElementsOf(six);
-        assertThat(server.dns.receivedQueries())
-                .contains("replicas.svc.local 1", "replicas.svc.local 28")
-                .hasSize(4);
+        assertThat(server.dns.receivedQueries()).containsOnly("replicas.svc.local 1", "replicas.svc.local 28");
     }
 
     /** What the DNS specification of Kubernetes wants for a headless service none of whose pods is ready. */

@@ -196,7 +196,9 @@ class ChangeCommandIT {
         lab.primary().execute("update change_it.t set times = 5 where id = 1");
         try (FrenoProcess job = change(List.of("--max-lag", "500ms"), "--delete-from", "t", "--where", "old")) {
             Eventually.eventually(
-                    "it watches", NodeFixture.SOON, () -> job.out().contains("Watching"));
+                    "the job reports its wait",
+                    NodeFixture.SOON,
+                    () -> job.out().contains("held for "));
             job.terminate(); // what runs in the background of a shell ignores Ctrl-C
             assertThat(job.awaitExit()).isEqualTo(130);
             assertThat(job.out()).contains("Stopped at 0 %: 0 rows deleted.", "The same command continues from here.");

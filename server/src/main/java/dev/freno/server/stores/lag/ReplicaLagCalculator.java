@@ -365,7 +365,7 @@ public final class ReplicaLagCalculator {
         }
         if (completeUntil.isEmpty()) {
             note = ReadingExplanation.join(
-                    ReadingExplanation.of("at least; freno has not known its primary for longer"), note);
+                    ReadingExplanation.of("the lag may be higher: freno has no older position of the primary"), note);
         }
         return new Value(Math.max(0, seconds), replica.askedNanos(), false, note);
     }

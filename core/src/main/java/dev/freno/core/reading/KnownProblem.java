@@ -106,8 +106,8 @@ public enum KnownProblem {
             "The replica has just switched to another primary, or has just started to replicate.",
             "Wait a few seconds, until freno has measured the replica's lag again."),
     ELSEWHERE(
-            "When freno connects to the address of the replica's replication source, it reaches a"
-                    + " different server than the replica does.",
+            "The address of the replica's replication source leads to one server from the replica, but to a"
+                    + " different server from freno's machine.",
             "Set `Primary` to the address at which freno reaches the primary."),
     PRIMARY_DOWN(
             "The replica's primary does not answer, so freno cannot tell whether the replica has all"
@@ -115,7 +115,7 @@ public enum KnownProblem {
             "Check that the primary is running and not overloaded, and that freno can reach it. If the"
                     + " primary has failed, start it again or promote a replica."),
     PRIMARY_RESET(
-            "The replica has transactions of its primary that the primary no longer has, as after"
+            "The primary no longer has some transactions that it has sent to the replica, as after"
                     + " `RESET BINARY LOGS AND GTIDS` or a restore on the primary.",
             "If the primary's binary log was reset on purpose, finish the reset on the replicas. If the"
                     + " primary was restored from a backup, rebuild the replicas. If freno reaches the wrong"

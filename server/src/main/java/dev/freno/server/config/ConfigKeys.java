@@ -37,7 +37,7 @@ public final class ConfigKeys {
      */
     private static final List<KeyTable> CORE_TABLES = List.of(
             parseTable("node", "", """
-                ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port, which is meant for a node without a group
+                ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port; use 0 only for a node without a group
                 ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
                 HttpAdvertise | string: `host`, `host:port` | "" | | address at which other nodes reach this node's HTTP API; by default the host of `RaftBind`, or with a MySQL backend the machine's host name
                 FollowerRequests | `forward`, `refuse` | "forward" | | whether a follower forwards checks and commands to the leader, or refuses them with an answer that names the leader
@@ -58,9 +58,9 @@ public final class ConfigKeys {
                 tls_server_config.client_ca_file | string | "" | protects | PEM file with the CAs that sign client certificates
                 tls_server_config.client_auth_type | `NoClientCert`, `VerifyClientCertIfGiven`, `RequireAndVerifyClientCert` | "NoClientCert" | protects | whether clients need a certificate
                 tls_server_config.min_version | `TLS12`, `TLS13` | "TLS12" | protects | oldest TLS version that the node accepts
-                Hosts | list of strings | [] | | host names of the node. Requests for reports, and commands, with another name in the `Host` header are [refused](security.md#other-web-sites); empty to accept any name
+                Hosts | list of strings | [] | | host names of the node. If the `Host` header has another name, freno [refuses](security.md#other-web-sites) commands and requests for reports; empty to accept any name
                 MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original freno do, or only with [POST and DELETE](http.md#control)
-                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies whose `X-Forwarded-For` header freno trusts. `/recent-apps` shows that header from any client
+                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies whose `X-Forwarded-For` header freno trusts. `/recent-apps` ignores this list, and shows the header whoever has sent it
                 """),
             parseTable("group", "", """
                 RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it

@@ -98,7 +98,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                         "The store has no servers: host discovery lists none or has failed for an hour, or all"
                                 + " servers are left out.",
                         "`freno status` has the reason, and `freno throttled` lists skipped servers. To let jobs write while all"
-                                + " replicas are skipped, list the primary, too.");
+                                + " replicas are skipped, add the primary to the store's hosts.");
             case PROBE_FAILED ->
                 new RefusalCauseAndRemedy(
                         "A server has no value. The rest of the message has the reason.",
@@ -159,7 +159,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                 new RefusalCauseAndRemedy(
                         "The server does not replicate from another one.",
                         "If the server has just been promoted, the refusal ends when a replica replicates from it. If it"
-                                + " is the primary of replicas that the store does not list, list them, and set"
+                                + " is the primary, add its replicas to the store's hosts, and set"
                                 + " `\"Ask\": \"replicas\"` for the metric. If it should be a replica, start its replication."
                                 + " A server without replicas needs a metric other than the lag.");
             case REPLICATION_BROKEN ->

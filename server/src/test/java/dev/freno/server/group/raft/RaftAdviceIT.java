@@ -34,7 +34,7 @@ final class RaftAdviceIT {
     private void open(int count) throws Exception {
         nodes = new RaftNodes(count, directory, SingleNodeRaftFixture.FAST);
         nodes.openAll();
-        nodes.throttleApp(nodes.awaitLeader(), "before");
+        nodes.commitThrottle("before");
         nodes.awaitEqualRules();
     }
 
@@ -86,7 +86,7 @@ final class RaftAdviceIT {
     void advice_inAGroupOfThree_losesNoRule() throws Exception {
         open(3);
         nodes.close(2);
-        nodes.throttleApp(nodes.awaitLeader(), "later");
+        nodes.commitThrottle("later");
         nodes.awaitEqualRules();
 
         String advice = damage(0);
@@ -112,7 +112,7 @@ final class RaftAdviceIT {
         Path copy = directory.resolve("copy");
         copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttleApp(nodes.awaitLeader(), "later");
+        nodes.commitThrottle("later");
         nodes.awaitEqualRules();
         awaitRememberedBeyond(RaftDataReader.readLastIndex(copy.resolve("raft").resolve(groupName())));
         nodes.close(0);
@@ -155,7 +155,7 @@ final class RaftAdviceIT {
         nodes.openAll();
 
         awaitRules("before");
-        nodes.throttleApp(nodes.awaitLeader(), "more");
+        nodes.commitThrottle("more");
         nodes.awaitEqualRules();
         awaitRules("before", "more");
     }
@@ -167,7 +167,7 @@ final class RaftAdviceIT {
         Path copy = directory.resolve("copy");
         copy(nodes.dataDirectory(0), copy);
         nodes.open(0);
-        nodes.throttleApp(nodes.awaitLeader(), "later");
+        nodes.commitThrottle("later");
 
         String advice = damage(0);
         assertThat(advice).contains("alone in its group: restore the data directory from a copy, or move");

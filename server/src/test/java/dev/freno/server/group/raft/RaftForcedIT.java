@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ final class RaftForcedIT {
                         if (before.size() > 1 && before.equals(after)) {
                             return before;
                         }
-                        Thread.onSpinWait();
+                        LockSupport.parkNanos(100_000);
                     }
                     return List.of();
                 },
@@ -57,7 +58,7 @@ final class RaftForcedIT {
     @Test
     void forced_untilAMajorityIsBack_isTheOnlyLeader() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
-            nodes.throttleApp(nodes.awaitLeader(), "job");
+            nodes.commitThrottle("job");
             nodes.awaitEqualRules();
             nodes.closeAll();
 
@@ -74,7 +75,7 @@ final class RaftForcedIT {
             nodes.open(1);
             nodes.open(2);
             eventually("it is not forced", () -> !nodes.runningNode(0).status().forced());
-            nodes.throttleApp(nodes.awaitLeader(), "more");
+            nodes.commitThrottle("more");
             nodes.awaitEqualRules();
             isDone.set(true);
             assertThat(two.get()).as("both led").isEmpty();
@@ -85,7 +86,7 @@ final class RaftForcedIT {
     @Test
     void forced_afterACrash_hasTheRulesSinceTheLastSnapshot() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
-            nodes.throttleApp(nodes.awaitLeader(), "job");
+            nodes.commitThrottle("job");
             nodes.awaitEqualRules();
             nodes.closeAll();
             // Only a node that is stopped cleanly writes one at its end.
@@ -103,7 +104,7 @@ final class RaftForcedIT {
             nodes.open(1);
             nodes.open(2);
             eventually("it is not forced", () -> !nodes.runningNode(0).status().forced());
-            nodes.throttleApp(nodes.awaitLeader(), "more");
+            nodes.commitThrottle("more");
             eventually(
                     "it has both rules",
                     () -> nodes.runningNode(0).rules().throttles().size() == 2);

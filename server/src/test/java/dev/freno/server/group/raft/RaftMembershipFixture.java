@@ -108,10 +108,20 @@ final class RaftMembershipFixture implements AutoCloseable {
         return Objects.requireNonNull(listeners.get(address));
     }
 
+    /**
+     * Starts the nodes as one group, and waits until each is a voter that has applied the leader's announcement. Two
+     * nodes of three elect a leader, so a test could otherwise stop a node while the third has no raft data yet.
+     */
     void startAll(List<String> addresses) throws GroupStartException {
         for (String address : addresses) {
             var _ = start(address, addresses);
         }
+        eventually("all nodes have joined the group", () -> {
+            InstanceKey leaderHttp = httpAddressOf(awaitLeader());
+            return addresses.stream()
+                    .allMatch(address -> leaderHttp.equals(node(address).status().leaderHttp())
+                            && Files.notExists(dataDirectory(address).resolve("joining")));
+        });
     }
 
     void stop(String address) {

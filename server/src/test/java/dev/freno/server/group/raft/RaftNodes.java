@@ -16,6 +16,7 @@ import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.RaftTuning;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,10 +90,21 @@ final class RaftNodes implements AutoCloseable {
         secrets.set(node, List.of(groupSecrets));
     }
 
+    /**
+     * Starts all nodes, and waits until each is a voter that has applied the leader's announcement. Two nodes of three
+     * elect a leader, so a test could otherwise stop a node while the third has no raft data yet.
+     */
     void openAll() throws GroupStartException {
         for (int node = 0; node < groups.length; node++) {
             open(node);
         }
+        eventually("all nodes have joined the group", () -> {
+            InstanceKey leaderHttp = httpAddressOf(awaitLeader());
+            return open().stream()
+                    .allMatch(node ->
+                            leaderHttp.equals(runningNode(node).status().leaderHttp())
+                                    && Files.notExists(dataDirectory(node).resolve("joining")));
+        });
     }
 
     RaftGroup open(int node) throws GroupStartException {
@@ -196,10 +208,20 @@ final class RaftNodes implements AutoCloseable {
      * each of those is printed.
      */
     void commitThrottles(String beginning, int count) {
-        Set<String> left = new LinkedHashSet<>();
+        Set<String> apps = new LinkedHashSet<>();
         for (int i = 0; i < count; i++) {
-            left.add(beginning + i);
+            apps.add(beginning + i);
         }
+        commitThrottles(apps);
+    }
+
+    /** Throttles one app through the current leader, and resends the command until it is committed. */
+    void commitThrottle(String app) {
+        commitThrottles(Set.of(app));
+    }
+
+    private void commitThrottles(Set<String> apps) {
+        Set<String> left = new LinkedHashSet<>(apps);
         eventually("all are committed", () -> {
             left.removeAll(tryCommitThrottles(awaitLeader(), left));
             return left.isEmpty();

@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class PausableProcess implements AutoCloseable {
     /**
      * A shell script that sends signals such as SIGSTOP, which Java cannot send. When the JVM dies, the script's input
-     * closes and the script terminates the child process.
+     * closes and the script terminates the child process. The script ignores SIGPIPE, because the JVM may die just
+     * before the script confirms a SIGSTOP, and the child process would then stay stopped.
      */
     private static final String GUARD = """
-        trap '' HUP INT QUIT TERM
+        trap '' HUP INT PIPE QUIT TERM
         read -r command || exit
         while read -r signal pids; do
           kill -s "$signal" $pids 2>/dev/null

@@ -3,6 +3,8 @@ package dev.freno.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.freno.cli.FrenoProcess;
+import dev.freno.lab.Eventually;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,20 @@ class PausableProcessTest {
 
             assertThat(isHeldAtOnce).as("it can end").isFalse();
             assertThat(isHeldLater).isTrue();
+        }
+    }
+
+    /** If freno was killed just after it had paused its command, the command stayed stopped with all of its locks. */
+    @Test
+    void pause_whenFrenoIsKilledBeforeTheSignalIsConfirmed_endsTheCommand() throws Exception {
+        String shell = FrenoProcess.PROJECT
+                .resolve("cli/src/test/resources/dev/freno/cli/job/shell-of-killed-freno")
+                .toString();
+        try (PausableProcess process = PausableProcess.start(List.of("sleep", "600"), clock::get, shell)) {
+            process.pause();
+
+            assertThat(process.awaitExit(Eventually.DEFAULT_TIMEOUT)).isTrue();
+            assertThat(process.exitCode()).as("ended by SIGTERM").isEqualTo(128 + 15);
         }
     }
 

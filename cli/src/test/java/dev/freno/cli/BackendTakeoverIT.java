@@ -50,6 +50,9 @@ final class BackendTakeoverIT {
                 backend.execute(statement);
             }
         }
+        // A node takes a released lease at once. Without a lease row, the node would wait five seconds before it leads.
+        backend.execute("insert into " + schema + ".service_election (domain, share_domain, service_id,"
+                + " last_seen_active) values ('takeover', '', '', from_unixtime(1))");
     }
 
     @AfterEach

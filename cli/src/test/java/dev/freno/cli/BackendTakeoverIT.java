@@ -14,12 +14,15 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Nodes without stores on one MySQL backend: what becomes of a leader that ends, and what the command reports of the
@@ -27,10 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @ExtendWith(LogsOnFailure.class)
+@Execution(ExecutionMode.CONCURRENT)
 final class BackendTakeoverIT {
+    private static final AtomicInteger SCHEMA_COUNT = new AtomicInteger();
+
     private final MariaDbTestServer backend = SharedTestCluster.cluster().primary();
     private final DatabaseAccount root = SharedTestCluster.cluster().rootUser();
-    private final String schema = "freno_takeover_" + ProcessHandle.current().pid();
+    private final String schema =
+            "freno_takeover_" + ProcessHandle.current().pid() + "_" + SCHEMA_COUNT.incrementAndGet();
 
     @TempDir
     private Path directory;

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs jobs of {@code docs/clients.md} that delete rows, with the drivers that Debian has. */
+@Execution(ExecutionMode.CONCURRENT)
 class DocumentedDeletesIT {
     private static final String DEBIAN_PYTHON = "PYTHONPATH=/usr/lib/python3/dist-packages";
     private static final int ROWS = 1500;

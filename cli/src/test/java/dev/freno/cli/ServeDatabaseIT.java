@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code freno serve --database} and {@code freno config init --database}, with real servers. */
 @ExtendWith(LogsOnFailure.class)
@@ -208,6 +210,7 @@ class ServeDatabaseIT {
 
     /** A configured store that listed only its primary answered 200 while the standby was behind. */
     @Test
+    @Execution(ExecutionMode.CONCURRENT) // The other tests change the shared MariaDB cluster, and must take turns.
     void serveAndAStoreOfOnlyThePrimary_onPostgreSql_watchTheStandbyThroughThePrimary() throws IOException {
         try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             lab.primary().execute("create role watcher login password '" + PASSWORD + "'", "create table t (n int)");

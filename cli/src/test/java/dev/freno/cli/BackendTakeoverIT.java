@@ -120,7 +120,8 @@ final class BackendTakeoverIT {
                     return process.fetchBody("/consensus/status").contains(name(second));
                 });
                 assertThat(ledAgain).isFalse();
-                assertThat(second.isLeader()).isTrue();
+                // One late renewal interrupts the leadership, although the lease row stays with the same node.
+                awaitLeading(second, "SIGCONT of the previous leader");
             }
             awaitLeading(process, "a stop in order");
             try (LocalNode third = local()) {
@@ -163,10 +164,13 @@ final class BackendTakeoverIT {
                 two.awaitBodyContaining("/consensus/status", name(one));
                 throttle(one, "a");
                 eventually(NodeUnderTest.SOON, () -> {
+                    // The lease moves to the other node if this JVM or the backend stalls for five seconds.
+                    LocalNode leader = two.isLeader() ? two : one;
+                    LocalNode follower = leader.equals(one) ? two : one;
                     ExitCodeAndOutput fine = status(0);
                     assertThat(fine.out())
-                            .containsPattern("takeover +" + name(one) + " +leader +[0-5] s ago")
-                            .containsPattern("takeover +" + name(two) + " +healthy ")
+                            .containsPattern("takeover +" + name(leader) + " +leader +[0-5] s ago")
+                            .containsPattern("takeover +" + name(follower) + " +healthy ")
                             .contains("in force: 1 throttles, 0 skipped hosts, 0 exemptions");
                     assertThat(fine.err()).isEmpty();
                 });

@@ -76,9 +76,9 @@ class ServeDatabaseIT {
         }
     }
 
-    /** Waits for an answer that contains all of the texts. */
-    private void awaitAnswer(String target, String... texts) {
-        var _ = eventually(
+    /** Waits for an answer that contains all of the texts, and returns that answer. */
+    private String awaitAnswer(String target, String... texts) {
+        return eventually(
                 target + " with " + List.of(texts),
                 Eventually.DEFAULT_TIMEOUT,
                 () -> get(target),
@@ -236,7 +236,9 @@ class ServeDatabaseIT {
 
                 lab.standby(0).stop();
                 awaitAnswer("/explain/job/" + store, "holds jobs until it is back or skipped");
-                String standby = get("/check/job/" + store).replaceFirst("(?s).*?\"Host\":\"([^\"]*)\".*", "$1");
+                // After a late probe, a check names the primary instead of the standby.
+                String standby = awaitAnswer("/check/job/" + store, "\"Host\":\"standby.")
+                        .replaceFirst("(?s).*?\"Host\":\"(standby\\.[^\"]*)\".*", "$1");
                 get("/skip-host/" + standby);
                 awaitAllowed(store);
             }

@@ -44,7 +44,7 @@ public final class CommandNode {
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "Anonymous": "%s",
              "tokens": {"ops": {"sha256": "%s", "level": "operate"}},
              "Stores": {"MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 1,
-              "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000, "Clusters": {
+              "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000, "ProbeIntervalMillis": 250, "Clusters": {
                "main1": {"MetricQuery": "select 0.25", "StaticHostsSettings": {"Hosts": ["%s"]}},
                "main2": {"MetricQuery": "select 2.5", "StaticHostsSettings": {"Hosts": ["%s"]}}}}}}
             """.formatted(
@@ -58,7 +58,7 @@ public final class CommandNode {
                         lab.replica(1).address());
     }
 
-    /** Returns the shared node. The first call starts the node, and waits until {@code main1} allows writes. */
+    /** Returns the shared node. The first call starts the node, and waits until both stores have a value. */
     static synchronized CommandNode shared() {
         if (shared == null) {
             shared = start("ask");
@@ -80,10 +80,21 @@ public final class CommandNode {
                     () -> started.runAsOperator("check", "-a", "test", "-s", "main1")
                                     .exitCode()
                             == 0);
+            Eventually.eventually(
+                    "main2 has been probed",
+                    NodeFixture.SOON,
+                    () -> started.runAsOperator("check", "-a", "test", "-s", "main2", "--json")
+                            .out()
+                            .contains("THRESHOLD_EXCEEDED"));
             return started;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Stops a node that {@link #start} has returned. The shared node must keep running. */
+    void stop() {
+        server.close();
     }
 
     int port() {

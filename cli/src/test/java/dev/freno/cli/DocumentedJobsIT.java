@@ -264,6 +264,7 @@ class DocumentedJobsIT {
         }
         CommandNode.shared().runAsOperator("unthrottle", "archiver");
         notFreno.close();
+        node.stop();
     }
 
     private static List<Run> allowed() {

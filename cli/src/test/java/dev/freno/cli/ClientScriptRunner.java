@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A directory with copies of the client libraries from {@code clients}, in which tests run jobs. Not thread-safe. */
 final class ClientScriptRunner {
@@ -21,18 +22,50 @@ final class ClientScriptRunner {
 
     private static final Path CLIENTS = FrenoProcess.PROJECT.resolve("clients");
 
+    /** The text in each client library that limits the wait for a response to two seconds, by the library's path. */
+    private static final Map<String, String> RESPONSE_TIMEOUTS = Map.of(
+            "python/freno.py", "_SECONDS_TO_ANSWER = 2",
+            "ruby/freno.rb", "SECONDS_TO_ANSWER = 2",
+            "node/freno.mjs", "MILLIS_TO_ANSWER = 2",
+            "go/freno.go", "timeToAnswer    = 2",
+            "shell/freno-wait", "freno_seconds + ");
+
     private final Path directory;
+    private final boolean hasLongTimeouts;
     /** The paths of the compiled Go programs, by their source code. */
     private final Map<String, String> built = new HashMap<>();
 
     ClientScriptRunner(Path directory) throws IOException {
+        this(directory, false);
+    }
+
+    private ClientScriptRunner(Path directory, boolean hasLongTimeouts) throws IOException {
         this.directory = directory;
+        this.hasLongTimeouts = hasLongTimeouts;
         for (String file : List.of("python/freno.py", "ruby/freno.rb", "node/freno.mjs", "shell/freno-wait")) {
-            Path client = CLIENTS.resolve(file);
-            Files.copy(client, directory.resolve(client.getFileName()));
+            copyClient(file, directory);
         }
         Files.writeString(directory.resolve(".percona-toolkit.conf"), "no-version-check\nno-check-charset\n");
         writeExecutable("freno", "#!/bin/sh\nexec " + String.join(" ", InstalledProgram.commandLine()) + " \"$@\"\n");
+    }
+
+    /**
+     * Returns a runner whose client libraries wait at least 20 seconds for a response instead of two. It is for tests
+     * that count requests or compare a job's output: after a timeout, a client logs a line and repeats the request.
+     */
+    static ClientScriptRunner withLongTimeouts(Path directory) throws IOException {
+        return new ClientScriptRunner(directory, true);
+    }
+
+    private void copyClient(String file, Path targetDirectory) throws IOException {
+        Path client = CLIENTS.resolve(file);
+        Path copy = Files.copy(client, targetDirectory.resolve(client.getFileName()));
+        if (hasLongTimeouts) {
+            String source = Files.readString(client);
+            String timeout = Objects.requireNonNull(RESPONSE_TIMEOUTS.get(file));
+            assertThat(source).as("the response timeout of " + file).contains(timeout);
+            Files.writeString(copy, source.replace(timeout, timeout + (file.startsWith("shell/") ? "18 + " : "0")));
+        }
     }
 
     /** Whether the tools for a language are installed. The language is named as in the manual's code blocks. */
@@ -92,8 +125,7 @@ final class ClientScriptRunner {
     private String compileGoSnippet(String lines) {
         try {
             Path module = Files.createTempDirectory(directory, "go");
-            Path client = Files.createDirectory(module.resolve("freno")).resolve("freno.go");
-            Files.copy(CLIENTS.resolve("go/freno.go"), client);
+            copyClient("go/freno.go", Files.createDirectory(module.resolve("freno")));
             Files.writeString(module.resolve("go.mod"), "module job\n\ngo 1.19\n");
             Files.writeString(module.resolve("main.go"), """
                     package main

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,12 +91,19 @@ class CostOfAskingIT {
                     """);
 
     @TempDir
-    private Path directory;
+    private static Path directory;
+
+    /** All tests share the runner, so that each Go program is compiled once. */
+    private static ClientScriptRunner jobs;
+
+    @BeforeAll
+    static void copyClients() throws IOException {
+        jobs = ClientScriptRunner.withLongTimeouts(directory);
+    }
 
     /** Runs a job to its end, which says nothing meanwhile, and returns what it printed. */
     private List<String> run(String language, String job, ConnectionCountingFreno freno) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage(language));
-        ClientScriptRunner jobs = new ClientScriptRunner(directory);
         try (ChildProcess program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
             assertThat(program.awaitSuccessfulExit(NodeUnderTest.SOON))
                     .as(program::logTail)

@@ -99,6 +99,7 @@ class DocumentedJobsIT {
     private static Path directory;
 
     private static ClientScriptRunner jobs;
+    private static ClientScriptRunner jobsWithLongTimeouts;
     private static CommandNode node;
     private static MisbehavingServer notFreno;
 
@@ -192,6 +193,8 @@ class DocumentedJobsIT {
         node = CommandNode.start("none");
         notFreno = new MisbehavingServer();
         jobs = new ClientScriptRunner(directory);
+        jobsWithLongTimeouts =
+                ClientScriptRunner.withLongTimeouts(Files.createDirectory(directory.resolve("long-timeouts")));
         CommandNode.shared().runAsOperator("throttle", "archiver", "--reason", "backups are late");
         for (Job job : documented()) {
             for (Situation situation : Situation.values()) {
@@ -221,6 +224,11 @@ class DocumentedJobsIT {
                 .toList();
     }
 
+    /** The tests of two situations compare a job's whole output, which a single response timeout would change. */
+    private static ClientScriptRunner chooseRunner(Run run) {
+        return run.situation == Situation.CHANGING || run.situation == Situation.QUEUE ? jobsWithLongTimeouts : jobs;
+    }
+
     private static void start(Job job, Situation situation) throws IOException {
         Run run = new Run(RUNS.size(), job, situation);
         RUNS.add(run);
@@ -230,7 +238,8 @@ class DocumentedJobsIT {
                     ? ""
                     : Files.readString(node.tokenFile()).strip();
             String text = job.text.replace("main1", situation.store());
-            ChildProcess program = jobs.start(
+            ClientScriptRunner runner = chooseRunner(run);
+            ChildProcess program = runner.start(
                     run.name(),
                     job.language,
                     job.isArchiver() ? withTable(text, run.name(), url) : text,
@@ -300,7 +309,7 @@ class DocumentedJobsIT {
                         - SharedTestCluster.cluster()
                                 .primary()
                                 .queryLong("select count(*) from " + run.name() + ".orders")
-                : jobs.readOutputLines(run.name()).stream()
+                : chooseRunner(run).readOutputLines(run.name()).stream()
                         .filter(line -> line.startsWith("delete chunk"))
                         .count();
     }
@@ -358,6 +367,6 @@ class DocumentedJobsIT {
         ChildProcess job = started(run);
         eventually("it gives up", SOON, () -> !job.isAlive());
         assertThat(job.logTail()).contains("queue must wait on behind: Threshold exceeded (r1)");
-        assertThat(jobs.readOutputLines(run.name())).isEqualTo(QUEUES.get(run.job));
+        assertThat(chooseRunner(run).readOutputLines(run.name())).isEqualTo(QUEUES.get(run.job));
     }
 }

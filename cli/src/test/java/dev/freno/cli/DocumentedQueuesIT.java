@@ -36,7 +36,7 @@ class DocumentedQueuesIT {
 
     private List<String> printed(String language, String text, String store) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage(language));
-        ClientScriptRunner jobs = new ClientScriptRunner(directory);
+        ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(
                         "job",

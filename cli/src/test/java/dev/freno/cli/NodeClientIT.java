@@ -28,7 +28,7 @@ class NodeClientIT {
     @Test
     void wait_whenFrenoIsAtTheSecondAddressOfItsName_findsIt(@TempDir Path directory) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage("js"));
-        ClientScriptRunner jobs = new ClientScriptRunner(directory);
+        ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(
                         "job",

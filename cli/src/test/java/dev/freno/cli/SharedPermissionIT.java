@@ -84,7 +84,7 @@ class SharedPermissionIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void wait_whenTwoThreadsFindANodeWithoutALeader_bothAskTheNextOne(String language) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage(language));
-        ClientScriptRunner jobs = new ClientScriptRunner(directory);
+        ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         HttpServer lost = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 MisbehavingServer fine = new MisbehavingServer()) {

@@ -54,8 +54,11 @@ final class MisbehavingServer implements AutoCloseable {
 
     private static final Pattern STATUS = Pattern.compile("\\{\"StatusCode\":(\\d+).*");
 
-    /** How long a job stays suspended, which is longer than any client's response timeout. */
-    private static final Duration SUSPENSION = Duration.ofSeconds(12);
+    /**
+     * How long a job stays suspended, which is longer than any client's response timeout. The longest is that of the
+     * shell client, which discards the response to a waiting check after seven seconds.
+     */
+    private static final Duration SUSPENSION = Duration.ofSeconds(8);
 
     private final Map<String, AtomicInteger> questions = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<ChildProcess>> suspended = new ConcurrentHashMap<>();

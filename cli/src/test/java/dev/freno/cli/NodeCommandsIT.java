@@ -7,6 +7,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,20 @@ class NodeCommandsIT {
 
     private static String[] words(String line) {
         return line.split(" ");
+    }
+
+    /**
+     * Repeats a command that sends a check until the node has answered. On a busy machine, a check can exceed its
+     * timeout of two seconds, and the command then exits with code 3.
+     */
+    private static ExitCodeAndOutput runUntilAnswered(Callable<ExitCodeAndOutput> command) {
+        return Eventually.eventually(
+                "an answer of the node", Eventually.DEFAULT_TIMEOUT, command, outcome -> outcome.exitCode() != 3);
+    }
+
+    private int checkMain2(String app) {
+        return runUntilAnswered(() -> node.runAsOperator("check", "-a", app, "-s", "main2"))
+                .exitCode();
     }
 
     @ParameterizedTest
@@ -82,14 +97,12 @@ class NodeCommandsIT {
 
     @Test
     void exempt_letsAnAppWriteThatHadToWaitAndIsShownEverywhere() {
-        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
-                .isEqualTo(1);
+        assertThat(checkMain2("urgent")).isEqualTo(1);
         assertThat(node.runAsOperator("exempt", "urgent", "-s", "main2", "--for", "10m", "--reason", "invoices")
                         .out())
                 .startsWith("urgent is exempt on main2: it may write although the store is behind, until ");
 
-        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
-                .isZero();
+        assertThat(checkMain2("urgent")).isZero();
         assertThat(node.runAsOperator("explain", "-a", "urgent", "-s", "main2").out())
                 .startsWith("urgent may write to main2 although it would have to wait: ")
                 .contains("urgent is exempt on main2", ": invoices.");
@@ -106,8 +119,7 @@ class NodeCommandsIT {
 
         assertThat(node.runAsOperator("unexempt", "urgent", "--store", "main2").out())
                 .isEqualTo("urgent is no longer exempt on main2.\n");
-        assertThat(node.runAsOperator("check", "-a", "urgent", "-s", "main2").exitCode())
-                .isEqualTo(1);
+        assertThat(checkMain2("urgent")).isEqualTo(1);
     }
 
     @ParameterizedTest
@@ -127,7 +139,7 @@ class NodeCommandsIT {
                 "recover-host json"
             })
     void command_forPrograms_printsOneLineOfJson(String line) {
-        ExitCodeAndOutput outcome = node.runAsOperator(words(line + " --json"));
+        ExitCodeAndOutput outcome = runUntilAnswered(() -> node.runAsOperator(words(line + " --json")));
         assertThat(outcome.out().lines()).hasSize(1);
         assertThat(JsonFields.parseOrNull(outcome.out())).isNotNull();
     }
@@ -202,9 +214,9 @@ class NodeCommandsIT {
     @Test
     void command_whereOneOfTwoNodesAnswers_asksThatOne() {
         String both = "http://127.0.0.1:1," + node.url();
-        assertThat(CommandNode.runWithoutServer("check", "-a", "job", "-s", "main1", "--server", both)
-                        .exitCode())
-                .isZero();
+        ExitCodeAndOutput outcome = runUntilAnswered(
+                () -> CommandNode.runWithoutServer("check", "-a", "job", "-s", "main1", "--server", both));
+        assertThat(outcome.exitCode()).isZero();
     }
 
     @Test
@@ -227,8 +239,8 @@ class NodeCommandsIT {
         ExitCodeAndOutput none = node.runAnonymously("run", "-a", "job", "-s", "main1", "no-such-command");
         assertThat(none.exitCode()).isEqualTo(126);
         assertThat(none.err()).contains("no-such-command");
-        ExitCodeAndOutput held =
-                node.runAnonymously("run", "-a", "job", "-s", "main2", "--for", "0", "no-such-command");
+        ExitCodeAndOutput held = runUntilAnswered(
+                () -> node.runAnonymously("run", "-a", "job", "-s", "main2", "--for", "0", "no-such-command"));
         assertThat(held.exitCode()).isEqualTo(1);
         assertThat(held.err()).startsWith("job must wait on main2");
     }

@@ -67,8 +67,11 @@ class RunCommandIT {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {
             awaitTicks();
             node.runAsOperator("throttle", "job");
+            // A check that times out also pauses the job, and can do so before the rule is reported.
+            Eventually.eventually(
+                    NodeFixture.SOON,
+                    () -> assertThat(run.err()).contains("job must wait on main1: a rule for job refuses it."));
             awaitHeld();
-            assertThat(run.err()).contains("job must wait on main1: a rule for job refuses it.");
             node.runAsOperator("unthrottle", "job");
             awaitTicks();
 

@@ -18,6 +18,11 @@ class SignalsTest {
         // Under nohup, and so under some test runs, the signal would be ignored.
         Process process = new ProcessBuilder("env", "--default-signal=HUP", "cat").start();
         try {
+            // Once cat has copied a byte, env has reset the signal.
+            process.getOutputStream().write('x');
+            process.getOutputStream().flush();
+            assertThat(process.getInputStream().read()).isEqualTo('x');
+
             Signals.sendSighup(process.pid());
 
             assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();

@@ -111,6 +111,8 @@ final class GroupCommandIT {
             member.start(group);
         }
         Eventually.eventually("a rule is kept", SOON, () -> leader().respondsOk("/throttle-app/kept"));
+        // A voter without any log entry does not count, so no disk may be lost before all nodes have an entry.
+        group.forEach(member -> member.runningNode().awaitBodyContaining("/throttled-apps", "kept"));
         GroupMember leader = leader();
         String config = leader.writeConfig(group).toString();
         assertThat(outcome(0, "follower", "group", "status", "--config", config).out())

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
 final class HaProxyFrontIT {
-    private static final Path CONFIG = FrenoProcess.PROJECT.resolve("packaging/haproxy.cfg");
+    static final Path CONFIG = FrenoProcess.PROJECT.resolve("packaging/haproxy.cfg");
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String STEADY = "/check/app/mysql/steady";
     private static final String HELD = "/check/held/mysql/steady";
@@ -64,13 +63,13 @@ final class HaProxyFrontIT {
                         lab.probeUser().name(),
                         lab.probeUser().password(),
                         lab.replica(0).address()));
-        proxy = start(PORT, group.members().stream().map(GroupMember::port).toList(), directory);
+        List<Integer> nodes = group.members().stream().map(GroupMember::port).toList();
+        proxy = start(Files.readString(CONFIG), PORT, nodes, directory);
     }
 
-    /** With the configuration as it stands in the repository, but for the addresses, and for a machine on which nodes answer late. */
-    static ChildProcess start(int port, List<Integer> nodes, Path directory) throws IOException {
-        String text = Files.readString(CONFIG)
-                .replace("bind :9777", "bind 127.0.0.1:" + port)
+    /** Starts HAProxy with the text of {@link #CONFIG}, but with local addresses and a long health check timeout. */
+    static ChildProcess start(String template, int port, List<Integer> nodes, Path directory) throws IOException {
+        String text = template.replace("bind :9777", "bind 127.0.0.1:" + port)
                 .replace("timeout check 300ms", "timeout check 10s");
         for (int node = 1; node <= nodes.size(); node++) {
             text = text.replace("freno" + node + ".example.com:9777", "127.0.0.1:" + nodes.get(node - 1));
@@ -192,39 +191,5 @@ final class HaProxyFrontIT {
         assertThat(ofAnyLeader).isSubsetOf(200, 404);
         await("/unthrottle-app/held", 200);
         assertThat(await(HELD, 200)).doesNotContain(417);
-    }
-
-    /** It gave up on a check after one and a half seconds. */
-    @Test
-    void check_thatWaits_isAnsweredWhenItIsAllowedAndDelaysNoOther() throws IOException {
-        await("/throttle-app/held", 200);
-        List<KeepAliveConnection> clients = new ArrayList<>();
-        try (KeepAliveConnection gone = new KeepAliveConnection(PORT)) {
-            gone.sendRawText("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            for (int i = 0; i < 50; i++) {
-                KeepAliveConnection client = new KeepAliveConnection(PORT);
-                clients.add(client);
-                client.sendRawText("GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            }
-            awaitWaiting(51);
-        }
-        awaitWaiting(50);
-        await(HELD + "?wait=2s", 417);
-        await(STEADY, 200);
-        await("/unthrottle-app/held", 200);
-        for (KeepAliveConnection client : clients) {
-            assertThat(client.readResponse()).isEqualTo(200);
-            client.close();
-        }
-    }
-
-    private static void awaitWaiting(int count) {
-        logged(() -> Eventually.eventually(
-                "checks that wait at the leader",
-                SOON,
-                () -> group().leader()
-                        .runningNode()
-                        .fetchBody("/metrics")
-                        .contains("freno_checks_waiting " + count + ".0")));
     }
 }

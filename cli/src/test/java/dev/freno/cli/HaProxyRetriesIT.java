@@ -11,6 +11,7 @@ import dev.freno.lab.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,10 @@ final class HaProxyRetriesIT {
             server.start();
             nodes.add(server);
         }
+        // If a node closed its connection only after a timeout, HAProxy would respond with 504 instead of 502.
+        String config = Files.readString(HaProxyFrontIT.CONFIG).replaceAll("timeout server \\w+", "timeout server 65s");
         proxy = HaProxyFrontIT.start(
+                config,
                 port, nodes.stream().map(node -> node.getAddress().getPort()).toList(), directory);
         Eventually.eventually("HAProxy serves", Eventually.DEFAULT_TIMEOUT, () -> statusOf("/lb-check") == 200);
     }

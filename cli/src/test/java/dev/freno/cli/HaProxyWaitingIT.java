@@ -1,0 +1,88 @@
+package dev.freno.cli;
+
+import static dev.freno.cli.NodeUnderTest.SOON;
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.freno.lab.ChildProcess;
+import dev.freno.lab.FreePorts;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SharedTestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks with {@code wait} through {@code packaging/haproxy.cfg}. A single node stands for all three servers: the
+ * leader of three nodes loses its lease if it stalls for 250 ms, and then ends all waiting checks with HTTP 404.
+ */
+@Tag("slow")
+final class HaProxyWaitingIT {
+    private static final String STEADY = "/check/app/mysql/steady";
+    private static final String HELD = "/check/held/mysql/steady";
+    private static final String WAITING_REQUEST = "GET " + HELD + "?wait=1m HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+    private final int proxyPort = FreePorts.allocate();
+
+    @TempDir
+    private Path directory;
+
+    /** HAProxy gave up on a check after one and a half seconds. */
+    @Test
+    void check_thatWaits_isAnsweredWhenItIsAllowedAndDelaysNoOther() throws IOException {
+        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
+        String template = Files.readString(HaProxyFrontIT.CONFIG);
+        try (LocalNode node = startNode();
+                ChildProcess _ =
+                        HaProxyFrontIT.start(template, proxyPort, Collections.nCopies(3, node.port()), directory)) {
+            awaitStatus(STEADY, 200);
+            awaitStatus("/throttle-app/held", 200);
+            List<KeepAliveConnection> clients = new ArrayList<>();
+            try (KeepAliveConnection gone = new KeepAliveConnection(proxyPort)) {
+                gone.sendRawText(WAITING_REQUEST);
+                for (int i = 0; i < 50; i++) {
+                    KeepAliveConnection client = new KeepAliveConnection(proxyPort);
+                    clients.add(client);
+                    client.sendRawText(WAITING_REQUEST);
+                }
+                node.awaitBodyContaining("/metrics", "freno_checks_waiting 51.0");
+            }
+            node.awaitBodyContaining("/metrics", "freno_checks_waiting 50.0");
+            awaitStatus(HELD + "?wait=2s", 417);
+            awaitStatus(STEADY, 200);
+            awaitStatus("/unthrottle-app/held", 200);
+            for (KeepAliveConnection client : clients) {
+                assertThat(client.readResponse()).isEqualTo(200);
+                client.close();
+            }
+        }
+    }
+
+    private LocalNode startNode() {
+        MariaDbCluster lab = SharedTestCluster.cluster();
+        String stores = """
+                {"User": "%s", "Password": "%s", "MetricQuery": "select 0.25", "ThrottleThreshold": 1,
+                 "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000, "Clusters": {
+                  "steady": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}""".formatted(
+                        lab.probeUser().name(),
+                        lab.probeUser().password(),
+                        lab.primary().address());
+        return LocalNode.start(NodeFixture.config(directory, 0, "", stores));
+    }
+
+    /** Sends a request through HAProxy, each time on a new connection, until the response has this status. */
+    private void awaitStatus(String path, int status) {
+        eventually(SOON, () -> {
+            try (KeepAliveConnection connection = new KeepAliveConnection(proxyPort)) {
+                assertThat(connection.get(path)).as(path).isEqualTo(status);
+            }
+        });
+    }
+}

@@ -77,8 +77,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "freno cannot ask where the hosts of {{ $labels.store }} are listed: it does not see a replica that was added since."
-          action: "freno status has the reason: fix that. An hour after the last answer, freno refuses writes to the store."
+          summary: "Host discovery for {{ $labels.store }} is failing, so freno does not see newly added replicas."
+          action: "Fix the error that freno status shows. An hour after the last successful discovery, freno refuses writes to the store."
           docs: /docs/on-call.html#frenohostsoutdated
 
       - alert: FrenoNodeGone

@@ -251,7 +251,7 @@ func get(request *http.Request) *answer {
 	text, err := io.ReadAll(io.LimitReader(response.Body, mostBytes))
 	said := answer{Threshold: math.MaxFloat64, status: response.StatusCode}
 	if err != nil || json.Unmarshal(text, &said) != nil || said.StatusCode != said.status {
-		said = answer{Message: fmt.Sprintf("%s answers %d, and not as freno does", address, response.StatusCode)}
+		said = answer{Message: fmt.Sprintf("%s answers %d, but not with a valid freno response", address, response.StatusCode)}
 		if isWrongRequest(response.StatusCode) {
 			said.status = response.StatusCode
 		}

@@ -182,7 +182,7 @@ async function get(node, target, timeout) {
       return { status, retryAfter: headers["retry-after"] ?? "", body, millisValid: millisValid(body) };
     }
     const wrong = WRONG_REQUEST.includes(status) ? status : 0;
-    return noAnswer(`${node.origin} answers ${status}, and not as freno does`, wrong);
+    return noAnswer(`${node.origin} answers ${status}, but not with a valid freno response`, wrong);
   } catch (error) {
     const { cause, code, message } = /** @type {NodeJS.ErrnoException & { cause?: Error }} */ (error);
     return noAnswer(`no freno node answers at ${node.origin} (${cause?.message ?? code ?? message})`, 0);

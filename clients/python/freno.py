@@ -179,7 +179,8 @@ def _exchange(connection: http.client.HTTPConnection, node: SplitResult, target:
             return _Answer(status, response.getheader("Retry-After", ""), body, _seconds_valid(body))
     except Exception:  # another server's text can be anything
         pass
-    return _no_answer(f"{address} answers {status}, and not as freno does", status if status in _WRONG_REQUEST else 0)
+    message = f"{address} answers {status}, but not with a valid freno response"
+    return _no_answer(message, status if status in _WRONG_REQUEST else 0)
 
 
 def _is_of_the_job(error: Exception) -> bool:

@@ -140,7 +140,8 @@ module Freno
       body = parse(response.body)
       return Answer.new(status, response["Retry-After"], body, seconds_valid(body)) if body["StatusCode"] == status
 
-      no_answer("#{address} answers #{status}, and not as freno does", WRONG_REQUEST.include?(status) ? status : 0)
+      no_answer("#{address} answers #{status}, but not with a valid freno response",
+                WRONG_REQUEST.include?(status) ? status : 0)
     rescue StandardError => e
       raise if e.is_a?(Timeout::Error) && !e.class.name.to_s.start_with?("Net::") # the time limit of a job
 

@@ -229,7 +229,7 @@ sub _get {
     }
     return {
         status  => $status =~ /^40[013]$/ ? $status : 0,
-        Message => "$node answers $status, and not as freno does",
+        Message => "$node answers $status, but not with a valid freno response",
     };
 }
 

@@ -150,8 +150,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: freno, store: mysql/main1, severity: warning}
             exp_annotations:
-              summary: "freno cannot ask where the hosts of mysql/main1 are listed: it does not see a replica that was added since."
-              action: "freno status has the reason: fix that. An hour after the last answer, freno refuses writes to the store."
+              summary: "Host discovery for mysql/main1 is failing, so freno does not see newly added replicas."
+              action: "Fix the error that freno status shows. An hour after the last successful discovery, freno refuses writes to the store."
               docs: /docs/on-call.html#frenohostsoutdated
 
   - name: a rule is forgotten

@@ -223,12 +223,12 @@ class DocumentedOutputTest {
                  "Text": "archiver must wait on main1: replica-2:3306 is 2.71 s behind, the threshold is 1 s.",
                  "Advice": "%s",
                  "Steps": [{"Step": "leader", "Text": "This node, freno1.example.com:10008, leads the group."},
-                           {"Step": "rules", "Text": "Rules for archiver, then all: none."},
+                           {"Step": "rules", "Text": "Throttle rules set for archiver or for all apps: none."},
                            {"Step": "metric", "Text": "replica-2:3306 is 2.71 s behind, the threshold is 1 s; asked 12 ms ago."},
-                           {"Step": "hosts", "Text": "2 of 2 hosts count: replica-1:3306 is 0.02 s behind, asked 31 ms ago.\
+                           {"Step": "hosts", "Text": "The check takes 2 of 2 hosts into account: replica-1:3306 is 0.02 s behind, asked 31 ms ago.\
                  replica-2:3306 is 2.71 s behind, asked 12 ms ago."},
                            {"Step": "situation", "Text": "The situation is 'steady': writes go to primary:3306."},
-                           {"Step": "inventory", "Text": "The hosts come from the configuration: 2, as of 2.3 s ago."}]}""".formatted(
+                           {"Step": "inventory", "Text": "The store has 2 hosts. freno last read the list of hosts from the configuration 2.3 s ago."}]}""".formatted(
                         RefusalCauseAndRemedy.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");
         }
@@ -271,7 +271,7 @@ class DocumentedOutputTest {
     private String whatIf() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/what-if/mysql/main1", """
                 {"From": "2026-01-01T03:04:05Z", "To": "2026-01-02T03:04:05Z", "Metric": "default", "Unit": "s", "Threshold": 0.5,
-                 "InForce": 1, "BoundText": "That is an upper bound: apps that are held write less, and cause less lag.",
+                 "InForce": 1, "BoundText": "These times are an upper bound: throttled apps would have written less, and caused less lag than was recorded.",
                  "Apps": [{"App": "archiver", "Was": {"HeldMillis": 2400000},
                            "WouldBe": {"HeldMillis": 11400000, "LongestMillis": 1320000, "Cause": "mostly by replica-2:3306"}},
                           {"App": "report", "Was": {"HeldMillis": 0},

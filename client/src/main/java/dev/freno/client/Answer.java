@@ -18,9 +18,6 @@ public final class Answer {
     /** The {@link #reason()} of a check to which no freno node responded, or which no leader could decide. */
     public static final String NO_ANSWER = "NO_ANSWER";
 
-    /** The end of the error message for an HTTP response that does not come from freno. */
-    static final String NOT_FRENO = ", and not as freno does";
-
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -59,9 +56,15 @@ public final class Answer {
             // Ignore the parse error. The code below handles every response that does not come from freno.
         }
         if (WRONG_REQUEST.contains(status)) {
-            return new Answer(checkRequest, false, status, Map.of("Message", "a server answers " + status + NOT_FRENO));
+            String message = describeInvalidResponse("a server", status);
+            return new Answer(checkRequest, false, status, Map.of("Message", message));
         }
         throw new IllegalArgumentException("this is no answer to a check");
+    }
+
+    /** Returns the error message for an HTTP response that does not come from freno, such as a proxy's error page. */
+    static String describeInvalidResponse(String server, int status) {
+        return server + " answers " + status + ", but not with a valid freno response";
     }
 
     /** Creates the result of a check that got no response. {@code writable} is true if the client fails open. */

@@ -90,7 +90,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
             return Answer.of(checkRequest, response.statusCode(), response.body());
         } catch (IllegalArgumentException notFreno) {
             return recordNoResponse(
-                    server, servers.serverName(server) + " answers " + response.statusCode() + Answer.NOT_FRENO);
+                    server, Answer.describeInvalidResponse(servers.serverName(server), response.statusCode()));
         }
     }
 

@@ -73,7 +73,7 @@ public final class NodeStatus {
      */
     String describeWriteAvailability(StoreStatusView store) {
         if (store.acceptsWrites()) {
-            return hasLeader() ? "takes" : "no leader";
+            return hasLeader() ? "accepts" : "no leader";
         }
         Long since = store.status.refusingSinceMillis();
         return "refuses" + (since == null ? "" : ", " + DisplayFormat.formatDuration(nowMillis - since));

@@ -103,7 +103,7 @@ public final class QueryCommands {
             if (nodeStatus.stores().isEmpty()) {
                 return;
             }
-            Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
+            Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "THRESHOLD", "WAITING", "BECAUSE OF");
             for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
                 table.addRow(
                         store.name(),

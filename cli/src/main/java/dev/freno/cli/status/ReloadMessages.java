@@ -19,7 +19,7 @@ public final class ReloadMessages {
         if (!refused.isEmpty()) {
             int more = refused.size() - 1;
             sentences.add("The node has refused its configuration" + formatOutdatedSince(configuration)
-                    + ", and goes on as before: "
+                    + ", and keeps running with the previous configuration: "
                     + refused.getFirst()
                     + (more == 0 ? "" : ", and " + DisplayFormat.pluralize(more, "reason", "reasons") + " more"));
         }

@@ -20,7 +20,7 @@ class StoresCommandTest {
             assertThat(out)
                     .startsWith("No app may write just now: the group has no leader.")
                     .containsPattern("main1 +no leader")
-                    .doesNotContain("takes");
+                    .doesNotContain("takes", "accepts");
         }
     }
 

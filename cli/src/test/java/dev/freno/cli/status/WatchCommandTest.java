@@ -63,7 +63,7 @@ class WatchCommandTest {
         assertThat(lines).allMatch(line -> line.length() < 80);
         assertThat(lines.getFirst()).startsWith("1 of 2 stores refuses writes");
         assertThat(lines.get(3)).matches("b +refuses, 20 s +× +2.7 +x, y, z");
-        assertThat(lines.get(4)).matches("a +takes +▃ +0.5 *");
+        assertThat(lines.get(4)).matches("a +accepts +▃ +0.5 *");
         assertThat(lines)
                 .contains("batch is throttled by 50 %, without an end (alice: late)", "db3 is skipped, without an end");
         assertThat(lines.getLast()).endsWith("something happened");
@@ -92,7 +92,7 @@ class WatchCommandTest {
         assertThat(show(view(80, 24), nobody))
                 .anyMatch(line -> line.startsWith("No app may write just now"))
                 .anyMatch(line -> line.matches("a +no leader .*"))
-                .noneMatch(line -> line.contains("takes"));
+                .noneMatch(line -> line.contains("takes") || line.contains("accepts"));
 
         WatchCommand.StatusDisplay plain = view(80, 0);
         assertThat(show(plain, nobody)).singleElement().asString().endsWith("the group has no leader.");

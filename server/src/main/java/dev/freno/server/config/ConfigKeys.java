@@ -185,7 +185,8 @@ public final class ConfigKeys {
 
     private static final String CLUSTER_ONLY_MESSAGE = "has no effect here: it belongs to a cluster";
 
-    private static final String UNPROTECTED = "unknown key, which protects nothing: did you mean ";
+    private static final String UNPROTECTED =
+            "unknown key, and ignoring it could leave a security setting off: did you mean ";
 
     private static final String RISK = "unknown key, and ignoring it could allow writes that should be refused: ";
 

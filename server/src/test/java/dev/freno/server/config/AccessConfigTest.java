@@ -125,7 +125,8 @@ class AccessConfigTest {
     void keys_thatLookLikeOneThatProtects_areProblems() {
         assertThat(problems("\"tokens\": {\"job\": {\"sha256\": \"" + SHA256 + "\", \"app\": [\"archiver\"]}}"))
                 .containsExactly(
-                        "freno.json:1: tokens.job.app: unknown key, which protects nothing: did you mean apps?");
+                        "freno.json:1: tokens.job.app: unknown key, and ignoring it could leave a security setting off:"
+                                + " did you mean apps?");
         assertThat(problems("\"Anonymus\": \"ask\", \"tls_server_cofig\": {}, \"Note\": 1, \"_Anonymous\": \"none\""))
                 .hasSize(2)
                 .anyMatch(problem -> problem.endsWith("did you mean Anonymous?"))

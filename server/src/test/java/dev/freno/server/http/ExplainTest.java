@@ -67,7 +67,8 @@ class ExplainTest {
                         + "until 2026-01-02T04:04:05Z, set from ")
                 .endsWith(": index build.");
         assertThat(explain("/archiver:users/mysql/ok").get("Steps").toString())
-                .contains("Rules for archiver:users, then archiver, then all: archiver is throttled on ok");
+                .contains("Throttle rules set for archiver:users or for archiver or for all apps:"
+                        + " archiver is throttled on ok");
     }
 
     @Test
@@ -104,7 +105,7 @@ class ExplainTest {
                 .allMatch(text -> text.endsWith("."))
                 .contains(
                         "This node, leader.example:10008, leads the group.",
-                        "1 of 1 hosts count: replica-1:3306 is 5.50 s behind, asked 12 ms ago.");
+                        "The check takes 1 of 1 hosts into account: replica-1:3306 is 5.50 s behind, asked 12 ms ago.");
     }
 
     @Test

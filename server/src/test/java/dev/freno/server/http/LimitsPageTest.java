@@ -29,7 +29,8 @@ class LimitsPageTest {
             | body of a command; body of an Alertmanager notification | {http.wire.RequestBody#MAX_COMMAND_BYTES} B; {http.wire.RequestBody#MAX_ALERT_BYTES} B | 413 |
             | total size of the Alertmanager notifications in progress | {http.HttpApi#MAX_LARGE_BODIES} B | 503 |
             | body of any other request, which freno ignores | {http.HttpLimits#DEFAULT.maxBody} B | the connection is closed |
-            | time for a client to complete a connection's first request; each later request | {http.HttpLimits#DEFAULT.firstRequest}; {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
+            | time from opening a connection until the headers of its first request have arrived | {http.HttpLimits#DEFAULT.firstRequest} | the connection is closed |
+            | time from the headers of one request until those of the next request on the same connection (keep-alive) | {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
             | open connections | about 38,000, or more [with more memory](performance.md) | the connections that have been idle longest are closed |
             | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX_WAITING}, and {stores.check.WaitingChecks#MAX_WAITING_PER_CLIENT} per client | the check is answered without waiting |
             | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$ForwardingLimits#DEFAULT.checks} | 404 `NO_LEADER` |

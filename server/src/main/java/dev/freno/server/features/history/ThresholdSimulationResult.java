@@ -30,12 +30,14 @@ public record ThresholdSimulationResult(
          * The simulated threshold is stricter than the real one, so the simulated throttled times are an upper bound:
          * throttled apps would have written less, and caused less lag than was recorded.
          */
-        UPPER("That is an upper bound: apps that are held write less, and cause less lag."),
+        UPPER("These times are an upper bound: throttled apps would have written less,"
+                + " and caused less lag than was recorded."),
         /**
          * The simulated threshold is looser than the real one was at some time, so the simulated throttled times may be
          * too low: apps would have written more, and caused more lag than was recorded.
          */
-        NONE("That is no upper bound: apps that are not held write more, and cause lag that nobody has seen."),
+        NONE("These times may be too low: with a looser threshold, apps would have written more,"
+                + " and caused more lag than was recorded."),
         /** The simulated threshold equals the real one, so the simulated throttled times are exact. */
         EXACT("That is the threshold that was in force.");
 

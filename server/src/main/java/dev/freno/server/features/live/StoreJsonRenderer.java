@@ -310,7 +310,7 @@ public final class StoreJsonRenderer {
             case NOT_CAUGHT_UP -> "has not caught up yet";
             case NOT_A_REPLICA -> "is not a replica";
             case REPLICATION_BROKEN -> "does not replicate";
-            case PRIMARY_UNKNOWN -> "has a primary that cannot be asked";
+            case PRIMARY_UNKNOWN -> "replicates from a primary that freno cannot query";
             case PRIMARY_UNCLEAR -> "has two possible primaries";
             case STALE -> "has no fresh value";
         };

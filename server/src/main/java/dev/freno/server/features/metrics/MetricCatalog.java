@@ -19,12 +19,14 @@ import java.util.stream.Stream;
 final class MetricCatalog {
     private static final String CORE_DEFINITIONS = """
             freno_checks_total | app, store, outcome | | Checks answered, for at most %d apps and %d pairs of app and \
-            store. The outcome is allowed, refused, or failed (status 500). The app `freno` is freno's own check.
+            store. The outcome is allowed, refused, or failed (status 500). Checks that freno runs itself \
+            to monitor each store's health are counted under the app `freno`.
             freno_checks_waiting | | checks.waiting | Checks with a `wait` parameter that have not been answered yet. \
             `freno_checks_total` counts them once they are answered.
             freno_verdicts_total | reason | | Checks answered, by the Reason field of the answer.
-            freno_store_value | store, metric | aggregated.mysql.<store> | The metric's value, aggregated over the \
-            store's hosts, that checks compare with the threshold; NaN if there is no fresh value.
+            freno_store_value | store, metric | aggregated.mysql.<store> | The value that checks compare with \
+            the threshold: the highest among the store's hosts, not counting skipped or ignored hosts. \
+            NaN if there is no fresh value.
             freno_store_threshold | store, metric | | The value above which checks are refused, unless the metric is only watched.
             freno_store_load | store, metric | | How close the metric is to its threshold: 0 is idle. Above 1, writes \
             are refused or about to be refused, unless the metric is only watched. NaN if there is no fresh value.

@@ -138,9 +138,10 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
     }
 
     private String describeRules() {
-        return "Rules for "
-                + String.join(
-                        ", then ", AppName.selfAndAncestors(explained.request().app())) + ": "
+        String scopes = AppName.selfAndAncestors(explained.request().app()).stream()
+                .map(name -> name.equals(AppName.ALL) ? "all apps" : name)
+                .collect(Collectors.joining(" or for "));
+        return "Throttle rules set for " + scopes + ": "
                 + (explained.rule() == null ? "none." : EventText.describe(explained.rule()) + ".")
                 + (explained.exemption() == null ? "" : " " + EventText.describe(explained.exemption()) + ".")
                 + (explained.hasPartialThrottleRatio()
@@ -181,18 +182,21 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                             "dormant",
                             "The store is dormant, because no client has asked about it for a minute: a check waits for new values."));
         }
-        DiscoveryStatus inventory = store.inventory();
-        Long confirmed = inventory.confirmedAtNanos();
-        steps.add(new DecisionStep(
-                "inventory",
-                "The hosts come from " + inventory.source()
-                        + (confirmed == null
-                                ? ", which has not listed any yet"
-                                : ": " + inventory.hosts() + ", as of " + formatAge(nowNanos() - confirmed))
-                        + (inventory.isFailing() ? ". Since then it fails: " + inventory.failure() : "") + "."));
+        steps.add(new DecisionStep("inventory", describeHostDiscovery(store.inventory())));
         if (!explained.evidence().shareDomainHealthy()) {
             steps.add(new DecisionStep("share", "Another leader of the share domain reports the store as unhealthy."));
         }
+    }
+
+    private String describeHostDiscovery(DiscoveryStatus inventory) {
+        String failure = inventory.isFailing() ? " The latest attempt failed: " + inventory.failure() + "." : "";
+        Long confirmed = inventory.confirmedAtNanos();
+        if (confirmed == null) {
+            return "freno has not yet read a list of hosts from " + inventory.source() + "." + failure;
+        }
+        return "The store has " + inventory.hosts() + (inventory.hosts() == 1 ? " host" : " hosts")
+                + ". freno last read the list of hosts from " + inventory.source() + " "
+                + formatAge(nowNanos() - confirmed) + "." + failure;
     }
 
     /** Describes a metric's result as a sentence. The first letter is capitalized unless it belongs to a host name. */
@@ -210,8 +214,8 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 .map(host -> describeHost(host, metric))
                 .collect(Collectors.joining(" "));
         int omitted = hosts.size() - MAX_HOSTS;
-        return counted + " of " + hosts.size() + " hosts count" + (hosts.isEmpty() ? "." : ": ") + hostTexts
-                + (omitted > 0 ? " And " + omitted + " more." : "");
+        return "The check takes " + counted + " of " + hosts.size() + " hosts into account"
+                + (hosts.isEmpty() ? "." : ": ") + hostTexts + (omitted > 0 ? " And " + omitted + " more." : "");
     }
 
     private String describeHost(HostReading host, MetricSpec metric) {

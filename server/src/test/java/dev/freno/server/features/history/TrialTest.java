@@ -201,7 +201,7 @@ class TrialTest {
                 .isBetween(15L * STEP, 16L * STEP);
     }
 
-    /** "A threshold of 0.5 instead of 1", and "no upper bound", of a metric that never refused a write. */
+    /** "A threshold of 0.5 instead of 1", and "may be too low", of a metric that never refused a write. */
     @Test
     void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
         MetricSpec watched =
@@ -233,7 +233,8 @@ class TrialTest {
                         .describe("main1", 3))
                 .isEqualTo(
                         "archiver would have been held for 3 h 10 min instead of 40 min, 22 min at a stretch, because"
-                                + " of main1-r3:3306. That is an upper bound: apps that are held write less, and cause less lag.");
+                                + " of main1-r3:3306. These times are an upper bound: throttled apps would have written less,"
+                                + " and caused less lag than was recorded.");
         assertThat(ThresholdSimulationResult.of(
                                 List.of(was),
                                 List.of(),

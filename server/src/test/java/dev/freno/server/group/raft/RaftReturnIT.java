@@ -1,15 +1,21 @@
 package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +30,11 @@ final class RaftReturnIT {
     private static final class Silence implements AutoCloseable {
         private final ServerSocket listener;
         private final List<Socket> connections = new CopyOnWriteArrayList<>();
+        private final Thread acceptor;
 
         Silence(String address) throws IOException {
             listener = new ServerSocket(InstanceKey.parse(address, 1).port(), 50, InetAddress.getLoopbackAddress());
-            Thread.ofVirtual().start(this::accept);
+            acceptor = Thread.ofVirtual().start(this::accept);
         }
 
         private void accept() {
@@ -43,6 +50,8 @@ final class RaftReturnIT {
         /** The machine is back. Whoever has a connection from before does not learn of it. */
         void leave() throws IOException {
             listener.close();
+            // The port stays bound until the virtual thread that is blocked in accept has woken up.
+            eventually("the port is released", () -> !acceptor.isAlive());
         }
 
         @Override
@@ -72,5 +81,48 @@ final class RaftReturnIT {
                         () -> !nodes.runningNode(away).rules().throttles().isEmpty());
             }
         }
+    }
+
+    /**
+     * The leader replaced its dead connections only to members. A node that had lost its data, and had therefore left
+     * the group in order to be added again, stayed outside for as long as that connection lasted.
+     */
+    @Test
+    void open_whenTheLeaderHasADeadConnectionToANodeThatMustBeAddedAgain_itFollows() throws Exception {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
+            nodes.commitThrottles("before", 1);
+            int away = nodes.findFollower();
+            ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(away, false));
+            RaftPeerClient client = new RaftPeerClient(members, new Parameters());
+            nodes.close(away);
+            eventually("the node is removed", () -> {
+                int leader = nodes.awaitLeader();
+                if (nodes.runningNode(leader).members().size() == 3) {
+                    client.changeMembership(raftKeyOf(nodes, leader), members.all(), members.otherNodes());
+                }
+                return nodes.runningNode(leader).members().size() == 2;
+            });
+            FileUtils.deleteFully(nodes.dataDirectory(away));
+            Files.writeString(Files.createDirectories(nodes.dataDirectory(away)).resolve("joining"), "returns\n");
+            try (Silence silence = new Silence(nodes.raftAddressOf(away))) {
+                eventually("an attempt to add the node has left the leader with a dead connection", () -> {
+                    InstanceKey leader = raftKeyOf(nodes, nodes.awaitLeader());
+                    assertThatThrownBy(() -> client.changeMembership(leader, members.otherNodes(), members.all()))
+                            .hasMessageContaining("NOPROGRESS");
+                    return !silence.connections.isEmpty();
+                });
+                silence.leave();
+
+                nodes.open(away);
+
+                eventually(
+                        "the node has the rule",
+                        () -> !nodes.runningNode(away).rules().throttles().isEmpty());
+            }
+        }
+    }
+
+    private static InstanceKey raftKeyOf(RaftNodes nodes, int node) {
+        return InstanceKey.parse(nodes.raftAddressOf(node), 1);
     }
 }

@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reconnects to raft members that do not respond. TCP retransmits less and less often to a machine that has vanished,
- * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address.
+ * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address. The same
+ * holds for a node that the leader tries to add, such as a former member that has lost its data.
  *
  * <p>Not thread-safe.
  */
@@ -19,6 +21,7 @@ public final class PeerReconnector {
     private final RaftNode node;
     private final QuorumTracker quorum;
     private Set<String> unresponsive = Set.of();
+    private Set<String> nodesBeingAdded = Set.of();
 
     public PeerReconnector(InstanceKey self, RaftNode node, QuorumTracker quorum) {
         this.self = self;
@@ -26,11 +29,15 @@ public final class PeerReconnector {
         this.quorum = quorum;
     }
 
-    /** Reconnects to the raft members that were unresponsive at both this call and the previous one. */
+    /**
+     * Reconnects to the raft members that were unresponsive at both this call and the previous one, and to the nodes
+     * that this leader has failed to add since the previous call.
+     */
     public void reconnectUnresponsiveMembers() {
         if (!node.isRaftGroupRunning() || !node.isAlive()) {
             return;
         }
+        reconnectAfterFailedAdditions();
         Set<String> before = unresponsive;
         unresponsive = new HashSet<>();
         boolean leads = node.isLeaderReady();
@@ -54,5 +61,22 @@ public final class PeerReconnector {
                 unresponsive.add(name);
             }
         }
+    }
+
+    /**
+     * Ratis gives up adding a node that does not respond, but keeps the connection and uses it for the next attempt.
+     * The connection is replaced only between attempts: if it were closed under a running attempt, Ratis could drop
+     * that node's log appender and then take the node for caught up.
+     */
+    private void reconnectAfterFailedAdditions() {
+        Set<String> followers = new HashSet<>(quorum.replicationProgress().keySet());
+        Set<String> members = node.members().stream().map(InstanceKey::toString).collect(Collectors.toSet());
+        for (String name : nodesBeingAdded) {
+            if (!followers.contains(name) && !members.contains(name)) {
+                node.reconnect(name);
+            }
+        }
+        followers.removeAll(members);
+        nodesBeingAdded = followers;
     }
 }

@@ -128,6 +128,7 @@ final class RaftMembershipFixture implements AutoCloseable {
         RaftGroup group = running.remove(address);
         if (group != null) {
             group.close();
+            SingleNodeRaftFixture.awaitPortReleased(address);
         }
     }
 

@@ -150,6 +150,7 @@ final class RaftNodes implements AutoCloseable {
         groups[node] = null;
         if (group != null) {
             group.close();
+            SingleNodeRaftFixture.awaitPortReleased(addresses.get(node));
         }
     }
 

@@ -2,7 +2,9 @@ package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
 
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.group.GroupListener;
@@ -12,6 +14,8 @@ import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +37,7 @@ public final class SingleNodeRaftFixture {
     final Path directory;
     final String bind;
     final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private boolean wasOpened;
 
     SingleNodeRaftFixture(Path directory) {
         this(directory, "127.0.0.1:" + FreePorts.allocate());
@@ -71,7 +76,26 @@ public final class SingleNodeRaftFixture {
 
     RaftGroup open(RaftTuning tuning, GroupListener listener, TimeSource moments, boolean forced)
             throws GroupStartException {
-        return RaftGroup.open(settings(forced), null, tuning, listener, moments, fatalErrors::add);
+        if (wasOpened) {
+            awaitPortReleased(bind);
+        }
+        RaftGroup group = RaftGroup.open(settings(forced), null, tuning, listener, moments, fatalErrors::add);
+        wasOpened = true;
+        return group;
+    }
+
+    /**
+     * Waits until the raft port of a closed node can be bound again. {@link RaftGroup#close} waits only half a second
+     * for the raft server to stop listening, because a real node's process exits afterwards.
+     */
+    static void awaitPortReleased(String raftAddress) {
+        InstanceKey address = InstanceKey.parse(raftAddress, 1);
+        eventually(Eventually.DEFAULT_TIMEOUT, () -> {
+            try (Socket socket = new Socket()) {
+                socket.setReuseAddress(true);
+                socket.bind(new InetSocketAddress(address.host(), address.port()));
+            }
+        });
     }
 
     /** Opens the raft group with the {@link #FAST} settings, and waits until this node is the leader. */

@@ -225,7 +225,7 @@ final class RaftFailuresIT {
 
     @Test
     void handOver_underAStreamOfCommands_losesNone() throws Exception {
-        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int first = nodes.awaitLeader();
             Set<String> acknowledged = ConcurrentHashMap.newKeySet();
             Set<String> refused = ConcurrentHashMap.newKeySet();

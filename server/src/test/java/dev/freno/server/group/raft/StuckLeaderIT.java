@@ -90,7 +90,7 @@ class StuckLeaderIT {
     @Test
     void start_whereTheLeaderStillSendsToARemovedNode_getsAVoteFromAnotherLeader(@TempDir Path directory)
             throws Exception {
-        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int leader = nodes.awaitLeader();
             int lost = nodes.findFollower();
             nodes.close(lost);

@@ -50,7 +50,10 @@ final class BackendLeaseIT {
         Watch(MySqlGroup... groups) {
             thread = Thread.ofPlatform().start(() -> {
                 while (!over) {
-                    if (Arrays.stream(groups).filter(MySqlGroup::isLeader).count() > 1) {
+                    List<MySqlGroup> leaders =
+                            Arrays.stream(groups).filter(MySqlGroup::isLeader).toList();
+                    // Leadership may have moved while this thread was stalled between two nodes, so test the first again.
+                    if (leaders.size() > 1 && leaders.getFirst().isLeader()) {
                         both.incrementAndGet();
                     }
                     LockSupport.parkNanos(1_000_000);

@@ -147,6 +147,11 @@ final class MySqlPair implements AutoCloseable {
         var _ = store(query).awaitValue(host, value -> value >= least && value <= most);
     }
 
+    void awaitFailure(String situation, String query, String detail) {
+        MetricReading.Failure failure = store(query).awaitFailure(host, detail);
+        printResultRow(situation, query, failure.kind().description() + " (" + failure.detail() + ")");
+    }
+
     void awaitFailure(String situation, String query, ProbeFailureKind kind) {
         MetricReading.Failure failure = store(query).awaitFailure(host, kind);
         printResultRow(situation, query, kind.description() + " (" + failure.detail() + ")");

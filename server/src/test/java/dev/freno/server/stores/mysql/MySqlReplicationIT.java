@@ -122,8 +122,11 @@ class MySqlReplicationIT {
             pair.startProbing(BY_THREADS);
             BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             pair.replicateFrom(other, "source_auto_position=1, source_delay=3 for channel 'other'");
-            // A channel that was never started has no part in what is replicated.
-            BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
+            // replication-lag ignores a channel that was never started, which it recognises by the empty
+            // Source_Log_File. performance-schema-lag does not read that column, and fails as for a stopped channel.
+            pair.awaitValueBetween(STATUS, 0, SMALL);
+            pair.awaitFailure(
+                    "one of two never started", TABLES, "channel 'other': receiver running: OFF, applier running: OFF");
             pair.replica.execute("start replica for channel 'other'");
             BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             other.execute("create database elsewhere");

@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -181,17 +182,49 @@ final class ProbedStore implements AutoCloseable {
         return all.isEmpty() ? null : all.getLast();
     }
 
+    /** Returns the readings of a host whose probes began at or after this instant of {@link #MOMENTS}. */
+    List<MetricReading> readingsSince(InstanceKey host, long fromNanos) {
+        return readings(host).stream()
+                .filter(reading -> reading.atNanos() >= fromNanos)
+                .toList();
+    }
+
     MetricReading.Value awaitValue(InstanceKey host) {
-        long from = MOMENTS.now().nanos();
-        return (MetricReading.Value)
-                awaitReading(host, reading -> reading instanceof MetricReading.Value && reading.atNanos() >= from);
+        return awaitValue(host, value -> true);
     }
 
+    /**
+     * Waits for a matching value from a probe that begins after this call, so that a value from before the caller's last
+     * statement does not count. The value need not be the latest reading any more.
+     */
     MetricReading.Value awaitValue(InstanceKey host, DoublePredicate wanted) {
-        return (MetricReading.Value) awaitReading(
-                host, reading -> reading instanceof MetricReading.Value value && wanted.test(value.value()));
+        return awaitValue(host, wanted, note -> true);
     }
 
+    /**
+     * Waits for a new value whose note matches, too. The note may follow the value by a second, because freno does not
+     * read the full replication status in every probe.
+     *
+     * @param wantedNote tests the text of the note, which is empty if the value has no note
+     */
+    MetricReading.Value awaitValue(InstanceKey host, DoublePredicate wanted, Predicate<String> wantedNote) {
+        long fromNanos = MOMENTS.now().nanos();
+        Predicate<MetricReading> matches = reading -> reading instanceof MetricReading.Value value
+                && wanted.test(value.value())
+                && wantedNote.test(Objects.toString(value.note(), ""));
+        return (MetricReading.Value) Eventually.eventually(
+                "new reading of " + host,
+                SOON,
+                () -> readingsSince(host, fromNanos).stream()
+                        .reduce((earlier, later) -> matches.test(earlier) ? earlier : later)
+                        .orElseThrow(() -> new AssertionError("no new reading of " + host)),
+                matches);
+    }
+
+    /**
+     * Waits until the latest reading is a failure with this text. The failure may be older than this call, because
+     * freno hardly repeats some failed logins.
+     */
     MetricReading.Failure awaitFailure(InstanceKey host, String detail) {
         return (MetricReading.Failure) awaitReading(
                 host,

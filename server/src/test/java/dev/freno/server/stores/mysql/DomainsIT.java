@@ -111,9 +111,7 @@ class DomainsIT {
             statement.execute("set innodb_lock_wait_timeout = 1000");
             statement.execute("select * from meta.audit for update");
             lab.primary().execute("set session gtid_domain_id = 2", "update meta.audit set m = 2");
-            assertThat(store.awaitValue(host, lag -> lag > BEHIND).note())
-                    .asString()
-                    .isEqualTo("in replication domain 2 only");
+            store.awaitValue(host, lag -> lag > BEHIND, "in replication domain 2 only"::equals);
             lock.rollback();
             store.awaitValue(host, lag -> lag < SMALL);
         }

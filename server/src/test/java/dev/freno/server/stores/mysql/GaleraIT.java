@@ -1,7 +1,6 @@
 package dev.freno.server.stores.mysql;
 
 import static dev.freno.server.stores.mysql.ProbedStore.parseAddress;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
@@ -40,9 +39,7 @@ class GaleraIT {
                         Statement statement = lock.createStatement()) {
                     statement.execute("flush tables with read lock");
                     cluster.primary().execute("create table meta.written (n int primary key)");
-                    assertThat(store.awaitValue(second, lag -> lag > 2).note())
-                            .asString()
-                            .isEqualTo("its state in the cluster is Donor/Desynced");
+                    store.awaitValue(second, lag -> lag > 2, "its state in the cluster is Donor/Desynced"::equals);
                     store.awaitValue(first, lag -> lag < 1);
                     statement.execute("unlock tables");
                 }

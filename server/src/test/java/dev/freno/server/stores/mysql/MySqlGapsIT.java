@@ -50,15 +50,8 @@ class MySqlGapsIT {
         return ProbedStore.withLongDeadline(pair.replica.probeUser(), "lag").setHosts(List.of(key(server)));
     }
 
-    private static String awaitUpToDate(ProbedStore store, MySqlServer server, String note) {
-        Eventually.eventually(
-                "up to date, with the note '" + note + "'",
-                ProbedStore.SOON,
-                () -> String.valueOf(store.latestReading(key(server))),
-                latest -> store.latestReading(key(server)) instanceof Value value
-                        && value.value() < SMALL
-                        && String.valueOf(value.note()).contains(note));
-        return String.valueOf(store.awaitValue(key(server)).note());
+    private static void awaitUpToDate(ProbedStore store, MySqlServer server, String text) {
+        store.awaitValue(key(server), lag -> lag < SMALL, note -> note.contains(text));
     }
 
     /** Has the replica go on after a transaction that it does not have; returns which one that is. */
@@ -90,7 +83,7 @@ class MySqlGapsIT {
             try (ProbedStore store = probing(pair, pair.replica)) {
                 awaitUpToDate(store, pair.replica, "");
                 skipped = skipOne(pair);
-                assertThat(awaitUpToDate(store, pair.replica, FOR_GOOD)).isEqualTo("it lacks " + skipped + FOR_GOOD);
+                store.awaitValue(key(pair.replica), lag -> lag < SMALL, ("it lacks " + skipped + FOR_GOOD)::equals);
 
                 pair.replica.execute("stop replica sql_thread");
                 store.awaitValue(key(pair.replica), lag -> lag > BEHIND);
@@ -98,10 +91,8 @@ class MySqlGapsIT {
                 awaitUpToDate(store, pair.replica, FOR_GOOD);
 
                 pair.setSourceDelay((int) BEHIND + 1);
-                store.awaitValue(key(pair.replica), lag -> lag > BEHIND);
-                assertThat(store.awaitValue(key(pair.replica)).note())
-                        .asString()
-                        .startsWith("delayed by 4 s on purpose");
+                store.awaitValue(
+                        key(pair.replica), lag -> lag > BEHIND, note -> note.startsWith("delayed by 4 s on purpose"));
                 pair.setSourceDelay(0);
                 awaitUpToDate(store, pair.replica, FOR_GOOD);
             }
@@ -137,7 +128,7 @@ class MySqlGapsIT {
             grant(last);
             String skipped = skipOne(pair);
             try (ProbedStore store = probing(pair, last)) {
-                assertThat(awaitUpToDate(store, last, FOR_GOOD)).isEqualTo("it lacks " + skipped + FOR_GOOD);
+                store.awaitValue(key(last), lag -> lag < SMALL, ("it lacks " + skipped + FOR_GOOD)::equals);
                 last.execute("stop replica sql_thread");
                 store.awaitValue(key(last), lag -> lag > BEHIND);
             }

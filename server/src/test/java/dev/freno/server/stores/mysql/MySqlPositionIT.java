@@ -87,16 +87,12 @@ class MySqlPositionIT {
             awaitUpToDate(store, pair.replica);
             for (String thread : List.of("sql_thread", "io_thread")) {
                 pair.replica.execute("stop replica " + thread);
-                awaitBehind(store, pair.replica);
-                assertThat(store.awaitValue(key(pair.replica)).note())
-                        .asString()
-                        .contains("running: No");
+                store.awaitValue(key(pair.replica), lag -> lag > BEHIND, note -> note.contains("running: No"));
                 pair.replica.execute("start replica " + thread);
                 awaitUpToDate(store, pair.replica);
             }
             pair.setSourceDelay((int) BEHIND + 1);
-            awaitBehind(store, pair.replica);
-            assertThat(store.awaitValue(key(pair.replica)).note()).asString().isEqualTo("delayed by 4 s on purpose");
+            store.awaitValue(key(pair.replica), lag -> lag > BEHIND, "delayed by 4 s on purpose"::equals);
             pair.setSourceDelay(0);
             awaitUpToDate(store, pair.replica);
             pair.setHeartbeatPaused(true);
@@ -158,10 +154,7 @@ class MySqlPositionIT {
                 awaitUpToDate(store, pair.replica);
                 pair.replica.execute("stop replica for channel 'other'");
                 other.execute("create database elsewhere");
-                awaitBehind(store, pair.replica);
-                assertThat(store.awaitValue(key(pair.replica)).note())
-                        .asString()
-                        .contains("channel 'other'");
+                store.awaitValue(key(pair.replica), lag -> lag > BEHIND, note -> note.contains("channel 'other'"));
                 pair.replica.execute("start replica for channel 'other'");
                 awaitUpToDate(store, pair.replica);
             }

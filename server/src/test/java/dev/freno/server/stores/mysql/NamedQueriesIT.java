@@ -53,8 +53,8 @@ class NamedQueriesIT {
             all.forEach(store -> store.awaitValue(replica, value -> value < 2));
             lab.delayReplica(0, Duration.ofSeconds((long) DELAY_SECONDS));
             // In whole seconds, by the clocks of two servers.
-            all.forEach(store -> store.awaitValue(replica, value -> value >= DELAY_SECONDS - 1));
-            all.forEach(store -> assertThat(store.awaitValue(replica).value()).isLessThan(3 * DELAY_SECONDS));
+            all.forEach(store ->
+                    store.awaitValue(replica, value -> value >= DELAY_SECONDS - 1 && value < 3 * DELAY_SECONDS));
             lab.repairReplica(0);
             all.forEach(store -> store.awaitValue(replica, value -> value < 2));
         }
@@ -177,9 +177,7 @@ class NamedQueriesIT {
                         .isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
                 both.execute("CHANGE MASTER 'second' TO MASTER_DELAY=3");
                 both.execute("START SLAVE 'second'");
-                assertThat(store.awaitValue(host, value -> value >= DELAY_SECONDS)
-                                .value())
-                        .isLessThan(3 * DELAY_SECONDS);
+                store.awaitValue(host, value -> value >= DELAY_SECONDS && value < 3 * DELAY_SECONDS);
                 Eventually.eventually(
                         "the first source is not to blame",
                         () -> both.secondsBehindPrimary().orElse(Long.MAX_VALUE) < 2);

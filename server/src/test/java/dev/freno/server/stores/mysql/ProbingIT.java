@@ -36,8 +36,8 @@ class ProbingIT {
     void lag_whenReplicasAreHealthy_isAValue() {
         InstanceKey other = parseAddress(lab.replica(1).address());
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica, other))) {
-            assertThat(store.awaitValue(replica).value()).isLessThan(5);
-            assertThat(store.awaitValue(other).value()).isLessThan(5);
+            store.awaitValue(replica, value -> value < 5);
+            store.awaitValue(other, value -> value < 5);
         }
     }
 
@@ -55,13 +55,11 @@ class ProbingIT {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.stopReplicaSqlThread(0);
-            store.awaitValue(replica, value -> value > 2);
-            assertThat(store.awaitValue(replica).note()).asString().contains("applier running: No");
+            store.awaitValue(replica, value -> value > 2, note -> note.contains("applier running: No"));
             lab.repairReplica(0);
             store.awaitValue(replica, value -> value < 2);
             lab.stopReplicaIoThread(0);
-            store.awaitValue(replica, value -> value > 2);
-            assertThat(store.awaitValue(replica).note()).asString().contains("receiver running: No");
+            store.awaitValue(replica, value -> value > 2, note -> note.contains("receiver running: No"));
         }
     }
 

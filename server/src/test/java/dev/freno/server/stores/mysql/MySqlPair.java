@@ -9,6 +9,9 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MySqlServer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A real MySQL primary with heartbeat tables, and a server that may become its replica, probed by several queries.
@@ -34,7 +38,10 @@ final class MySqlPair implements AutoCloseable {
     private final String title;
     private final Map<String, ProbedStore> stores = new TreeMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private volatile boolean isHeartbeatPaused = true;
+    private boolean isHeartbeatPaused = true;
+
+    /** Kept open between heartbeats, because a login costs far more than the two statements. */
+    private @Nullable Connection heartbeatConnection;
 
     /** Starts both with these options of {@code mysqld}; freno's account has no rights but on the heartbeat. */
     MySqlPair(String title, String... options) {
@@ -126,21 +133,40 @@ final class MySqlPair implements AutoCloseable {
                 .summaryStatistics();
     }
 
-    void writeHeartbeat() {
-        primary.execute(
-                "replace into meta.heartbeat values (date_format(now(6), '%Y-%m-%dT%T.%f'), 1)",
-                "replace into meta.heartbeat_utc values (utc_timestamp(6), 1)");
+    synchronized void writeHeartbeat() {
+        try {
+            if (heartbeatConnection == null) {
+                heartbeatConnection = primary.connect();
+            }
+            try (Statement statement = heartbeatConnection.createStatement()) {
+                statement.execute("replace into meta.heartbeat values (date_format(now(6), '%Y-%m-%dT%T.%f'), 1)");
+                statement.execute("replace into meta.heartbeat_utc values (utc_timestamp(6), 1)");
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot write a heartbeat on " + primary, e);
+        }
     }
 
-    /** Whether the heartbeat is written ten times a second; it is not in the beginning. */
-    void setHeartbeatPaused(boolean latest) {
+    /**
+     * Pauses or resumes the heartbeat, which is written ten times a second, and is paused in the beginning. No heartbeat
+     * is under way when this method returns.
+     */
+    synchronized void setHeartbeatPaused(boolean latest) {
         isHeartbeatPaused = latest;
     }
 
-    private void writeHeartbeatUnlessPaused() {
+    private synchronized void writeHeartbeatUnlessPaused() {
         if (!isHeartbeatPaused) {
             writeHeartbeat();
         }
+    }
+
+    /** Waits until a replica has the primary's latest heartbeat. The heartbeat must be paused. */
+    void awaitLatestHeartbeat(MySqlServer server) {
+        String query = "select max(ts) from meta.heartbeat_utc";
+        String latest = primary.queryText(query);
+        var _ = Eventually.eventually(
+                "the heartbeat on " + server, ProbedStore.SOON, () -> server.queryText(query), latest::equals);
     }
 
     void awaitValueBetween(String query, double least, double most) {
@@ -176,5 +202,16 @@ final class MySqlPair implements AutoCloseable {
         stores.values().forEach(ProbedStore::close);
         replica.close();
         primary.close();
+        closeHeartbeatConnection();
+    }
+
+    private synchronized void closeHeartbeatConnection() {
+        try {
+            if (heartbeatConnection != null) {
+                heartbeatConnection.close();
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot close the connection to " + primary, e);
+        }
     }
 }

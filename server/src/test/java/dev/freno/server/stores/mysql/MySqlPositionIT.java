@@ -199,6 +199,8 @@ class MySqlPositionIT {
                 awaitUpToDate(store, pair.replica);
                 awaitUpToDate(store, other);
                 pair.setHeartbeatPaused(true);
+                // A new primary that lacks a heartbeat of the old, still writable primary would be a split brain.
+                pair.awaitLatestHeartbeat(pair.replica);
                 pair.replica.execute("stop replica", "reset replica all");
                 other.execute("stop replica");
                 MySqlPair.changeReplicationSource(other, pair.replica, BY_GTID);
@@ -276,6 +278,8 @@ class MySqlPositionIT {
                 store.awaitFailure(key(first), "its state in the group is OFFLINE");
                 // Alone it follows nobody, and was refused.
                 store.awaitValue(key(second));
+                Eventually.eventually(
+                        "a writable new primary", () -> second.queryLong("select @@global.super_read_only") == 0);
                 second.execute("create database after_the_failover");
                 first.execute("start group_replication");
                 awaitUpToDate(store, first);

@@ -120,9 +120,9 @@ final class MySqlPair implements AutoCloseable {
         return Objects.requireNonNull(stores.get(query));
     }
 
-    /** All readings of the replica by one query. */
-    List<MetricReading> readings(String query) {
-        return store(query).readings(host);
+    /** Returns the replica's readings of one query, from the probes that began at or after this instant. */
+    List<MetricReading> readingsSince(String query, long fromNanos) {
+        return store(query).readingsSince(host, fromNanos);
     }
 
     /** The worst of these readings, all of which must be values. */
@@ -169,8 +169,10 @@ final class MySqlPair implements AutoCloseable {
                 "the heartbeat on " + server, ProbedStore.SOON, () -> server.queryText(query), latest::equals);
     }
 
-    void awaitValueBetween(String query, double least, double most) {
-        var _ = store(query).awaitValue(host, value -> value >= least && value <= most);
+    double awaitValueBetween(String query, double least, double most) {
+        return store(query)
+                .awaitValue(host, value -> value >= least && value <= most)
+                .value();
     }
 
     void awaitFailure(String situation, String query, String detail) {
@@ -183,13 +185,25 @@ final class MySqlPair implements AutoCloseable {
         printResultRow(situation, query, kind.description() + " (" + failure.detail() + ")");
     }
 
-    /** The least and the greatest of the readings of the next readings, all of them values. */
-    DoubleSummaryStatistics observeValueRange(String situation, String query) {
-        int from = readings(query).size();
-        Eventually.eventually("readings", () -> readings(query).size() >= from + WINDOW);
-        DoubleSummaryStatistics range = valueRange(readings(query).subList(from, from + WINDOW));
-        printResultRow(situation, query, String.format(Locale.ROOT, "%.3f to %.3f s", range.getMin(), range.getMax()));
-        return range;
+    /**
+     * Waits until each query has returned {@value #WINDOW} new values in a row between the two limits, both exclusive.
+     * A stall of the heartbeat or of the applier changes the true lag, and starts the count again. No probe may fail.
+     */
+    void awaitSteadyValues(String situation, List<String> queries, double above, double below) {
+        long fromNanos = ProbedStore.MOMENTS.now().nanos();
+        for (String query : queries) {
+            DoubleSummaryStatistics range = Eventually.eventually(
+                    "the latest values of " + query,
+                    ProbedStore.SOON,
+                    () -> {
+                        List<MetricReading> seen = readingsSince(query, fromNanos);
+                        return valueRange(seen.subList(Math.max(0, seen.size() - WINDOW), seen.size()));
+                    },
+                    latest -> latest.getCount() == WINDOW && latest.getMin() > above && latest.getMax() < below);
+            assertThat(readingsSince(query, fromNanos)).as(query).allMatch(Value.class::isInstance);
+            printResultRow(
+                    situation, query, String.format(Locale.ROOT, "%.3f to %.3f s", range.getMin(), range.getMax()));
+        }
     }
 
     void printResultRow(String situation, String query, String seen) {

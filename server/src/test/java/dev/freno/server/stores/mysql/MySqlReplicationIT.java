@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.MySqlServer;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -50,10 +51,7 @@ class MySqlReplicationIT {
         grant(pair);
         pair.setHeartbeatPaused(false);
         ALL.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
-        ALL.forEach(
-                query -> assertThat(pair.observeValueRange("no delay", query).getMax())
-                        .as(query)
-                        .isLessThan(DELAY));
+        pair.awaitSteadyValues("no delay", ALL, Double.NEGATIVE_INFINITY, DELAY);
         lagOfADelayedReplica(pair);
         lagAfterASilence(pair);
         lagOfABrokenReplica(pair);
@@ -67,26 +65,40 @@ class MySqlReplicationIT {
     private static void lagOfADelayedReplica(MySqlPair pair) {
         pair.setSourceDelay((int) DELAY);
         ALL.forEach(query -> pair.awaitValueBetween(query, DELAY, 2 * DELAY));
-        ALL.forEach(query -> {
-            DoubleSummaryStatistics range = pair.observeValueRange("SOURCE_DELAY = 3", query);
+        long delayedNanos = ProbedStore.MOMENTS.now().nanos();
+        pair.awaitSteadyValues("SOURCE_DELAY = 3", ALL, DELAY - 1, 2 * DELAY);
+        // A stall can only make a heartbeat older.
+        for (String query : BY_HEARTBEAT) {
+            DoubleSummaryStatistics range = MySqlPair.valueRange(pair.readingsSince(query, delayedNanos));
             assertThat(range.getMin()).as(query).isGreaterThan(DELAY - 1);
-            assertThat(range.getMax()).as(query).isLessThan(2 * DELAY);
-        });
+        }
     }
 
     /** A single transaction after a silence has an age of its own, though nothing is being applied while it waits. */
     private static void lagAfterASilence(MySqlPair pair) {
         pair.setHeartbeatPaused(true);
+        long pausedNanos = ProbedStore.MOMENTS.now().nanos();
+        // The lag is in this range for only a second or two, which stalled probes miss. And until a stalled applier has
+        // read the transaction, the lag is the length of the silence. In both cases, another write follows.
+        double worst = Eventually.eventually(
+                "the highest lag of one write after a silence",
+                ProbedStore.SOON,
+                () -> measureWriteAfterSilence(pair),
+                lag -> lag >= DELAY - 1 && lag < 2 * DELAY);
+        assertThat(pair.readingsSince(TABLES, pausedNanos)).allMatch(MetricReading.Value.class::isInstance);
+        pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
+    }
+
+    /** Writes one heartbeat after a silence, and returns the highest lag until the replica has applied it. */
+    private static double measureWriteAfterSilence(MySqlPair pair) {
+        pair.awaitLatestHeartbeat(pair.replica);
         pair.awaitValueBetween(UTC, 2 * DELAY, Double.MAX_VALUE);
         BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, 0));
-        int from = pair.readings(TABLES).size();
+        long writtenNanos = ProbedStore.MOMENTS.now().nanos();
         pair.writeHeartbeat();
-        pair.awaitValueBetween(TABLES, DELAY - 1, 2 * DELAY);
+        pair.awaitLatestHeartbeat(pair.replica);
         pair.awaitValueBetween(TABLES, 0, 0);
-        List<MetricReading> seen = pair.readings(TABLES);
-        double worst = MySqlPair.valueRange(seen.subList(from, seen.size())).getMax();
-        pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
-        assertThat(worst).isLessThan(2 * DELAY);
+        return MySqlPair.valueRange(pair.readingsSince(TABLES, writtenNanos)).getMax();
     }
 
     private static void lagOfABrokenReplica(MySqlPair pair) {
@@ -121,7 +133,7 @@ class MySqlReplicationIT {
             grant(pair);
             pair.startProbing(BY_THREADS);
             BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
-            pair.replicateFrom(other, "source_auto_position=1, source_delay=3 for channel 'other'");
+            pair.replicateFrom(other, "source_auto_position=1, source_delay=3600 for channel 'other'");
             // replication-lag ignores a channel that was never started, which it recognises by the empty
             // Source_Log_File. performance-schema-lag does not read that column, and fails as for a stopped channel.
             pair.awaitValueBetween(STATUS, 0, SMALL);
@@ -129,8 +141,15 @@ class MySqlReplicationIT {
                     "one of two never started", TABLES, "channel 'other': receiver running: OFF, applier running: OFF");
             pair.replica.execute("start replica for channel 'other'");
             BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
+            long writtenNanos = System.nanoTime();
             other.execute("create database elsewhere");
-            pair.awaitValueBetween(TABLES, DELAY - 1, 2 * DELAY);
+            double lag = pair.awaitValueBetween(TABLES, DELAY - 1, Double.MAX_VALUE);
+            // MySQL reports the remaining delay in whole seconds, so the lag may be two seconds too high.
+            assertThat(lag).isLessThan((System.nanoTime() - writtenNanos) / 1e9 + 2);
+            pair.replica.execute(
+                    "stop replica sql_thread for channel 'other'",
+                    "change replication source to source_delay=0 for channel 'other'",
+                    "start replica sql_thread for channel 'other'");
             BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
             pair.replica.execute("stop replica io_thread for channel 'other'");
             awaitBroken(pair, "one of two stopped");

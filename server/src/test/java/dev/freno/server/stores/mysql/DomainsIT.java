@@ -49,7 +49,8 @@ class DomainsIT {
     }
 
     private ProbedStore probing(MariaDbTestServer server) {
-        return ProbedStore.of(lab.probeUser(), "lag").setHosts(List.of(parseAddress(server.address())));
+        return ProbedStore.withLongDeadline(lab.probeUser(), "lag")
+                .setHosts(List.of(parseAddress(server.address())));
     }
 
     /** A replica of one that leaves a domain out was refused indefinitely. */

@@ -54,6 +54,7 @@ final class ProbedStore implements AutoCloseable {
             .defaultMaxReadingAge(true)
             .toNanos();
 
+    private static final Duration LONG_DEADLINE = Duration.ofSeconds(20);
     private static final long START = System.nanoTime();
     static final TimeSource MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
 
@@ -119,13 +120,12 @@ final class ProbedStore implements AutoCloseable {
 
     /** The same, where a good reading stands for an hour. */
     static ProbedStore withLongCache(DatabaseAccount user, String... queries) {
-        return new ProbedStore(
-                settings(user), Duration.ofHours(1), ProbeSettings.DEFAULT_DEADLINE, HostIgnoreRules.NONE, queries);
+        return new ProbedStore(settings(user), Duration.ofHours(1), LONG_DEADLINE, HostIgnoreRules.NONE, queries);
     }
 
     /** A store whose probes do not time out on a busy machine. */
     static ProbedStore withLongDeadline(DatabaseAccount user, String... queries) {
-        return new ProbedStore(settings(user), Duration.ZERO, Duration.ofSeconds(20), HostIgnoreRules.NONE, queries);
+        return new ProbedStore(settings(user), Duration.ZERO, LONG_DEADLINE, HostIgnoreRules.NONE, queries);
     }
 
     /** Nothing is asked yet. */

@@ -60,6 +60,11 @@ class ServerKindsIT {
         return ProbedStore.of(ANYBODY, queries).setHosts(List.of(server.key()));
     }
 
+    /** For tests that count logins, statements or failures, to which a probe that times out would add. */
+    private static ProbedStore probingWithLongDeadline(ScriptedMySqlServer server, String... queries) {
+        return ProbedStore.withLongDeadline(ANYBODY, queries).setHosts(List.of(server.key()));
+    }
+
     @Test
     void lag_whenTheServerIsMySql84_isReadByTheNewStatement() {
         try (ScriptedMySqlServer server =
@@ -84,12 +89,13 @@ class ServerKindsIT {
     void lag_whenTheServerDoesNotKnowTheStatement_isReadByTheOtherAndOnlyByThatFromThenOn() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.0.11-proxy", knowing(NEW, status("Seconds_Behind_Source", "2")));
-                ProbedStore store = probing(server, "replication-lag")) {
+                ProbedStore store = probingWithLongDeadline(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(2);
             Eventually.eventually(
                     "more queries", ProbedStore.SOON, () -> server.queries().size() > 4);
-            assertThat(server.queries().getFirst()).isEqualTo(OLD);
-            assertThat(server.queries().subList(1, server.queries().size())).containsOnly(NEW);
+            List<String> queries = server.queries();
+            assertThat(queries.getFirst()).isEqualTo(OLD);
+            assertThat(queries.subList(1, queries.size())).containsOnly(NEW);
         }
     }
 
@@ -290,7 +296,7 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
                                 "11.4.5-MariaDB", sql -> ScriptedMySqlServer.number("1"))
                         .withAuthPlugin("client_ed25519");
-                ProbedStore store = probing(server, "select n")) {
+                ProbedStore store = probingWithLongDeadline(server, "select n")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(1);
             assertThat(server.abortedLoginCount()).isZero();
         }
@@ -306,7 +312,7 @@ class ServerKindsIT {
     void connect_whenTheLoginMethodCannotBeUsed_namesItAndHardlyTriesAgain(String method, String why) {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"))
                         .withAuthPlugin(method);
-                ProbedStore store = probing(server, "select n")) {
+                ProbedStore store = probingWithLongDeadline(server, "select n")) {
             assertThat(store.awaitFailure(server.key(), ProbeFailureKind.LOGIN_METHOD)
                             .detail())
                     .isEqualTo("the account's login method " + method + " " + why
@@ -325,7 +331,7 @@ class ServerKindsIT {
                         ? new Answer.HangUp()
                         : ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", moody);
-                ProbedStore store = probing(server, "select n")) {
+                ProbedStore store = probingWithLongDeadline(server, "select n")) {
             Eventually.eventually("connections", ProbedStore.SOON, () -> server.connectionCount() > 3);
             assertThat(store.readings(server.key())).allMatch(MetricReading.Value.class::isInstance);
             isBroken.set(true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MySqlServer;
 import java.util.DoubleSummaryStatistics;
@@ -158,14 +159,16 @@ class MySqlReplicationIT {
 
     @Test
     void load_isToldByTheServersCounters() {
-        try (MySqlPair pair = new MySqlPair("")) {
-            pair.startProbing(List.of("threads-running", "history-list-length"));
-            pair.awaitValueBetween("threads-running", 1, 100);
-            pair.awaitFailure("no rights", "history-list-length", ProbeFailureKind.AUTH);
-            pair.replica.execute("grant process on *.* to freno@'%'");
-            pair.awaitValueBetween("history-list-length", 0, 1e6);
-            pair.replica.execute("set global innodb_monitor_disable = 'trx_rseg_history_len'");
-            pair.awaitFailure("counter disabled", "history-list-length", ProbeFailureKind.PARSE);
+        try (MySqlServer server = MySqlPair.startServer(1);
+                ProbedStore threads = ProbedStore.withLongDeadline(server.probeUser(), "threads-running");
+                ProbedStore history = ProbedStore.withLongDeadline(server.probeUser(), "history-list-length")) {
+            InstanceKey host = ProbedStore.parseAddress(server.address());
+            threads.setHosts(List.of(host)).awaitValue(host, value -> value >= 1 && value <= 100);
+            history.setHosts(List.of(host)).awaitFailure(host, ProbeFailureKind.AUTH);
+            server.execute("grant process on *.* to freno@'%'");
+            history.awaitValue(host, value -> value >= 0 && value <= 1e6);
+            server.execute("set global innodb_monitor_disable = 'trx_rseg_history_len'");
+            history.awaitFailure(host, ProbeFailureKind.PARSE);
         }
     }
 }

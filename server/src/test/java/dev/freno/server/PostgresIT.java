@@ -228,7 +228,9 @@ class PostgresIT {
         write(1);
         awaitRefused("lag", standby.address(), "all", "standbys", "forgiving");
         awaitAllowed(List.of("alone"));
-        assertThat(host("lag", standby.address()).toString()).contains("paused");
+        eventually(
+                LocalNode.AWAIT_TIMEOUT,
+                () -> assertThat(host("lag", standby.address()).toString()).contains("paused"));
         standby.resumeReplay();
         awaitAllowed(STORES);
     }
@@ -280,7 +282,11 @@ class PostgresIT {
             report.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             report.createStatement().execute("select count(*) from old");
             lab.primary().execute("delete from old");
-            lab.primary().execute("vacuum old");
+            // VACUUM keeps the rows while a probe that began before the DELETE is still running on the primary.
+            eventually("a vacuum that removes the rows", () -> {
+                lab.primary().execute("vacuum old");
+                return lab.primary().queryLong("select pg_relation_size('old')") == 0;
+            });
             write(1);
             awaitRefusedForTheLast("all", "standbys", "last", "plain");
         }
@@ -295,11 +301,14 @@ class PostgresIT {
         Path archive = lab.directory().resolve("archive");
         lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
         String needed = lab.primary().queryText("select pg_walfile_name(pg_current_wal_lsn())");
+        // The archive has no segment from before this one.
+        lab.awaitCaughtUp(lab.standby(1), lab.primary());
         link.closeAndRefuseConnections();
         for (int segment = 0; segment < 8; segment++) {
             write(1);
             lab.primary().execute("select pg_switch_wal()");
         }
+        lab.awaitCaughtUp(lab.standby(0), lab.primary());
         eventually("the archive has what was needed, and the primary removes it", () -> {
             lab.primary().execute("checkpoint");
             return lab.primary().queryLong("select count(*) from pg_ls_waldir() where name = '" + needed + "'") == 0;
@@ -460,6 +469,8 @@ class PostgresIT {
     @Order(2)
     void check_afterAFailover_isAllowedOnceAllFollowTheNewPrimary() {
         PostgresServer old = lab.primary();
+        // A standby that is ahead of the promoted one could not follow the new timeline.
+        lab.replicas().forEach(standby -> lab.awaitCaughtUp(standby, old));
         old.kill();
         awaitRefused("lag", old.address(), "alone");
         awaitRefused("slots", old.address(), "all");

@@ -214,7 +214,7 @@ class PatroniIT {
 
         private void write(Statement statement, long asked) throws SQLException {
             try (ResultSet row = statement.executeQuery(
-                    "with chunk as (insert into work select n, repeat('x', 200) from generate_series(1, 500) n returning n)"
+                    "with chunk as (insert into work select n, repeat('x', 200) from generate_series(1, 50) n returning n)"
                             + " select inet_server_port(), count(*) from chunk")) {
                 row.next();
                 int port = row.getInt(1);

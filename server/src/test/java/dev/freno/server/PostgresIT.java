@@ -220,6 +220,13 @@ class PostgresIT {
                         "insert into t select n, repeat('x', 1000) from generate_series(1, " + megabytes * 900 + ") n");
     }
 
+    /** Advances the primary's WAL by segments of 16 MB, without rows that three servers would have to store. */
+    private static void advanceWal(int segments) {
+        for (int segment = 0; segment < segments; segment++) {
+            lab.primary().execute("insert into t values (0, '')", "select pg_switch_wal()");
+        }
+    }
+
     @Test
     @Order(1)
     void check_ofAStandbyThatDoesNotReplay_isRefusedUntilItDoes() {
@@ -304,10 +311,7 @@ class PostgresIT {
         // The archive has no segment from before this one.
         lab.awaitCaughtUp(lab.standby(1), lab.primary());
         link.closeAndRefuseConnections();
-        for (int segment = 0; segment < 8; segment++) {
-            write(1);
-            lab.primary().execute("select pg_switch_wal()");
-        }
+        advanceWal(8);
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
         eventually("the archive has what was needed, and the primary removes it", () -> {
             lab.primary().execute("checkpoint");
@@ -401,7 +405,7 @@ class PostgresIT {
     @Order(1)
     void check_withALostSlot_isAllowed() {
         LogicalSlotConsumer.createSlot(lab.primary(), "gone");
-        write(130);
+        advanceWal(9);
         lab.checkpoint();
         var _ = eventually(
                 "a lost slot",
@@ -416,11 +420,11 @@ class PostgresIT {
     @Order(1)
     void check_whenTheArchiveCommandFails_isRefusedBecauseOfTheArchiver() {
         lab.primary().alterSystemSetting("archive_command", "false");
-        write(70);
+        advanceWal(4);
         awaitRefused("archiver", "archiver", "all", "alone", "standbys");
         lab.primary().alterSystemSetting("archive_command", "true");
         // It tries again once a minute, or when there is another segment.
-        lab.primary().execute("select pg_switch_wal()");
+        advanceWal(1);
         awaitAllowed(STORES);
     }
 

@@ -134,6 +134,15 @@ class PatroniIT {
                     .orElseThrow();
         }
 
+        /** Returns the last instant at which the server of this write is known to have been a standby. */
+        long lastStandbyNanos(Seen write) {
+            return seen.stream()
+                    .filter(each -> !each.wrote && each.member == write.member && each.beganNanos < write.beganNanos)
+                    .mapToLong(Seen::beganNanos)
+                    .max()
+                    .orElseThrow();
+        }
+
         /** From then on it surely took none. */
         long goneNanos(int member) {
             return Eventually.eventually(
@@ -234,7 +243,7 @@ class PatroniIT {
 
     private static Connection connect(String servers, String more) throws SQLException {
         return DriverManager.getConnection("jdbc:postgresql://" + servers
-                + "/postgres?user=postgres&sslmode=disable&connectTimeout=1&socketTimeout=2" + more);
+                + "/postgres?user=postgres&sslmode=disable&connectTimeout=30&socketTimeout=30" + more);
     }
 
     @BeforeAll
@@ -280,6 +289,7 @@ class PatroniIT {
         try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
             // Some time in which all is well.
             watch.awaitResponseCount(200);
+            witness.awaitLooks(IntStream.range(0, MEMBERS).toArray());
             long beganNanos = System.nanoTime();
             begin.run();
             Seen first = witness.awaitWrite(old, beganNanos);
@@ -317,7 +327,7 @@ class PatroniIT {
      * Why a check should not have been allowed; empty if that was right at some instant between question and answer.
      */
     private static String whyWrong(CheckPoller.RecordedResponse check, long goneNanos, Seen first, int... followers) {
-        if (check.sentNanos() > goneNanos + ALLOWED_NANOS && check.answeredNanos() < first.beganNanos) {
+        if (check.sentNanos() > goneNanos + ALLOWED_NANOS && check.answeredNanos() < witness.lastStandbyNanos(first)) {
             return "nobody had taken writes for " + (check.sentNanos() - goneNanos) / NANOS + " s";
         }
         return IntStream.of(followers)
@@ -384,6 +394,7 @@ class PatroniIT {
                 cluster.freeze(old);
                 long fromNanos = witness.awaitWrite(old, beganNanos).doneNanos + ALLOWED_NANOS;
                 watch.awaitResponseCount(300, fromNanos);
+                witness.awaitLooks(old);
                 long toNanos = witness.lastWriteNanos(old);
                 List<CheckPoller.RecordedResponse> checks = watch.responsesBetween(fromNanos, toNanos);
                 LOG.warn("{} checks in {} s", checks.size(), (toNanos - fromNanos) / NANOS);

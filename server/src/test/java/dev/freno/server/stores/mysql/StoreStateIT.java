@@ -10,6 +10,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,17 @@ class StoreStateIT {
                 && ProbedStore.MOMENTS.now().nanos() <= collected.staleAfterNanos();
     }
 
+    /** Adds a host to the first one. The store must keep its value until a probe of either host can have timed out. */
+    private void assertJoinKeepsTheValue(ProbedStore store, InstanceKey joining) {
+        long probedNanos = store.awaitValue(first).atNanos();
+        store.setHosts(List.of(first, joining));
+        if (!isCollected(store)) {
+            assertThat(Duration.ofNanos(ProbedStore.MOMENTS.now().nanos() - probedNanos))
+                    .as("the age of the value when the store lost it")
+                    .isGreaterThan(ProbeSettings.DEFAULT_DEADLINE);
+        }
+    }
+
     @Test
     void state_whenAHostIsKilled_failsUnlessAHostMayBeIgnored() {
         try (ProbedStore strict = store(HostIgnoreRules.NONE).setHosts(List.of(first, second));
@@ -83,9 +96,7 @@ class StoreStateIT {
     @Test
     void state_whenAHostJoins_isNotDisturbed() {
         try (ProbedStore store = store(HostIgnoreRules.NONE).setHosts(List.of(first))) {
-            store.awaitValue(first); // so that the state does not grow old meanwhile
-            store.setHosts(List.of(first, second));
-            assertThat(isCollected(store)).isTrue();
+            assertJoinKeepsTheValue(store, second);
             store.awaitValue(second);
             awaitCollected(store);
         }
@@ -99,9 +110,7 @@ class StoreStateIT {
             awaitCollected(lenient);
             InstanceKey hung = silent.addressOn("127.0.0.1");
             lenient.setHosts(List.of(first, hung));
-            strict.awaitValue(first);
-            strict.setHosts(List.of(first, hung));
-            assertThat(isCollected(strict)).isTrue();
+            assertJoinKeepsTheValue(strict, hung);
             Eventually.eventually(
                     "failed", ProbedStore.SOON, () -> strict.aggregate() instanceof MetricAggregate.Failed);
             lenient.awaitFailure(hung, ProbeFailureKind.TIMEOUT);

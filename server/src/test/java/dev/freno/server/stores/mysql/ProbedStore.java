@@ -54,6 +54,9 @@ final class ProbedStore implements AutoCloseable {
             .defaultMaxReadingAge(true)
             .toNanos();
 
+    /** The {@code MaxProbeMillis}. With the default, twenty readings of a replica without lag take ten seconds. */
+    private static final Duration MAX_INTERVAL = Duration.ofMillis(200);
+
     private static final Duration LONG_DEADLINE = Duration.ofSeconds(20);
     private static final long START = System.nanoTime();
     static final TimeSource MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
@@ -91,7 +94,7 @@ final class ProbedStore implements AutoCloseable {
         StoreConfig config = new StoreConfig(
                 spec,
                 asking,
-                new ProbeSettings(INTERVAL, cache, deadline),
+                new ProbeSettings(INTERVAL, MAX_INTERVAL, cache, deadline, Duration.ZERO),
                 new HostDiscoverySettings.StaticList(List.of()),
                 List.of(),
                 null);

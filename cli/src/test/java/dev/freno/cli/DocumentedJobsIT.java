@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the jobs that the README and {@code docs/clients.md} offer where they may write and where they must not. All of them run side
- * by side, and each test looks at one.
+ * Runs the example jobs of the README, {@code docs/clients.md} and {@code docs/tools.md} in situations where they may write and where
+ * they must not. All jobs run side by side, and each test looks at one.
  */
 class DocumentedJobsIT {
     private static final int CHUNKS = 3;
@@ -196,7 +196,9 @@ class DocumentedJobsIT {
         jobsWithLongTimeouts =
                 ClientScriptRunner.withLongTimeouts(Files.createDirectory(directory.resolve("long-timeouts")));
         CommandNode.shared().runAsOperator("throttle", "archiver", "--reason", "backups are late");
-        for (Job job : documented()) {
+        List<Job> documented = documented();
+        assertThat(documented).as("the jobs of the manual").anyMatch(Job::isArchiver);
+        for (Job job : documented) {
             for (Situation situation : Situation.values()) {
                 boolean fits =
                         switch (situation) {
@@ -217,7 +219,7 @@ class DocumentedJobsIT {
 
     private static List<Job> documented() throws IOException {
         return DocumentedCommandsIT.blocks().stream()
-                .filter(block -> List.of("README.md", "clients.md").contains(block.page()))
+                .filter(block -> List.of("README.md", "clients.md", "tools.md").contains(block.page()))
                 .map(block -> new Job(block.language(), block.text()))
                 .filter(job -> job.text.contains("delete chunk") || job.isArchiver())
                 .distinct()

@@ -118,7 +118,10 @@ class DocumentedCommandsIT {
         node.runAsOperator("unthrottle", "archiver");
     }
 
-    /** Wherever a page says that the node is, it is the one here. What serves is ended as soon as it does. */
+    /**
+     * Returns a script that stands in for {@code freno}. Its commands ask this test's node. {@code freno serve} is stopped as soon as it
+     * serves, and probes a closed port instead of the template's port 3306, on which the developer's own database may listen.
+     */
     private String freno() {
         String java = InstalledProgram.commandLine().stream()
                 .map(word -> "'" + word + "'")
@@ -127,10 +130,11 @@ class DocumentedCommandsIT {
             #!/bin/sh
             export FRENO_URL=%s
             case " $* " in *" serve "*) ;; *) exec %s "$@" ;; esac
+            sed -i 's/127.0.0.1:3306/127.0.0.1:%d/' etc/freno.conf.json || exit
             mkfifo log.$$
             %s "$@" --http-port %d --raft-bind 127.0.0.1:%d >log.$$ 2>&1 &
             grep -q 'serving .* on port' log.$$ && kill $! && wait $!
-            """.formatted(node.url(), java, java, FreePorts.allocate(), FreePorts.allocate());
+            """.formatted(node.url(), java, FreePorts.allocate(), java, FreePorts.allocate(), FreePorts.allocate());
     }
 
     private String curl() {

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
+import dev.freno.client.StandaloneServer;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedTestCluster;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,35 +19,30 @@ import org.junit.jupiter.api.TestInfo;
 
 /** On MariaDB. */
 class BusyDatabaseIT extends BusyDatabaseContract {
-    private DatabaseServer server;
+    private StandaloneServer standalone;
 
     @BeforeAll
     void start(TestInfo test) {
-        server = test.getTags().contains("mysql")
-                ? MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1)
-                : SharedTestCluster.cluster().primary();
+        standalone = StandaloneServer.start(test);
     }
 
     @AfterAll
     void stop() {
-        server.execute("DROP DATABASE busy", "DROP USER busy_job");
-        if (server instanceof MySqlServer mysql) {
-            mysql.close();
-        }
+        standalone.close();
     }
 
     @Override
     DatabaseServer server() {
-        return server;
+        return standalone.server();
     }
 
     @Override
     void resetSchema() {
-        server.execute(
-                "DROP DATABASE IF EXISTS busy",
-                "CREATE DATABASE busy",
-                "DROP USER IF EXISTS busy_job",
-                "CREATE USER busy_job IDENTIFIED BY 'secret'");
+        server().execute(
+                        "DROP DATABASE IF EXISTS busy",
+                        "CREATE DATABASE busy",
+                        "DROP USER IF EXISTS busy_job",
+                        "CREATE USER busy_job IDENTIFIED BY 'secret'");
     }
 
     @Override

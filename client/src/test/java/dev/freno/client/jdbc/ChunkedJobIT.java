@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.freno.client.StandaloneServer;
 import dev.freno.client.Wait;
 import dev.freno.lab.FaultProxy;
-import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedTestCluster;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -38,40 +36,29 @@ class ChunkedJobIT extends ChunkedJobContract {
     private static final String NUMBERS =
             "SELECT a.d * 1000 + b.d * 100 + c.d * 10 + d.d AS seq FROM chunked.digits a, chunked.digits b, chunked.digits c, chunked.digits d";
 
-    /** Of the server's root account. */
-    private ConnectionSource server;
-
-    private AutoCloseable end;
+    private StandaloneServer standalone;
 
     @BeforeAll
     void start(TestInfo test) throws SQLException {
-        if (test.getTags().contains("mysql")) {
-            MySqlServer mysql = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1);
-            server = mysql::connect;
-            end = mysql;
-        } else {
-            server = SharedTestCluster.cluster().primary()::connect;
-            end = () -> {};
-        }
+        standalone = StandaloneServer.start(test);
         execute("CREATE DATABASE IF NOT EXISTS chunked");
         execute("CREATE TABLE chunked.digits (d INT PRIMARY KEY)");
         execute("INSERT INTO chunked.digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)");
     }
 
     @AfterAll
-    void stop() throws Exception {
-        execute("DROP DATABASE chunked");
-        end.close();
+    void stop() {
+        standalone.close();
     }
 
     @Override
     Connection connectAsAdmin() throws SQLException {
-        return server.open();
+        return standalone.server().connect();
     }
 
     @Override
     Connection connect() throws SQLException {
-        Connection connection = server.open();
+        Connection connection = connectAsAdmin();
         connection.setCatalog("chunked");
         return connection;
     }

@@ -3,9 +3,7 @@ package dev.freno.client.change.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedTestCluster;
-import java.nio.file.Path;
+import dev.freno.client.StandaloneServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -19,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On MariaDB. */
 class StatementsIT extends StatementsContract {
-    private AutoCloseable end = () -> {};
+    private StandaloneServer standalone;
 
     @Override
     @BeforeAll
@@ -30,14 +28,8 @@ class StatementsIT extends StatementsContract {
 
     @Override
     Connection connect(TestInfo test) throws SQLException {
-        Connection connection;
-        if (test.getTags().contains("mysql")) {
-            MySqlServer mysql = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1);
-            end = mysql;
-            connection = mysql.connect();
-        } else {
-            connection = SharedTestCluster.cluster().primary().connect();
-        }
+        standalone = StandaloneServer.start(test);
+        Connection connection = standalone.server().connect();
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE walked");
         }
@@ -48,9 +40,8 @@ class StatementsIT extends StatementsContract {
     @Override
     @AfterAll
     void disconnect() throws Exception {
-        execute("DROP DATABASE walked");
         super.disconnect();
-        end.close();
+        standalone.close();
     }
 
     @Override

@@ -3,13 +3,11 @@ package dev.freno.client.change.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.freno.client.StandaloneServer;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.MySqlServer;
-import dev.freno.lab.SharedTestCluster;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
@@ -22,22 +20,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On MariaDB. */
 class ScriptIT extends ScriptContract {
+    private StandaloneServer standalone;
     private DatabaseServer server;
 
     @BeforeAll
     void start(TestInfo test) {
-        server = test.getTags().contains("mysql")
-                ? MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1)
-                : SharedTestCluster.cluster().primary();
+        standalone = StandaloneServer.start(test);
+        server = standalone.server();
         server.execute("CREATE DATABASE pasted");
     }
 
     @AfterAll
     void stop() {
-        server.execute("DROP DATABASE pasted");
-        if (server instanceof MySqlServer mysql) {
-            mysql.close();
-        }
+        standalone.close();
     }
 
     @Override

@@ -181,10 +181,12 @@ class ThrottlerTest {
         throttler.awaitPermission(Duration.ofMillis(50));
 
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofMillis(450));
-        assertThat(news).containsExactly("OK");
+        // If the first response takes longer than the whole pause, the client has no wait to report.
+        assertThat(news).isIn(List.of("OK"), List.of());
 
+        news.clear();
         throttler.withoutPace().awaitPermission(Duration.ofDays(1));
-        assertThat(news).hasSize(1);
+        assertThat(news).isEmpty();
     }
 
     /**
@@ -244,6 +246,7 @@ class ThrottlerTest {
         server.respondWith(FakeFreno.OK);
 
         assertThat(permission).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(news).containsExactly("OK");
     }
 
     @Test

@@ -138,7 +138,7 @@ class ThrottlerTest {
         for (int i = 0; i < 200; i++) {
             start(() -> {
                 while (waits(throttler)) {
-                    LockSupport.parkNanos(1_000_000);
+                    LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
                 }
             });
         }

@@ -75,7 +75,9 @@ class FrenoTest {
     void with_aLogin_sendsIt() {
         freno.withToken("freno_x").check("a", "mysql/m");
         freno.withUser("alice", "pass").check("a", "mysql/m");
-        Freno.at(server.address().replace("//", "//alice:pass@")).check("a", "mysql/m");
+        Freno.at(server.address().replace("//", "//alice:pass@"))
+                .withTimeout(PATIENT)
+                .check("a", "mysql/m");
 
         assertThat(server.requests)
                 .extracting(FakeFreno.Request::login)
@@ -143,7 +145,7 @@ class FrenoTest {
         Answer none = listened.check("a", "mysql/m");
         assertThat(none.isWritable()).isFalse();
         assertThat(none.status()).isZero();
-        assertThat(none.message()).isEqualTo(server.address() + " answers 200, and not as freno does");
+        assertThat(none.message()).isEqualTo(server.address() + " answers 200, but not with a valid freno response");
 
         server.respondWith(FakeFreno.OK);
         Wait.until("an answer", () -> listened.isWritable("a", "mysql/m"));

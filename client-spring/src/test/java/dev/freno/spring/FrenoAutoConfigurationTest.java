@@ -177,10 +177,11 @@ class FrenoAutoConfigurationTest {
             assertThat(CompletableFuture.runAsync(
                             () -> started.getBean(Later.class).delete()))
                     .succeedsWithin(Duration.ofMinutes(1));
-            assertThat(started.getBean(Events.class)).isEmpty();
+            Wait.until("a long poll of the method's thread", () -> server.longPollCount() > 0);
+            assertThat(started.getBean(Events.class)).containsExactly("THRESHOLD_EXCEEDED");
 
             server.respondWith(FakeFreno.OK);
-            Wait.until("the deletion", () -> !started.getBean(Events.class).isEmpty());
+            Wait.until("the deletion", () -> started.getBean(Events.class).contains("deleted"));
         });
     }
 

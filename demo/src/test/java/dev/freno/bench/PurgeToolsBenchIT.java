@@ -2,6 +2,7 @@ package dev.freno.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.bench.PurgeToolsBench.PurgeScenario;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,8 @@ class PurgeToolsBenchIT {
         bench.sizes = List.of(4_000);
         bench.servers = List.of(server);
         bench.nightly = 1_000;
+        // Each scenario starts each tool four times. HALF differs from ALL only in the number of deleted rows.
+        bench.shares = List.of(PurgeScenario.NIGHTLY, PurgeScenario.ALL, PurgeScenario.HALF_WITH_AN_OLD_TRANSACTION);
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);
         bench.measure();
 

@@ -128,7 +128,7 @@ class DocumentedJobsIT {
         HALF_AN_ANSWER("no freno node answers at|answers 200"),
         WRONG_PORT("no freno node answers at"),
         WRONG_STORE("there is no such store"),
-        NO_LOGIN("log in as somebody who may ask"),
+        NO_LOGIN("log in with a user or token that has the access level ask"),
         /** A job waited forever if freno was too busy for its first login. */
         WRONG_LOGIN("wrong password"),
         /** A job that was suspended while it asked wrote hours later, because of an answer from before. */

@@ -192,9 +192,9 @@ class NodeCommandsIT {
         ExitCodeAndOutput outcome = node.runAnonymously("stores");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
-                .contains("log in as somebody who may observe: --user NAME", "$FRENO_TOKEN", "needs only --config FILE")
+                .contains("log in with a user or token that has the access level observe: --user NAME", "$FRENO_TOKEN", "needs only --config FILE")
                 .hasLineCount(1);
-        assertThat(node.runAnonymously("throttle", "x").err()).contains("may operate: --user NAME");
+        assertThat(node.runAnonymously("throttle", "x").err()).contains("access level operate: --user NAME");
         assertThat(node.runAsOperator("stores", "--user", "ops").exitCode()).isZero();
         String withLogin = node.url()
                 .replace("//", "//ops:" + Files.readString(node.tokenFile()).strip() + "@");
@@ -250,7 +250,7 @@ class NodeCommandsIT {
         node.runAsOperator("throttle", "patient");
         ExitCodeAndOutput late = node.runAnonymously("wait", "-a", "patient", "-s", "main1", "--for", "1s");
         assertThat(late.exitCode()).isEqualTo(1);
-        assertThat(late.err()).isEqualTo("patient must wait on main1: a rule for patient refuses it.\n");
+        assertThat(late.err()).isEqualTo("patient must wait on main1: the app is throttled by the rule for patient.\n");
 
         CompletableFuture<ExitCodeAndOutput> waiting =
                 CompletableFuture.supplyAsync(() -> node.runAnonymously("wait", "-a", "patient", "-s", "main1"));

@@ -71,8 +71,8 @@ public final class CheckFlags {
                         + formatNumber(check.threshold());
             case "NO_SUCH_STORE" -> "there is no such store";
             case "APP_DENIED", "EXEMPT" ->
-                "a rule for " + check.rule() + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
-                        + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
+                (reason.equals("EXEMPT") ? "the app is exempted by the rule for " : "the app is throttled by the rule for ")
+                        + check.rule() + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
             default -> check.message() + (host.isEmpty() ? "" : " (" + host + ")");
         };
     }

@@ -28,7 +28,7 @@ class ThrottleWaitingCommandTest {
             ExitCodeAndOutput checked = run("check", "main1", node.url());
             assertThat(checked.exitCode()).isZero();
             assertThat(checked.out())
-                    .isEqualTo("job may write to main1: a rule for job/main1 exempts it (invoices).\n");
+                    .isEqualTo("job may write to main1: the app is exempted by the rule for job/main1 (invoices).\n");
         }
     }
 

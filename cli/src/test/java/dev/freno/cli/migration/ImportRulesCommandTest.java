@@ -116,7 +116,7 @@ class ImportRulesCommandTest {
         ExitCodeAndOutput outcome = run();
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
-                .startsWith("--from: log in as somebody who may observe. ")
+                .startsWith("--from: log in with a user or token that has the access level observe. ")
                 .contains("http://NAME:PASSWORD@")
                 .doesNotContain("--user");
     }

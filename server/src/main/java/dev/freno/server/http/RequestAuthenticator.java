@@ -91,7 +91,9 @@ final class RequestAuthenticator {
         if (!caller.hasAccessLevel(requiredLevel)) {
             throw name == null
                     ? RequestRejectedException.withStatus(
-                            HttpResponseStatus.UNAUTHORIZED, "log in as somebody who may " + requiredLevel.text())
+                            HttpResponseStatus.UNAUTHORIZED,
+                            // The commands recognize this message by "log in" at its start, and the level at its end.
+                            "log in with a user or token that has the access level " + requiredLevel.text())
                     : RequestRejectedException.withStatus(
                             HttpResponseStatus.FORBIDDEN,
                             RequestRejectedException.quoteAndTruncate(name) + " may not " + requiredLevel.text());

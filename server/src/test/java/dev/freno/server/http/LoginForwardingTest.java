@@ -91,7 +91,7 @@ class LoginForwardingTest {
             assertThat(follower.get("/explain/archiver/mysql/ok", root).status())
                     .isEqualTo(200);
             assertThat(follower.get("/check/archiver/mysql/ok", root).body())
-                    .contains("log in as somebody who may ask");
+                    .contains("log in with a user or token that has the access level ask");
             assertThat(leader.publishedEventTexts()).isEmpty();
 
             leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));

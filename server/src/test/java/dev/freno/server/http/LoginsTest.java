@@ -127,7 +127,7 @@ class LoginsTest {
         status("/throttle-app/x", basic("alice", "secret"));
         assertThat(node.publishedEventTexts())
                 .containsExactly(
-                        "GET /throttle-app/x?reason=y from 127.0.0.1 is refused: log in as somebody who may operate",
+                        "GET /throttle-app/x?reason=y from 127.0.0.1 is refused: log in with a user or token that has the access level operate",
                         "a login by alice from 127.0.0.1 is refused: wrong name, password or token",
                         "GET /throttle-app/x by alice from 127.0.0.1 is refused: 'alice' may not operate");
     }
@@ -142,7 +142,7 @@ class LoginsTest {
         assertThat(node.publishedEventTexts())
                 .containsExactly(
                         "GET /throttle-app/x by job from 127.0.0.1 is refused: 'job' may not operate",
-                        "GET /throttle-app/x from 127.0.0.1 is refused: log in as somebody who may operate");
+                        "GET /throttle-app/x from 127.0.0.1 is refused: log in with a user or token that has the access level operate");
     }
 
     @Test
@@ -160,7 +160,7 @@ class LoginsTest {
         Response refused = node.get("/rules");
         assertThat(refused.header("www-authenticate")).isNotEmpty();
         assertThat(refused.body())
-                .isEqualTo("{\"StatusCode\":401,\"Message\":\"log in as somebody who may observe\"}\n");
+                .isEqualTo("{\"StatusCode\":401,\"Message\":\"log in with a user or token that has the access level observe\"}\n");
     }
 
     @Test

@@ -67,7 +67,7 @@ function foot() {
   if (!known || refusal) return null
   if (open) return words.sentence(open)
   if (mayChange()) return you.name && `You are ${you.name}.`
-  return [you.name ? `${you.name} may look. To throttle or skip, ` : 'You may look. To throttle or skip, ', h('a', { href: '#/login' }, 'log in'), ' as somebody who may operate.']
+  return [you.name ? `${you.name} may look. To throttle or skip, ` : 'You may look. To throttle or skip, ', h('a', { href: '#/login' }, 'log in'), ' as a user with the access level operate.']
 }
 
 function notice() {

@@ -30,6 +30,10 @@ class ChangeCommandIT {
     private static final CompletableFuture<CheckService.Reply> ALLOWED = CompletableFuture.completedFuture(
             new CheckService.Reply(200, "{\"StatusCode\":200,\"Message\":\"\",\"Reason\":\"OK\"}"));
 
+    /** A dry run tries 100 rows, and 900 more only if the first chunk took less than 100 ms. Every other row is old. */
+    private static final String DRY_RUN_RESULT = "Tried (100 rows in \\d+ ms and rolled back: 50"
+            + "|1,000 rows in \\d+ ms and rolled back: 500) rows would be deleted";
+
     private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @TempDir
@@ -228,7 +232,7 @@ class ChangeCommandIT {
     void dryRun_changesNothing() throws Exception {
         try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).contains("rolled back: 500 rows would be deleted", "30,000 rows match");
+            assertThat(job.out()).containsPattern(DRY_RUN_RESULT).contains("30,000 rows match");
         }
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }
@@ -245,7 +249,7 @@ class ChangeCommandIT {
                         "it says why", NodeFixture.SOON, () -> job.out().contains("has locked rows"));
                 other.rollback();
                 assertThat(job.awaitExit()).as(job.err()).isZero();
-                assertThat(job.out()).contains("rolled back: 500 rows would be deleted");
+                assertThat(job.out()).containsPattern(DRY_RUN_RESULT);
             }
         }
     }

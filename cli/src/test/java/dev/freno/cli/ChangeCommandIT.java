@@ -48,6 +48,7 @@ class ChangeCommandIT {
                         "grant all on change_it.* to job@'%'",
                         "create table change_it.t (id int primary key, old bool not null, times int not null default 0)",
                         "insert into change_it.t (id, old) select seq, seq % 2 from change_it.seq_1_to_" + ROWS);
+        lab.repairAllServers(); // Waits until the replicas have the account, with which a job logs in to them.
     }
 
     @AfterEach

@@ -55,6 +55,7 @@ class DatabaseIT {
                 .withSetting("listen_addresses", "127.0.0.1,127.0.0.2")
                 .withSetting("timezone", "Asia/Tokyo"));
         lab.primary().execute("create role job login password 'secret'", "create database shop owner job");
+        lab.awaitCaughtUp(lab.standby(0), lab.primary());
     }
 
     @AfterAll
@@ -198,6 +199,7 @@ class DatabaseIT {
                 .isThrownBy(() -> require(primary, itself))
                 .withMessageContaining("--replica " + itself + " does not replicate from " + itself);
         lab.primary().execute("grant pg_monitor to job");
+        lab.awaitCaughtUp(lab.standby(0), lab.primary());
         assertThatIOException()
                 .isThrownBy(() -> require(job(standby.toString(), "")))
                 .withMessageContaining(standby + " is a standby")

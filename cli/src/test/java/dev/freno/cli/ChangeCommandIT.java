@@ -26,7 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 class ChangeCommandIT {
-    private static final int ROWS = 60_000;
+    private static final int ROWS = 4_000;
+
+    /** Enough rows for dozens of chunks of 5 ms, which have at most 500 rows each. */
+    private static final int MANY_ROWS = 20_000;
+
     private static final CompletableFuture<CheckService.Reply> ALLOWED = CompletableFuture.completedFuture(
             new CheckService.Reply(200, "{\"StatusCode\":200,\"Message\":\"\",\"Reason\":\"OK\"}"));
 
@@ -84,7 +88,7 @@ class ChangeCommandIT {
     void change_deletesWhatMatchesAndNothingElse() throws Exception {
         try (FrenoProcess job = change("--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).contains("Watching replicas ", "Done: 30,000 rows deleted in ");
+            assertThat(job.out()).contains("Watching replicas ", "Done: 2,000 rows deleted in ");
         }
         assertThat(count("old")).isZero();
         assertThat(count("not old")).isEqualTo(ROWS / 2);
@@ -95,7 +99,7 @@ class ChangeCommandIT {
         try (FrenoProcess job = deleteOldAsRoot()) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out())
-                    .contains(lab.replica(0).address(), lab.replica(1).address(), "Done: 30,000 rows deleted");
+                    .contains(lab.replica(0).address(), lab.replica(1).address(), "Done: 2,000 rows deleted");
         }
     }
 
@@ -105,7 +109,7 @@ class ChangeCommandIT {
         lab.freezeReplica(1);
         try (FrenoProcess job = deleteOldAsRoot("--ignore", lab.replica(1).address())) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).contains("Watching replica " + lab.replica(0).address(), "Done: 30,000 rows deleted");
+            assertThat(job.out()).contains("Watching replica " + lab.replica(0).address(), "Done: 2,000 rows deleted");
         }
     }
 
@@ -136,17 +140,26 @@ class ChangeCommandIT {
     @Test
     void change_afterAKill_continuesWhereItWas() throws Exception {
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
+        lab.primary()
+                .execute("insert into change_it.t (id, old) select seq, seq % 2 from change_it.seq_" + (ROWS + 1)
+                        + "_to_" + MANY_ROWS);
         for (int kills = 1; kills <= 3; kills++) {
             long before = count("times = 1");
-            try (FrenoProcess job = change("--chunk-time", "5ms", statement)) {
-                Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > before);
-                job.kill();
+            try (Connection other = connect();
+                    Statement lock = other.createStatement()) {
+                // However late the kill comes, the run stops at this lock, and leaves rows for the next run.
+                other.setAutoCommit(false);
+                lock.execute("select * from t where id = " + kills * MANY_ROWS / 4 + " for update");
+                try (FrenoProcess job = change("--chunk-time", "5ms", statement)) {
+                    Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > before);
+                    job.kill();
+                }
             }
         }
         try (FrenoProcess job = change(statement)) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
         }
-        assertThat(count("times = 1")).isEqualTo(ROWS);
+        assertThat(count("times = 1")).isEqualTo(MANY_ROWS);
     }
 
     /**
@@ -165,8 +178,8 @@ class ChangeCommandIT {
                 assertThat(job.out())
                         .contains(
                                 runs == 1
-                                        ? "An earlier run finished this job: 60,000 rows updated"
-                                        : "Done: 60,000 rows updated");
+                                        ? "An earlier run finished this job: 4,000 rows updated"
+                                        : "Done: 4,000 rows updated");
             }
             assertThat(count("times = " + runs)).isEqualTo(ROWS);
         }
@@ -183,7 +196,7 @@ class ChangeCommandIT {
         for (int runs = 1; runs <= 2; runs++) {
             try (FrenoProcess job = change("--name", "nightly", statement)) {
                 assertThat(job.awaitExit()).as(job.err()).isZero();
-                assertThat(job.out()).contains("Done: 60,000 rows updated");
+                assertThat(job.out()).contains("Done: 4,000 rows updated");
             }
             assertThat(count("times = " + runs)).isEqualTo(ROWS);
         }
@@ -233,7 +246,7 @@ class ChangeCommandIT {
     void dryRun_changesNothing() throws Exception {
         try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).containsPattern(DRY_RUN_RESULT).contains("30,000 rows match");
+            assertThat(job.out()).containsPattern(DRY_RUN_RESULT).contains("2,000 rows match");
         }
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }

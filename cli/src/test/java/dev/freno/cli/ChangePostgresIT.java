@@ -8,6 +8,7 @@ import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class ChangePostgresIT {
-    private static final int ROWS = 60_000;
+    private static final int ROWS = 8_000;
 
     private PostgresCluster lab;
 
@@ -71,43 +72,58 @@ class ChangePostgresIT {
         return lab.primary().queryLong("select count(*) from t where " + condition);
     }
 
+    private void growTableTo(int rows) {
+        lab.primary().execute("insert into t select n, n % 2 = 1 from generate_series(" + (ROWS + 1) + ", " + rows + ") n");
+    }
+
+    /** Locks a row until the returned connection is closed, so that no job can change that row meanwhile. */
+    private Connection lockRow(int id) throws SQLException {
+        Connection other = lab.primary().connect();
+        other.setAutoCommit(false);
+        try (Statement lock = other.createStatement()) {
+            lock.execute("select * from t where id = " + id + " for update");
+        }
+        return other;
+    }
+
     @Test
     void change_whileTheStandbyStandsStill_waitsForIt(@TempDir Path directory) {
-        String[] purge = {"--chunk-time", "1ms", "--delete-from", "t", "--where", "old"};
+        // Chunks of 1 ms have at most 100 rows, so the lag passes the limit long before the job reaches the last row.
+        int rows = 60_000;
+        growTableTo(rows);
         lab.standby(0).pauseReplay();
         try (FrenoProcess job = change(
-                directory,
-                Stream.concat(Stream.of("--max-lag", "100ms", "--run-time", "5s"), Stream.of(purge))
-                        .toArray(String[]::new))) {
+                directory, "--max-lag=100ms", "--run-time=5s", "--chunk-time=1ms", "--delete-from=t", "--where=old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).contains("Watching replica ", "Stopped at ", "Held for ");
             assertThat(count("old")).isPositive();
         } finally {
             lab.standby(0).resumeReplay();
         }
-        try (FrenoProcess job = change(directory, purge)) {
+        try (FrenoProcess job = change(directory, "--max-lag=10s", "--delete-from=t", "--where=old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).contains("Done: ");
         }
-        assertThat(count("not old")).isEqualTo(ROWS / 2);
+        assertThat(count("not old")).isEqualTo(rows / 2);
     }
 
     /** Rows that became old enough while the job ran counted as too many, and it ended halfway. */
     @Test
-    void change_whenRowsBecomeOldEnoughMeanwhile_goesOn(@TempDir Path directory) {
+    void change_whenRowsBecomeOldEnoughMeanwhile_goesOn(@TempDir Path directory) throws SQLException {
+        String isOld = "created < now() - interval '1 hour'";
         lab.primary()
-                .execute("alter table t add created timestamptz not null default now() - interval '1 hour'"
-                        + " + random() * interval '20 seconds'");
-        try (FrenoProcess job = change(
-                directory,
-                "--ignore-replicas",
-                "--gentle",
-                "--chunk-time",
-                "2ms",
-                "--delete-from",
-                "t",
-                "--where",
-                "created < now() - interval '1 hour'")) {
+                .execute(
+                        "alter table t add created timestamptz not null default now() - interval '1 hour'"
+                                + " + random() * interval '20 seconds'",
+                        "update t set created = now() - interval '2 hours' where id = 1");
+        try (Connection lock = lockRow(1);
+                FrenoProcess job =
+                        change(directory, "--ignore-replicas", "--gentle", "--delete-from", "t", "--where", isOld)) {
+            // The job counts the rows, and its first chunk waits for the lock while further rows become old enough.
+            Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains(" match"));
+            long more = Math.min(ROWS, count(isOld) + 500);
+            Eventually.eventually("more rows are old enough", NodeFixture.SOON, () -> count(isOld) >= more);
+            lock.rollback();
             assertThat(job.awaitExit()).as(job.err()).isZero();
         }
     }
@@ -139,7 +155,7 @@ class ChangePostgresIT {
                 .execute(
                         "create or replace function refuse() returns trigger language plpgsql as"
                                 + " 'begin raise insufficient_privilege using message = ''permission denied for schema audit''; end'",
-                        "create trigger refuse before update on t for each row when (old.id = 50000) execute function refuse()");
+                        "create trigger refuse before update on t for each row when (old.id = 7000) execute function refuse()");
         try (FrenoProcess job = change(directory, "--max-lag", "10s", "UPDATE t SET times = times + 1 WHERE {chunk}")) {
             assertThat(job.awaitExit()).isEqualTo(1);
             assertThat(job.err()).contains("permission denied for schema audit");
@@ -170,11 +186,9 @@ class ChangePostgresIT {
     /** It said that the same command continues, and then that this would be wrong. */
     @Test
     void change_whenThePositionIsLost_saysOnlyToLookAtTheTable(@TempDir Path directory) throws SQLException {
-        try (Connection other = lab.primary().connect();
+        try (Connection _ = lockRow(ROWS);
                 FrenoProcess job =
                         change(directory, "--max-lag", "10s", "UPDATE t SET times = times + 1 WHERE {chunk}")) {
-            other.setAutoCommit(false);
-            other.createStatement().execute("select * from t where id = " + ROWS + " for update");
             Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > 0);
             lab.primary().execute("delete from freno_jobs where not finished");
             assertThat(job.awaitExit()).isEqualTo(1);
@@ -207,18 +221,22 @@ class ChangePostgresIT {
     @Test
     void dryRun_whenTheRowsCannotBeCounted_saysSo(@TempDir Path directory) {
         try (FrenoProcess job =
-                change(directory, "--dry-run", "--delete-from", "t", "--where", "1 / (id - 50000) = 0")) {
+                change(directory, "--dry-run", "--delete-from", "t", "--where", "1 / (id - 7000) = 0")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).contains("would be deleted", "cannot be counted", "division by zero");
         }
     }
 
     @Test
-    void change_afterAKill_continuesWhereItWas(@TempDir Path directory) {
+    void change_afterAKill_continuesWhereItWas(@TempDir Path directory) throws SQLException {
+        int rows = 20_000;
+        growTableTo(rows);
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
         for (int kills = 1; kills <= 3; kills++) {
             long before = count("times = 1");
-            try (FrenoProcess job = change(directory, "--max-lag", "10s", "--chunk-time", "5ms", statement)) {
+            // However late the kill comes, the run stops at the lock, and leaves rows for the next run.
+            try (Connection _ = lockRow(kills * rows / 4);
+                    FrenoProcess job = change(directory, "--max-lag", "10s", "--chunk-time", "5ms", statement)) {
                 Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > before);
                 job.kill();
             }
@@ -226,6 +244,6 @@ class ChangePostgresIT {
         try (FrenoProcess job = change(directory, "--max-lag", "10s", statement)) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
         }
-        assertThat(count("times = 1")).isEqualTo(ROWS);
+        assertThat(count("times = 1")).isEqualTo(rows);
     }
 }

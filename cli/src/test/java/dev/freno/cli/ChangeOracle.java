@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  */
 final class ChangeOracle {
     /** Flags for small chunks and a time limit. A job that hangs is stopped, and its incomplete result is a failure. */
-    private static final List<String> PACE = List.of("--chunk-time", "2ms", "--run-time", "30s");
+    private static final List<String> PACE =
+            List.of("--chunk-time", "2ms", "--run-time", NodeUnderTest.SOON.toSeconds() + "s");
 
     private static final String CONSTRAINT = "23";
     private static final int DIFFERENCES = 5;

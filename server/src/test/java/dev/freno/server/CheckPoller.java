@@ -1,30 +1,32 @@
 package dev.freno.server;
 
 import dev.freno.lab.Eventually;
+import dev.freno.server.http.RawHttpClient;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP client that repeats one check every few milliseconds on its own thread and records all responses, so that a
  * test can assert that some status never occurred. Times are {@link System#nanoTime()} values.
  */
 public final class CheckPoller implements AutoCloseable {
-    private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
+    private static final Duration DEFAULT_PAUSE = Duration.ofMillis(5);
 
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final HttpRequest request;
+    private final int port;
+    private final String path;
+    private final Duration pause;
     private final List<RecordedResponse> seen = new CopyOnWriteArrayList<>();
     private final Thread thread;
     private volatile boolean watching = true;
+
+    /** A plain socket, because the JDK's HTTP client needs several times as much CPU time for each request. */
+    private volatile @Nullable RawHttpClient connection;
 
     /**
      * One recorded HTTP response, with the times at which the request was sent and answered.
@@ -38,39 +40,63 @@ public final class CheckPoller implements AutoCloseable {
         }
     }
 
-    private CheckPoller(int port, String path) {
-        request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(10))
-                .build();
+    private CheckPoller(int port, String path, Duration pause) {
+        this.port = port;
+        this.path = path;
+        this.pause = pause;
         thread = Thread.ofPlatform().daemon().name("watch " + path).start(this::pollUntilClosed);
     }
 
     /** Starts polling a URL path. The freno node need not be running yet. */
     public static CheckPoller start(int port, String path) {
-        return new CheckPoller(port, path);
+        return start(port, path, DEFAULT_PAUSE);
+    }
+
+    /** Starts polling a URL path, with the given pause after each response. */
+    public static CheckPoller start(int port, String path, Duration pause) {
+        return new CheckPoller(port, path, pause);
     }
 
     public static CheckPoller start(LocalNode node, String store) {
-        return new CheckPoller(node.port(), "/check/watch/mysql/" + store);
+        return start(node.port(), "/check/watch/mysql/" + store);
     }
 
     private void pollUntilClosed() {
         while (watching) {
             seen.add(sendCheck());
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(pause.toNanos());
         }
+        disconnect();
     }
 
     private RecordedResponse sendCheck() {
         long sent = System.nanoTime();
         try {
-            var response = client.send(request, BodyHandlers.ofString());
-            return new RecordedResponse(sent, System.nanoTime(), response.statusCode(), response.body());
+            RawHttpClient client = connection;
+            if (client == null) {
+                client = new RawHttpClient(port);
+                connection = client;
+            }
+            RawHttpClient.Response response = client.send(
+                            "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\n\r\n")
+                    .readResponse(false);
+            return new RecordedResponse(sent, System.nanoTime(), response.status(), response.body());
         } catch (IOException e) {
+            disconnect();
             return new RecordedResponse(sent, System.nanoTime(), 0, String.valueOf(e.getMessage()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new RecordedResponse(sent, System.nanoTime(), 0, "interrupted");
+        }
+    }
+
+    /** Closes the connection, which also ends the wait for a response. */
+    private void disconnect() {
+        RawHttpClient client = connection;
+        connection = null;
+        try {
+            if (client != null) {
+                client.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -116,18 +142,18 @@ public final class CheckPoller implements AutoCloseable {
 
     @Override
     public String toString() {
-        return request.uri().getPath();
+        return path;
     }
 
     @Override
     public void close() {
         watching = false;
+        disconnect();
         thread.interrupt();
         try {
             thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        client.close();
     }
 }

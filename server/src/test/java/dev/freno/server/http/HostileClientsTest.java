@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostileClientsTest {
     private static final HttpLimits SHORT = new HttpLimits(
             Duration.ofSeconds(1), Duration.ofSeconds(2), 8192, 16_384, 65_536, 1_000, Duration.ofSeconds(2));
+    private static final HttpLimits LONG = new HttpLimits(
+            Duration.ofMinutes(2), Duration.ofMinutes(10), 8192, 16_384, 65_536, 10_000, Duration.ofSeconds(2));
     private static TestNode node;
 
     /** One whose clients have all the time that a busy machine takes from them. */
@@ -41,7 +43,7 @@ class HostileClientsTest {
     @BeforeAll
     static void start() {
         node = new TestNode(SHORT, 60);
-        patient = new TestNode();
+        patient = new TestNode(LONG, 60);
     }
 
     @AfterAll
@@ -52,12 +54,33 @@ class HostileClientsTest {
 
     @AfterEach
     void stillAnswers() throws Exception {
-        assertThat(node.get("/check/app/mysql/ok").status()).isEqualTo(200);
+        connectAndGetFirstResponse("GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
+                .close();
         assertThat(node.counters.httpMeters().handlerFailures()).isZero();
+        assertThat(patient.get("/check/app/mysql/ok").status()).isEqualTo(200);
+        assertThat(patient.counters.httpMeters().handlerFailures()).isZero();
     }
 
     private static RawHttpClient connect() throws IOException {
         return new RawHttpClient(node.port);
+    }
+
+    /**
+     * Returns a connection whose first request was answered with 200. Connects again if this thread stalled for so long
+     * that the node was right to close the connection.
+     */
+    private static RawHttpClient connectAndGetFirstResponse(String request) throws Exception {
+        List<RawHttpClient> clients = new ArrayList<>();
+        untilItTells(() -> {
+            long connecting = System.nanoTime();
+            clients.add(connect());
+            return isRequestAnswered(clients.getLast(), request, connecting);
+        });
+        RawHttpClient answered = clients.removeLast();
+        for (RawHttpClient cut : clients) {
+            cut.close();
+        }
+        return answered;
     }
 
     private interface Attempt {
@@ -73,9 +96,15 @@ class HostileClientsTest {
 
     /** Whether the node answers; one that was cut was silent for too long if the machine was so slow. */
     private static boolean isAnswered(RawHttpClient client, String method, long silentSinceNanos) throws IOException {
+        return isRequestAnswered(
+                client, method + " /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n", silentSinceNanos);
+    }
+
+    private static boolean isRequestAnswered(RawHttpClient client, String request, long silentSinceNanos)
+            throws IOException {
         try {
-            client.send(method + " /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
-            assertThat(client.readResponse(method.equals("HEAD")).status()).isEqualTo(200);
+            client.send(request);
+            assertThat(client.readResponse(request.startsWith("HEAD")).status()).isEqualTo(200);
             return true;
         } catch (IOException cut) {
             if (System.nanoTime() - silentSinceNanos < 700_000_000L) {
@@ -175,15 +204,15 @@ class HostileClientsTest {
     void nameOfOneMegabyte_isCutAndNotKept() throws Exception {
         String name = "n".repeat(1 << 20);
         for (String target : List.of("/check/" + name + "/mysql/ok", "/throttle-app/" + name, "/skip-host/" + name)) {
-            try (RawHttpClient client = connect()) {
+            try (RawHttpClient client = new RawHttpClient(patient.port)) {
                 client.send("GET " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.isClosedByServer()).isTrue();
             } catch (IOException reset) {
                 // Cut while we were still sending: fine.
             }
         }
-        assertThat(node.get("/debug/vars").body()).doesNotContain("nnnnnnnn");
-        assertThat(node.get("/recent-apps").body()).doesNotContain("nnnnnnnn");
+        assertThat(patient.get("/debug/vars").body()).doesNotContain("nnnnnnnn");
+        assertThat(patient.get("/recent-apps").body()).doesNotContain("nnnnnnnn");
     }
 
     @Test
@@ -231,11 +260,7 @@ class HostileClientsTest {
 
     @Test
     void nextRequest_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttpClient client = connect()) {
-            assertThat(client.send("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n")
-                            .readResponse(false)
-                            .status())
-                    .isEqualTo(200);
+        try (RawHttpClient client = connectAndGetFirstResponse("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n")) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
         }
@@ -243,9 +268,8 @@ class HostileClientsTest {
 
     @Test
     void requestAfterAPlainCheck_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttpClient client = connect()) {
-            String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
-            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
+        String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
+        try (RawHttpClient client = connectAndGetFirstResponse(check)) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
         }
@@ -253,18 +277,16 @@ class HostileClientsTest {
 
     @Test
     void silenceAfterAPlainCheck_isCut() throws Exception {
-        try (RawHttpClient client = connect()) {
-            String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
-            assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
+        String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
+        try (RawHttpClient client = connectAndGetFirstResponse(check)) {
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
     void body_dribbledByteByByte_isCut() throws Exception {
-        try (RawHttpClient client = connect()) {
-            client.send("GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 1000\r\n\r\n");
-            assertThat(client.readResponse(false).status()).isEqualTo(200);
+        String headers = "GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 1000\r\n\r\n";
+        try (RawHttpClient client = connectAndGetFirstResponse(headers)) {
             assertThat(isCutWhileDribbling(client, "z".repeat(1_000))).isTrue();
         }
     }
@@ -360,18 +382,21 @@ class HostileClientsTest {
     @Test
     void clientsThatDoNotReadReports_holdABoundedAmountOfThem() throws Exception {
         List<RawHttpClient> idle = new ArrayList<>();
-        try (TestNode patient = new TestNode()) {
+        try (TestNode patient = new TestNode(LONG, 60)) {
             String app = "\uD83D\uDE00".repeat(RequestTarget.MAX_NAME_LENGTH - 5);
             for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
                 patient.counters.recentApps().recordCheck(app + i, "10.0.0.1", patient.moments.now());
             }
-            eventually("a report is refused", () -> {
+            // Each client reads only the headers, which show whether the node has reserved memory for its report.
+            int status;
+            do {
                 RawHttpClient client = new RawHttpClient(patient.port);
                 idle.add(client);
+                assertThat(idle).hasSizeLessThan(30);
                 client.send("GET /recent-apps HTTP/1.1\r\nHost: freno\r\n\r\n");
-                return patient.get("/recent-apps").status() == 503;
-            });
-            assertThat(idle).hasSizeLessThan(30);
+                status = client.readResponse(true).status();
+            } while (status == 200);
+            assertThat(status).isEqualTo(503);
             assertThat(patient.head("/recent-apps").status()).isEqualTo(200);
             assertThat(patient.get("/status").status()).isEqualTo(200);
             for (RawHttpClient client : idle) {
@@ -384,7 +409,7 @@ class HostileClientsTest {
 
     @Test
     void pipelinedRequests_areAnsweredInOrder() throws Exception {
-        try (RawHttpClient client = connect()) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             StringBuilder asks = new StringBuilder();
             for (int i = 0; i < 300; i++) {
                 asks.append("GET /check/app-").append(i % 3).append("/mysql/").append(i % 2 == 0 ? "ok" : "over");
@@ -401,14 +426,14 @@ class HostileClientsTest {
 
     @Test
     void http10_isAnsweredAndClosed() throws Exception {
-        try (RawHttpClient client = connect()) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             Response response =
                     client.send("GET /check/app/mysql/ok HTTP/1.0\r\n\r\n").readResponse(false);
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.body()).startsWith("{\"StatusCode\":200,");
             assertThat(client.isClosedByServer()).isTrue();
         }
-        try (RawHttpClient client = connect()) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /status HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
             assertThat(client.readResponse(false).header("connection")).isEqualTo("keep-alive");
             client.send("GET /status HTTP/1.0\r\n\r\n");
@@ -418,7 +443,7 @@ class HostileClientsTest {
 
     @Test
     void connectionClose_isHonoured() throws Exception {
-        try (RawHttpClient client = connect()) {
+        try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n");
             assertThat(client.readResponse(true).status()).isEqualTo(200);
             assertThat(client.isClosedByServer()).isTrue();
@@ -430,9 +455,9 @@ class HostileClientsTest {
         List<RawHttpClient> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 500; i++) {
-                idle.add(connect());
+                idle.add(new RawHttpClient(patient.port));
             }
-            assertThat(node.get("/check/app/mysql/ok").status()).isEqualTo(200);
+            assertThat(patient.get("/check/app/mysql/ok").status()).isEqualTo(200);
         } finally {
             for (RawHttpClient client : idle) {
                 client.close();

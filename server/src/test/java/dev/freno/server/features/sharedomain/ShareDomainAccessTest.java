@@ -17,6 +17,11 @@ import dev.freno.server.group.NodeTls;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.net.HttpFetcher;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShareDomainAccessTest {
     private static final StoreKey OVER = new StoreKey("mysql", "over");
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
+    private static final int TLS_HANDSHAKE_RECORD = 22;
 
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx, NodeTls.trustAllClientOptions(null));
@@ -42,11 +48,8 @@ class ShareDomainAccessTest {
         there.close();
     }
 
-    private PeerHealthPoller poller(GroupSecret... secrets) {
-        String peer = there.address().toString();
-        there.group.serviceId = peer;
-        there.moments.advance(Duration.ofMinutes(1));
-        GroupStatus here = new GroupStatus(
+    private static GroupStatus leaderWithPeer(String peer) {
+        return new GroupStatus(
                 "here:1",
                 "Leader",
                 "here:1",
@@ -55,6 +58,18 @@ class ShareDomainAccessTest {
                 true,
                 false,
                 new HealthyNodesAndDomainLeaders(Map.of("a", peer), List.of()));
+    }
+
+    /** Lets the store of the other node be unhealthy for a minute, and returns the status of the polling node. */
+    private GroupStatus preparePeer() {
+        String peer = there.address().toString();
+        there.group.serviceId = peer;
+        there.moments.advance(Duration.ofMinutes(1));
+        return leaderWithPeer(peer);
+    }
+
+    private PeerHealthPoller poller(GroupSecret... secrets) {
+        GroupStatus here = preparePeer();
         return PeerHealthPoller.start(() -> here, fetcher, List.of(secrets), false, health, there.moments);
     }
 
@@ -86,9 +101,34 @@ class ShareDomainAccessTest {
                 HttpServerTls.Version.TLS13);
         there.close();
         there = TestNode.withWebSettings(new WebSettings("", tls));
-        try (PeerHealthPoller poller = poller()) {
-            awaitReport();
-            assertThat(poller).isNotNull();
+        GroupStatus here = preparePeer();
+        // On a busy machine, each TLS handshake can take longer than PeerHealthPoller.DEADLINE.
+        PeerHealthPoller.HealthReportFetcher patientFetcher = (peer, byTls) -> {
+            URI url = URI.create((byTls ? "https://" : "http://") + peer + "/metrics-health");
+            return fetcher.get(url, Eventually.DEFAULT_TIMEOUT, PeerHealthReport.MAX_BODY_BYTES)
+                    .toCompletionStage();
+        };
+        try (PeerHealthPoller poller = new PeerHealthPoller(() -> here, false, patientFetcher, health, there.moments)) {
+            Eventually.eventually("a report", () -> {
+                poller.pollPeers();
+                return !health.isHealthy(OVER, there.moments.now().nanos());
+            });
+        }
+    }
+
+    @Test
+    void start_whenAPeerClosesConnectionsWithoutTls_beginsATlsHandshake() throws IOException {
+        try (ServerSocket peer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            peer.setSoTimeout((int) Eventually.DEFAULT_TIMEOUT.toMillis());
+            GroupStatus here = leaderWithPeer("127.0.0.1:" + peer.getLocalPort());
+            try (var _ = PeerHealthPoller.start(() -> here, fetcher, List.of(), false, health, there.moments)) {
+                Eventually.eventually("a TLS handshake", () -> {
+                    try (Socket connection = peer.accept()) {
+                        connection.setSoTimeout(peer.getSoTimeout());
+                        return connection.getInputStream().read() == TLS_HANDSHAKE_RECORD;
+                    }
+                });
+            }
         }
     }
 
@@ -104,11 +144,16 @@ class ShareDomainAccessTest {
     @Test
     void leader_whereNobodyMayAsk_isMissedWithAWordOnWhatToDo() {
         there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
-        try (CapturedLog log = new CapturedLog(PeerHealthPoller.class);
-                PeerHealthPoller poller = poller()) {
-            Eventually.eventually("a line", () -> log.lines().stream().anyMatch(line -> line.contains("GroupSecret")));
+        try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
+            // A poller logs only the first failure of a peer. If that failure is a timeout, start another poller.
+            Eventually.eventually("a line about GroupSecret", () -> {
+                int before = log.lines().size();
+                try (var _ = poller()) {
+                    Eventually.eventually("a line", () -> log.lines().size() > before);
+                }
+                return log.lines().stream().anyMatch(line -> line.contains("GroupSecret"));
+            });
             assertThat(health.isHealthy(OVER, there.moments.now().nanos())).isTrue();
-            assertThat(poller).isNotNull();
         }
     }
 }

@@ -10,17 +10,19 @@ import dev.freno.server.net.FetchException;
 import dev.freno.server.sources.ScriptedDnsServer.DnsQuestion;
 import dev.freno.server.stores.mysql.Sockets;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DnsLookupTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration LONG = Duration.ofSeconds(60);
     private static final int PORT = 3306;
     private static final List<Integer> ADDRESSES = List.of(DnsResponseBuilder.A, DnsResponseBuilder.AAAA);
     private static final List<Integer> ONLY_A = List.of(DnsResponseBuilder.A);
@@ -31,6 +33,12 @@ class DnsLookupTest {
     private final ScriptedDnsServer server = new ScriptedDnsServer();
     private final ScriptedDnsServer second = new ScriptedDnsServer();
 
+    /**
+     * Selects the queries that the test leaves unanswered, by name server and by whether they use TCP. Only these have
+     * the real timeout of one second, so that a stalled name server does not cause additional queries.
+     */
+    private BiPredicate<InetSocketAddress, Boolean> isUnanswered = (nameServer, overTcp) -> false;
+
     @AfterEach
     void close() {
         server.close();
@@ -39,7 +47,10 @@ class DnsLookupTest {
 
     private List<InstanceKey> lookup(ResolverConfig servers, String name, List<Integer> types, Duration deadline)
             throws FetchException {
-        DnsLookup lookup = new DnsLookup(servers, new DnsLookup.SocketTransport(moments), moments, deadline);
+        DnsLookup.DnsTransport sockets = new DnsLookup.SocketTransport(moments);
+        DnsLookup.DnsTransport patient = (nameServer, question, overTcp, limit) ->
+                sockets.exchange(nameServer, question, overTcp, isUnanswered.test(nameServer, overTcp) ? limit : LONG);
+        DnsLookup lookup = new DnsLookup(servers, patient, moments, deadline);
         return DnsDiscovery.recordsToHosts(lookup.resolve(name, types), PORT).stream()
                 .sorted()
                 .toList();
@@ -51,6 +62,11 @@ class DnsLookupTest {
 
     private List<InstanceKey> lookup(String name, List<Integer> types) throws FetchException {
         return lookup(server.toResolverConfig(), name, types);
+    }
+
+    private void silenceServer() {
+        server.setScript(question -> List.of());
+        isUnanswered = (nameServer, overTcp) -> nameServer.equals(server.address());
     }
 
     private void assertFails(ResolverConfig servers, String name, List<Integer> types, String... message) {
@@ -192,7 +208,7 @@ class DnsLookupTest {
                 : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
         server.respondWith(question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.SERVFAIL));
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
-        server.setScript(question -> List.of());
+        silenceServer();
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
         // Once it is known to fail it is not asked about the other names.
         assertThat(server.receivedQueries()).hasSizeLessThanOrEqualTo(4).allMatch(asked -> asked.startsWith("db.a "));
@@ -204,12 +220,9 @@ class DnsLookupTest {
         server.setScript(question -> count.getAndIncrement() == 0
                 ? List.of()
                 : List.of(bothKinds(question).toBytes()));
-        Eventually.eventually(
-                LONG,
-                () -> { // a machine that stands still for a second loses the second answer, too
-                    count.set(0);
-                    assertThat(lookup("db.example", ONLY_A)).hasSize(2);
-                });
+        AtomicInteger sent = new AtomicInteger();
+        isUnanswered = (nameServer, overTcp) -> sent.getAndIncrement() == 0;
+        assertThat(lookup("db.example", ONLY_A)).hasSize(2);
     }
 
     @Test
@@ -263,6 +276,8 @@ class DnsLookupTest {
             boolean hangs = question.overTcp() && connections.getAndIncrement() == 0;
             return hangs ? List.of() : List.of((question.overTcp() ? message : message.truncated()).toBytes());
         });
+        AtomicInteger sentOverTcp = new AtomicInteger();
+        isUnanswered = (nameServer, overTcp) -> overTcp && sentOverTcp.getAndIncrement() == 0;
         assertThat(lookup("db.example", ONLY_A)).hasSize(2);
         assertThat(connections).hasValue(2);
     }
@@ -288,7 +303,7 @@ class DnsLookupTest {
     void lookup_whenTheServerIsSilent_failsAtItsDeadlineAndLeavesNoSocketBehind() throws Exception {
         server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES)).hasSize(3);
-        server.setScript(question -> List.of());
+        silenceServer();
         assertThatThrownBy(() -> lookup(server.toResolverConfig(), "db.example", ADDRESSES, Duration.ofMillis(100)))
                 .isInstanceOf(FetchException.class)
                 .hasMessage("no complete answer within 100 ms from name server 127.0.0.1:"
@@ -299,8 +314,9 @@ class DnsLookupTest {
 
     @Test
     void lookup_whenNoServerGivesAnAnswer_saysWhich() {
+        silenceServer();
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
-        assertThat(server.receivedQueries()).hasSize(DnsLookup.ROUNDS);
+        Eventually.eventually(LONG, () -> assertThat(server.receivedQueries()).hasSize(DnsLookup.ROUNDS));
     }
 
     @Test

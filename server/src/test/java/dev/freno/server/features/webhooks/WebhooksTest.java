@@ -40,7 +40,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +76,7 @@ class WebhooksTest {
     private volatile Predicate<String> refused = body -> false;
     private final AtomicInteger tries = new AtomicInteger();
     private final AtomicInteger looks = new AtomicInteger();
+    private final ReentrantLock leaderLookup = new ReentrantLock();
     private volatile LeaderLocation leader = LeaderLocation.HERE;
     private final AtomicLong seconds = new AtomicLong(1_000);
     private final Map<StoreKey, StoreReport> reports = new ConcurrentHashMap<>();
@@ -107,8 +110,13 @@ class WebhooksTest {
                         () -> new Moment(seconds.get() * 1_000_000_000, seconds.get() * 1_000),
                         QUICK,
                         () -> {
-                            looks.incrementAndGet();
-                            return leader;
+                            leaderLookup.lock();
+                            try {
+                                looks.incrementAndGet();
+                                return leader;
+                            } finally {
+                                leaderLookup.unlock();
+                            }
                         },
                         reports::get),
                 List.of());
@@ -124,6 +132,20 @@ class WebhooksTest {
 
     private void happens(Event event) {
         webhooks.onEvent(event, EventEntry.of(event, "id", 0, "freno1:10008"));
+    }
+
+    /**
+     * Publishes events while the webhook's thread is blocked, so that they are sent in one message even if publishing
+     * takes longer than the batch delay.
+     */
+    private void publishTogether(Event... events) {
+        leaderLookup.lock();
+        try {
+            Eventually.eventually("the webhook's thread is blocked", SOON, leaderLookup::hasQueuedThreads);
+            List.of(events).forEach(this::happens);
+        } finally {
+            leaderLookup.unlock();
+        }
     }
 
     private void tell(int afterSeconds, String... topics) {
@@ -159,6 +181,7 @@ class WebhooksTest {
         seconds.addAndGet(200);
         happens(new Event.StoreAllowsWrites(brief, Duration.ofSeconds(200)));
         happens(new Event.MemberReachabilityChanged("freno2:10008", false));
+        awaitLook();
         seconds.addAndGet(100);
         Message first = await(1);
         assertThat(first.text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
@@ -171,8 +194,9 @@ class WebhooksTest {
         assertThat(await(2).text())
                 .startsWith("freno2:10008 does not answer the leader")
                 .contains("5 min");
-        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(500)));
-        happens(new Event.MemberReachabilityChanged("freno2:10008", true));
+        publishTogether(
+                new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(500)),
+                new Event.MemberReachabilityChanged("freno2:10008", true));
         assertThat(await(3).text())
                 .isEqualTo("mysql/main1 takes writes after 8 min.\nfreno2:10008 answers the leader again.");
         assertThat(messages).hasSize(3);
@@ -399,9 +423,9 @@ class WebhooksTest {
     @Test
     void manyEventsAtOnce_areOneMessage() {
         tell(0, "stores");
-        for (int i = 0; i < 50; i++) {
-            happens(refuses(new StoreKey("mysql", "s" + i)));
-        }
+        publishTogether(IntStream.range(0, 50)
+                .mapToObj(i -> refuses(new StoreKey("mysql", "s" + i)))
+                .toArray(Event[]::new));
         Message message = await(1);
         assertThat(message.text().lines())
                 .hasSize(ChatMessage.MAX_SENTENCES + 1)
@@ -444,9 +468,10 @@ class WebhooksTest {
     void event_thatOneNodeKnowsOf_isReportedWhoeverLeads() {
         leader = LeaderLocation.ELSEWHERE;
         tell(0, "access", "configuration");
-        happens(new Event.AccessChanged(List.of("alice"), List.of(), List.of()));
-        happens(new Event.LoginRefused(new Event.RequestSender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"));
-        happens(new Event.ConfigurationRefused(2));
+        publishTogether(
+                new Event.AccessChanged(List.of("alice"), List.of(), List.of()),
+                new Event.LoginRefused(new Event.RequestSender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"),
+                new Event.ConfigurationRefused(2));
         assertThat(await(1).text())
                 .isEqualTo(
                         "Logins have changed, added: alice. Reported by freno1:10008.\n"
@@ -472,6 +497,7 @@ class WebhooksTest {
         for (int i = 0; i < 18; i++) {
             happens(refuses(new StoreKey("mysql", "s" + i + "-".repeat(100))));
         }
+        awaitLook();
         seconds.incrementAndGet(); // until then none is sent: all are in one message
         assertThat(await(1).text().lines().toList())
                 .hasSizeBetween(10, 17)

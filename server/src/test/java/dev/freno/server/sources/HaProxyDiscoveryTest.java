@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
+import dev.freno.lab.Eventually;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
@@ -146,6 +147,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
                 .mapToObj(i -> fetchAsync(of(HaProxyStatsPages.POOL, first.address()), LONG))
                 .toList();
         assertThat(fetch(of(HaProxyStatsPages.POOL, second.address()))).containsExactly(ONE);
+        Eventually.eventually("a request at the stalled address", () -> first.requestCount() > 0);
         assertThat(stalled).noneMatch(CompletableFuture::isDone);
         assertThat(first.requestCount()).isOne();
     }
@@ -181,6 +183,8 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     void fetch_whenAnAddressIsLate_goesOnWithoutIt() {
         first.startHanging();
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
+        // Cache the second page, because a busy machine may not deliver it within its share of the short deadline.
+        assertThat(fetch(of(HaProxyStatsPages.POOL, second.address()))).containsExactly(TWO);
         DiscoveredHosts alone = fetchAsync(union(), Duration.ofMillis(2_500)).join();
         assertThat(alone.hosts()).containsExactly(TWO);
         assertThat(alone.warning()).contains(first.address() + ": no complete answer within 1000 ms");

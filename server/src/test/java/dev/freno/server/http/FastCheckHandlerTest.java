@@ -39,6 +39,13 @@ class FastCheckHandlerTest {
     private static final String ASK = "GET /check/asker/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
     private static final int ROUNDS = 200;
 
+    /** The read timeout for conversations that the server ends by closing the connection. */
+    private static final int LONG_READ_MILLIS = 15_000;
+
+    /** The read timeout for malformed conversations, after which the server may wait for more input. */
+    private static final int SHORT_READ_MILLIS = 500;
+
+
     private static final List<String> TARGETS = List.of(
             "/check/app/mysql/ok",
             "/check/app/mysql/over",
@@ -140,10 +147,10 @@ class FastCheckHandlerTest {
     }
 
     /** Sends the text in parts, and reads until the server closes. */
-    private static String transcript(TestNode node, List<String> parts) throws IOException {
+    private static String transcript(TestNode node, List<String> parts, int readTimeoutMillis) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port)) {
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(500);
+            socket.setSoTimeout(readTimeoutMillis);
             Thread sending = Thread.ofVirtual().start(() -> send(socket, parts));
             String received = read(new BufferedInputStream(socket.getInputStream()));
             sending.interrupt();
@@ -189,7 +196,9 @@ class FastCheckHandlerTest {
     }
 
     private void assertSame(String what, List<String> parts) throws IOException {
-        assertThat(transcript(fast, parts)).describedAs(what).isEqualTo(transcript(plain, parts));
+        assertThat(transcript(fast, parts, LONG_READ_MILLIS))
+                .describedAs(what)
+                .isEqualTo(transcript(plain, parts, LONG_READ_MILLIS));
     }
 
     /**
@@ -197,8 +206,8 @@ class FastCheckHandlerTest {
      * network, and Vert.x, may lose the last.
      */
     private void assertAlike(String what, List<String> parts) throws IOException {
-        String ours = transcript(fast, parts);
-        String oracle = transcript(plain, parts);
+        String ours = transcript(fast, parts, SHORT_READ_MILLIS);
+        String oracle = transcript(plain, parts, SHORT_READ_MILLIS);
         if (isComplete(ours) && isComplete(oracle)) {
             assertThat(ours).describedAs(what).isEqualTo(oracle);
         } else {

@@ -3,12 +3,13 @@ package dev.freno.server.features.sharedomain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.HealthyNodesAndDomainLeaders;
-import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.HttpFetcher;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -32,7 +33,12 @@ class PeerHealthPollerIT {
 
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
-    private final MovableMoments moments = new MovableMoments();
+    private final long startNanos = System.nanoTime();
+
+    /** The real clock, which stops before a report can expire. Otherwise a stall would add two lines to the log. */
+    private final TimeSource moments = () ->
+            new Moment(Math.min(System.nanoTime() - startNanos, PeerStoreHealth.REPORT_LIFETIME.toNanos() - 1), 0);
+
     private final PeerStoreHealth health = new PeerStoreHealth(List.of(MAIN, OTHER)::contains);
     private final Map<String, String> leaders = new HashMap<>();
 

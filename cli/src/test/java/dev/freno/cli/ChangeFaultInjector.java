@@ -3,6 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
+import java.io.File;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -120,14 +121,18 @@ final class ChangeFaultInjector implements AutoCloseable {
         }
     }
 
+    /** Returns a random delay between the start of a run and a fault, in nanoseconds. */
+    long randomMomentBefore(long limitNanos) {
+        return (long) (random.nextDouble() * limitNanos);
+    }
+
     /**
-     * Kills a job with SIGKILL at a random time, repeats the command until it succeeds, and verifies the tables.
+     * Kills a job with SIGKILL at the given moment, repeats the command until it succeeds, and verifies the tables.
      *
      * @return false if the first run had already finished, so that nothing was tested
      */
-    boolean killAndResume(TestJob work, long usualNanos) throws SQLException {
+    boolean killAndResume(TestJob work, long moment) throws SQLException {
         prepareTables(work);
-        long moment = (long) (random.nextDouble() * usualNanos);
         List<FrenoProcess> runs = new ArrayList<>();
         try {
             runs.add(startJob(work));
@@ -153,9 +158,8 @@ final class ChangeFaultInjector implements AutoCloseable {
      *
      * @return false if the first run had already finished, because the second run may then repeat the job
      */
-    boolean startConcurrentRun(TestJob work, long usualNanos) throws SQLException {
+    boolean startConcurrentRun(TestJob work, long moment, long usualNanos) throws SQLException {
         prepareTables(work);
-        long moment = (long) (random.nextDouble() * usualNanos);
         boolean isHeld = random.nextInt(3) == 0;
         List<FrenoProcess> runs = new ArrayList<>();
         try {
@@ -163,10 +167,11 @@ final class ChangeFaultInjector implements AutoCloseable {
             awaitDelayOrExit(moment, runs.getFirst());
             setThrottled(isHeld);
             runs.add(startJob(work));
+            awaitJvmStart(runs.getLast());
             if (!runs.getFirst().isAlive() || hasJobChangedAllRows()) {
                 return false;
             }
-            awaitDelayOrExit((long) (random.nextDouble() * usualNanos), runs.getLast());
+            awaitDelayOrExit(randomMomentBefore(usualNanos), runs.getLast());
             setThrottled(false);
             runs.forEach(FrenoProcess::awaitExit);
             rerunUntilSuccess(work, runs);
@@ -178,6 +183,18 @@ final class ChangeFaultInjector implements AutoCloseable {
             setThrottled(false);
             runs.forEach(FrenoProcess::close);
         }
+    }
+
+    /**
+     * Waits until the launcher script has started the JVM. freno takes the JVM's start for the time of the command, and
+     * rightly repeats a job that was reported as done before that time.
+     */
+    private static void awaitJvmStart(FrenoProcess job) {
+        // The script has one thread, and the java launcher has two. The JVM starts its clock before further threads.
+        Eventually.eventually("the JVM has started", NodeFixture.SOON, () -> {
+            String[] threads = new File("/proc/" + job.pid() + "/task").list();
+            return threads == null || threads.length > 2;
+        });
     }
 
     /** Repeats the command until one run has exited with status 0. */

@@ -31,7 +31,7 @@ class ChangeFaultsIT {
 
     private interface Fault {
         /** Returns whether it was in time. */
-        boolean happens() throws SQLException;
+        boolean happensAt(long moment) throws SQLException;
     }
 
     static void disturb(TwinDatabases.ServerProduct kind, Path directory) throws SQLException {
@@ -39,23 +39,30 @@ class ChangeFaultsIT {
         try (TwinDatabases databases = TwinDatabases.start(kind);
                 ChangeFaultInjector faults = new ChangeFaultInjector(databases, directory, SEED)) {
             for (ChangeFaultInjector.TestJob work : ChangeFaultInjector.TestJob.values()) {
-                long[] usual = {0};
-                attempt(failures, () -> (usual[0] = faults.timeUndisturbedRun(work)) > 0);
-                for (int moment = 0; moment < MOMENTS && usual[0] > 0; moment++) {
-                    attempt(failures, () -> faults.killAndResume(work, usual[0]));
-                    attempt(failures, () -> faults.startConcurrentRun(work, usual[0]));
+                long usualNanos;
+                try {
+                    usualNanos = faults.timeUndisturbedRun(work);
+                } catch (AssertionError wrong) {
+                    failures.add(String.valueOf(wrong.getMessage()));
+                    continue;
+                }
+                for (int round = 0; round < MOMENTS; round++) {
+                    attempt(failures, faults, usualNanos, moment -> faults.killAndResume(work, moment));
+                    attempt(failures, faults, usualNanos, moment -> faults.startConcurrentRun(work, moment, usualNanos));
                 }
             }
         }
         assertThat(failures).isEmpty();
     }
 
-    private static void attempt(List<String> failures, Fault fault) throws SQLException {
+    private static void attempt(List<String> failures, ChangeFaultInjector faults, long usualNanos, Fault fault)
+            throws SQLException {
         try {
-            boolean isInTime;
-            do {
-                isInTime = fault.happens();
-            } while (!isInTime);
+            long moment = faults.randomMomentBefore(usualNanos);
+            while (!fault.happensAt(moment)) {
+                // The job had finished by then. A stall may have made the undisturbed run much longer than the others.
+                moment = faults.randomMomentBefore(moment);
+            }
         } catch (AssertionError wrong) {
             failures.add(String.valueOf(wrong.getMessage()));
         }

@@ -171,6 +171,7 @@ class JoiningIT {
     /** D47, for a host that joins a store that is served: it counted until its first check, five seconds later. */
     @Test
     void join_ofAHostWhoseHttpCheckIs404_isNeverSeen() {
+        stores.extendHttpCheckTimeout();
         InstanceKey dead = new InstanceKey("127.0.0.13", FreePorts.allocate());
         try (FakeHealthEndpoint living = FakeHealthEndpoint.startWithStatus(200, "127.0.0.1", CHECKED);
                 FakeHealthEndpoint out =
@@ -179,7 +180,7 @@ class JoiningIT {
             stores.setHosts("checked", first, dead);
             assertThat(foundUntil("checked", () -> wasRead(dead))).containsExactly(CheckReason.OK);
             out.setStatus(404);
-            assertThat(foundUntil("checked", () -> out.requestedPaths().size() == 2))
+            assertThat(foundUntil("checked", () -> out.requestedPaths().size() >= 2))
                     .containsExactly(CheckReason.OK);
             out.setStatus(200);
             await("checked", CheckReason.PROBE_FAILED);

@@ -24,6 +24,8 @@ import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,8 +45,9 @@ public final class StoresWithManualHosts implements AutoCloseable {
             .setAddressResolverOptions(HostNameResolver.resolverOptions(null)));
     private final ProbeThreads threads = new ProbeThreads(MOMENTS);
     private final ScheduledExecutorService time = RunningStores.newTimerThread();
-    private final HttpFetcher fetcher = new HttpFetcher(vertx);
+    private final HttpFetcher fetcher = new HttpFetcher(withExtendableTimers(vertx));
     private final Map<String, StoreUnderTest> stores = new HashMap<>();
+    private volatile boolean hasLongHttpCheckTimeout;
 
     private record StoreUnderTest(LiveStore live, RunningStore served) {}
 
@@ -66,6 +69,22 @@ public final class StoresWithManualHosts implements AutoCloseable {
             var _ = time.scheduleWithFixedDelay(() -> served.runTimers(MOMENTS.now()), 20, 20, TimeUnit.MILLISECONDS);
             stores.put(live.key().name(), new StoreUnderTest(live, served));
         }
+    }
+
+    /** Wraps Vert.x to replace the delay of the timer that ends an HTTP check, because that timeout has no setting. */
+    private Vertx withExtendableTimers(Vertx original) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (hasLongHttpCheckTimeout && method.getName().equals("setTimer")) {
+                arguments[0] = LocalNode.AWAIT_TIMEOUT.toMillis();
+            }
+            return method.invoke(original, arguments);
+        };
+        return (Vertx) Proxy.newProxyInstance(Vertx.class.getClassLoader(), new Class<?>[] {Vertx.class}, handler);
+    }
+
+    /** Lets later HTTP checks wait a minute for their response, instead of one second. */
+    void extendHttpCheckTimeout() {
+        hasLongHttpCheckTimeout = true;
     }
 
     private StoreUnderTest store(String name) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,30 @@ final class Browser implements AutoCloseable {
     private static final String CHROMIUM = "chromium";
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /**
+     * Returns the centre of the element to click, or null if there is none. Until a click hits such an element, {@code
+     * window.pendingClick} is set, and other clicks have no effect.
+     */
+    private static final String PREPARE_CLICK = """
+        ((selector, text) => {
+          const isWanted = one => one.matches?.(selector) && one.checkVisibility() && one.innerText.includes(text)
+          const found = [...document.querySelectorAll(selector)].find(isWanted)
+          if (!found) return null
+          window.pendingClick ??= event => {
+            if (event.composedPath().some(isWanted)) {
+              removeEventListener('click', window.pendingClick, true)
+              window.pendingClick = null
+            } else {
+              event.preventDefault()
+              event.stopImmediatePropagation()
+            }
+          }
+          addEventListener('click', window.pendingClick, true)
+          found.scrollIntoView({ block: 'center' })
+          const { x, y, width, height } = found.getBoundingClientRect()
+          return { x: x + width / 2, y: y + height / 2 }
+        })(%s, %s)""";
+
     private final AtomicInteger ids = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
     private final List<String> problems = new CopyOnWriteArrayList<>();
@@ -44,11 +69,15 @@ final class Browser implements AutoCloseable {
     private Browser() throws IOException {
         profile = Files.createTempDirectory("freno-browser-");
         // Chromium uses file descriptors 3 and 4 for the DevTools protocol. Its sandbox is disabled because it does not
-        // work for root, the usual user in containers.
+        // work for root, the usual user in containers. Updates, extensions and the popup of the address bar are
+        // disabled to save CPU time.
         process = new ProcessBuilder(
                         "/bin/sh",
                         "-c",
                         "exec chromium --headless=new --no-sandbox --disable-gpu --no-first-run --remote-debugging-pipe"
+                                + " --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'"
+                                + " --disable-background-networking --disable-component-update --disable-extensions"
+                                + " --disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup"
                                 + " --user-data-dir=\"$1\" about:blank 3<&0 4>&1 </dev/null >/dev/null 2>&1",
                         "sh",
                         profile.toString())
@@ -214,16 +243,33 @@ final class Browser implements AutoCloseable {
                 selector, Eventually.DEFAULT_TIMEOUT, () -> visibleText(selector), said -> said.contains(text));
     }
 
-    /** Waits for a visible element that matches a CSS selector and contains the text, and clicks the first one. */
+    /**
+     * Waits for a visible element that matches a CSS selector and contains the text, and clicks the first one. A live
+     * update may move or replace the element before the click arrives. Such a click is cancelled and repeated.
+     */
     void click(String selector, String text) {
-        awaitText(selector, text);
-        JsonNode at = evalJavaScript("""
-            (() => {
-              const found = [...document.querySelectorAll(%s)].find(one => one.checkVisibility() && one.innerText.includes(%s))
-              found.scrollIntoView({ block: 'center' })
-              const { x, y, width, height } = found.getBoundingClientRect()
-              return { x: x + width / 2, y: y + height / 2 }
-            })()""".formatted(JSON.writeValueAsString(selector), JSON.writeValueAsString(text)));
+        Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
+            JsonNode at = evalJavaScript(
+                    PREPARE_CLICK.formatted(JSON.writeValueAsString(selector), JSON.writeValueAsString(text)));
+            if (!at.has("x")) {
+                throw new AssertionError("no " + selector + " with '" + text + "' in: " + visibleText(selector));
+            }
+            clickAt(at);
+            if (isClickPending()) {
+                throw new AssertionError("the click missed " + selector + " with '" + text + "'");
+            }
+        });
+    }
+
+    private boolean isClickPending() {
+        try {
+            return evalJavaScript("!!window.pendingClick").asBoolean();
+        } catch (CompletionException navigating) {
+            return false; // the click has opened another document
+        }
+    }
+
+    private void clickAt(JsonNode at) {
         for (String type : List.of("mousePressed", "mouseReleased")) {
             callDevTools(
                     "Input.dispatchMouseEvent",

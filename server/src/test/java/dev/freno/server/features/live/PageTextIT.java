@@ -3,6 +3,7 @@ package dev.freno.server.features.live;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.FreePorts;
 import dev.freno.server.LocalNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -54,11 +55,12 @@ class PageTextIT {
      */
     @Test
     void texts_ofAnyKind_stayInTheirPlaces() throws Exception {
+        String deadHost = "127.0.0.1:" + FreePorts.allocate();
         try (LocalNode node = LocalNode.prepareConfigWithKeys("", """
                         "MySQL": {"User": "u", "Password": "p", "ThrottleThreshold": 1, "Clusters": {%s, %s}}
                         """.formatted(
-                                        LocalNode.clusterJson(LONG_STORE, "", "127.0.0.1:1"),
-                                        LocalNode.clusterJson("main1", "", "127.0.0.1:1")))
+                                        LocalNode.clusterJson(LONG_STORE, "", deadHost),
+                                        LocalNode.clusterJson("main1", "", deadHost)))
                         .start();
                 Browser browser = Browser.start()) {
             for (String app : new String[] {"rtl\u202eabc", "\u200b", LONG_WORD.substring(0, 120)}) {

@@ -16,6 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,29 +40,46 @@ class SilentNodePageIT {
 
     private static final String SHORT_SILENCE = "silence = 2 * second";
 
+    private static Browser browser;
+
     private final CountDownLatch over = new CountDownLatch(1);
-    private boolean shown;
+    private volatile boolean isSendingPictures = true;
+
+    @BeforeAll
+    static void startBrowser() {
+        browser = Browser.start().resize(1280, 860);
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
 
     /** While a bug or a frozen node kept news away, open pages went on to show the last state as the present one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void page_whenTheNodeTellsNothingNew_saysSinceWhen(boolean sendsEmptyLines) throws IOException {
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                Browser browser = Browser.start().resize(1280, 860)) {
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
             node.setExecutor(threads);
             node.createContext("/", SilentNodePageIT::sendFile);
             node.createContext("/events/stream", exchange -> stream(exchange, sendsEmptyLines));
             node.start();
             browser.open("http://127.0.0.1:" + node.getAddress().getPort() + "/");
             browser.awaitText("h1", "main1 takes writes");
+            isSendingPictures = false;
             browser.awaitText("#banner", "No news from n1 for ");
             browser.awaitText("h1", "main1 took writes");
             browser.saveScreenshot("silent-node-" + sendsEmptyLines);
             assertThat(browser.visibleText("#self")).doesNotContain("leads");
-            over.countDown();
+            browser.openBlankPage();
         } finally {
+            over.countDown();
             node.stop(0);
+            threads.close();
         }
     }
 
@@ -89,22 +108,20 @@ class SilentNodePageIT {
         exchange.close();
     }
 
-    /** The first stream begins with a picture. */
+    /** Sends a picture every second until the test has seen one on the page, and afterwards nothing new. */
     private void stream(HttpExchange exchange, boolean sendsEmptyLines) throws IOException {
         exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
         exchange.sendResponseHeaders(200, 0);
         try (OutputStream out = exchange.getResponseBody()) {
-            if (!shown) {
-                shown = true;
-                out.write(PICTURE.formatted(System.currentTimeMillis()).getBytes(UTF_8));
-                out.flush();
-            }
-            while (!over.await(1, TimeUnit.SECONDS)) {
-                if (sendsEmptyLines) {
+            do {
+                if (isSendingPictures) {
+                    out.write(PICTURE.formatted(System.currentTimeMillis()).getBytes(UTF_8));
+                    out.flush();
+                } else if (sendsEmptyLines) {
                     out.write(":\n\n".getBytes(UTF_8));
                     out.flush();
                 }
-            }
+            } while (!over.await(1, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

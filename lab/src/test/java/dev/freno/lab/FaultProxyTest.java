@@ -2,6 +2,7 @@ package dev.freno.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -167,11 +168,14 @@ class FaultProxyTest {
                 Socket idle = connect()) {
             assertTalks(hurt);
             assertTalks(idle);
-            proxy.serverToClient().dropTraffic();
-            say(hurt, "lost");
-            assertSilent(hurt);
-            proxy.clearFaults();
-            assertThatThrownBy(() -> hear(hurt, 1)).isInstanceOf(SocketException.class);
+            // A stalled proxy reads the echo only after the fault has ended. The echo then arrives, without a gap.
+            Eventually.eventually("a reset of the connection that lost bytes", () -> {
+                proxy.serverToClient().dropTraffic();
+                say(hurt, "lost");
+                assertSilent(hurt);
+                proxy.clearFaults();
+                return catchThrowable(() -> hear(hurt, 4)) instanceof SocketException;
+            });
             assertTalks(idle);
         }
     }

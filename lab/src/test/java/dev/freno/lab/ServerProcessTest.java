@@ -40,7 +40,8 @@ class ServerProcessTest {
                 all -> all.size() == 2);
         try {
             script.freezeProcess();
-            assertThat(state(script.pid())).isEqualTo("T");
+            // A process changes its state only when it is next scheduled after the signal.
+            Eventually.eventually("a stopped shell", () -> state(script.pid()).equals("T"));
             for (ProcessHandle child : children) {
                 assertThat(state(child.pid())).isNotEqualTo("T");
             }

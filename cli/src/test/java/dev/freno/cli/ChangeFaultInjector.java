@@ -93,8 +93,8 @@ final class ChangeFaultInjector implements AutoCloseable {
                 "create table closed " + columns,
                 "create index by_created on accounts (created)",
                 "insert into accounts select n, n * 7 % 1000, date '2020-01-01' + " + days + ", 0 from"
-                        + " (select a.d * 10000 + b.d * 1000 + c.d * 100 + d.d * 10 + e.d as n"
-                        + " from digits a, digits b, digits c, digits d, digits e) numbers where n < " + ROWS));
+                        + " (select a.d * 1000 + b.d * 100 + c.d * 10 + d.d as n"
+                        + " from digits a, digits b, digits c, digits d) numbers where n < " + ROWS));
         TwinDatabases.execute(databases.plainSqlConnection(), work.plain);
     }
 

@@ -93,8 +93,8 @@ class HostCheckIT {
     /** D47: a host that answers 404 counted for the first five seconds. */
     @Test
     void check_whileAHostAnswers404_doesNotSeeIt() {
-        assertThat(out.requestedPaths()).isNotEmpty().containsOnly("/health?role=replica");
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
+        assertThat(out.requestedPaths()).isNotEmpty().containsOnly("/health?role=replica");
 
         out.setStatus(503);
         watch.awaitMatchingResponse(

@@ -98,8 +98,10 @@ class SignalsIT {
         assertThat(fine.body().get("Metrics")).hasSize(2);
 
         set("load{worker=\"a\"} 1\nload{worker=\"b\"} 9\n");
-        JsonResponse high = node.awaitCheckStatus("workers", 429);
-        assertThat(high.stringField("Metric")).isEqualTo("load");
+        JsonResponse high = await(
+                "workers",
+                "a refusal because of the load",
+                reply -> reply.status() == 429 && reply.stringField("Metric").equals("load"));
         assertThat(high.numberField("Value")).isEqualTo(9);
 
         set("load{worker=\"a\"} 1\n");

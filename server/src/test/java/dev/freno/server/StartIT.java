@@ -46,7 +46,8 @@ class StartIT {
                 clusterJson("one-silent-ignored", "\"IgnoreHostsCount\": 1", host, hung),
                 clusterJson(
                         "no-source",
-                        "\"HAProxySettings\": {\"Host\": \"127.0.0.1\", \"Port\": 1, \"PoolName\": \"p\"}",
+                        "\"HAProxySettings\": {\"Host\": \"127.0.0.1\", \"Port\": %d, \"PoolName\": \"p\"}"
+                                .formatted(FreePorts.allocate()),
                         host),
                 clusterJson("no-number", "\"MetricQuery\": \"select 'NaN'\", \"IgnoreHostsThreshold\": 1", host),
                 clusterJson("cached", CACHED, host),
@@ -110,7 +111,12 @@ class StartIT {
 
     @Test
     void check_whenAStoreHasSeveralMetrics_isRefusedByAnyOfThem() {
-        JsonResponse refused = node.awaitCheckStatus("several", 429);
+        // The first refusal may come before the other metrics have values.
+        JsonResponse refused = Eventually.eventually(
+                "a refusal while the other two metrics are fine",
+                LocalNode.AWAIT_TIMEOUT,
+                () -> node.sendCheck("several"),
+                reply -> reply.status() == 429 && countAllowingMetrics(reply) == 2);
         assertThat(refused.stringField("Metric")).isEqualTo("size");
         assertThat(refused.numberField("Threshold")).isEqualTo(10);
         JsonNode metrics = refused.body().get("Metrics");
@@ -121,6 +127,14 @@ class StartIT {
                         .map(metric -> metric.get("Value").asDouble() + " "
                                 + metric.get("Reason").asString()))
                 .containsExactly("3.0 OK");
+    }
+
+    private static long countAllowingMetrics(JsonResponse reply) {
+        return reply.body()
+                .path("Metrics")
+                .valueStream()
+                .filter(metric -> metric.get("Reason").asString().equals("OK"))
+                .count();
     }
 
     @Test

@@ -83,8 +83,8 @@ final class BackendShareDomainIT {
             awaitPeer(west, "east", east);
 
             lab.freezeReplica(0);
-            LocalNode.JsonResponse refused = west.awaitCheckStatus("main", 429);
-            assertThat(refused.reason()).isEqualTo("SHARE_DOMAIN");
+            LocalNode.JsonResponse refused = west.awaitCheckReason("main", "SHARE_DOMAIN");
+            assertThat(refused.status()).isEqualTo(429);
             lab.repairAllServers();
             west.awaitCheckStatus("main", 200);
             east.awaitCheckStatus("main", 200);

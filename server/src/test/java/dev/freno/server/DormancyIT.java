@@ -98,7 +98,11 @@ class DormancyIT {
         JsonResponse reply = node.sendCheck(STORE);
         assertThat(reply.status()).as("%s", reply).isEqualTo(200);
         assertThat(reply.numberField("AgeMillis")).isLessThan(FRESHNESS_MILLIS);
-        assertThat(report().body().has("Dormant")).isFalse();
+        // After a stall of one second without a check, the store is rightly dormant again.
+        Eventually.eventually("a store that is awake after a check", () -> {
+            var _ = node.sendCheck(STORE);
+            return !report().body().has("Dormant");
+        });
         Eventually.eventually(
                 "full rate", LocalNode.AWAIT_TIMEOUT, this::probesOfAnAsker, now -> now >= before + FULL_RATE);
     }

@@ -74,9 +74,16 @@ class DormantGroupIT {
                 () -> followers.getFirst().sendCheck(STORE),
                 answer -> answer.status() != 404);
         assertThat(reply.status()).as("%s", reply).isEqualTo(200);
-        assertThat(leader.get("/stores/mysql/" + STORE).body().has("Dormant")).isFalse();
-        assertThat(followers.getFirst().get("/stores/mysql/" + STORE).body().has("Dormant"))
-                .isTrue();
+        // After a stall, another node may be the leader, or the store may be dormant again.
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
+            LocalNode current = group.awaitLeader();
+            LocalNode follower = group.nodesOtherThan(current).getFirst();
+            assertThat(follower.sendCheck(STORE).status()).isEqualTo(200);
+            assertThat(current.get("/stores/mysql/" + STORE).body().has("Dormant"))
+                    .isFalse();
+            assertThat(follower.get("/stores/mysql/" + STORE).body().has("Dormant"))
+                    .isTrue();
+        });
     }
 
     /** The new leader knows only old readings; nobody is refused for that, nor told 200 by them. */

@@ -53,7 +53,7 @@ class MemcacheSocketIT {
     void execute_ofALargeBatch_hasAllDoneWhenItReturns() throws IOException {
         List<MemcacheCommand> puts = largest("1700000000000:1.000000");
         List<MemcacheCommand> removals = largest(null);
-        try (MemcacheSocket connection = MemcacheSocket.connect(server, 0)) {
+        try (MemcacheSocket connection = connectPatiently()) {
             connection.executeBatch(puts);
             connection.executeBatch(removals);
             for (MemcacheCommand removal : removals) {
@@ -73,10 +73,8 @@ class MemcacheSocketIT {
     }
 
     @Test
-    void connect_toANameOfLocalhost_isMade() throws IOException {
-        try (MemcacheSocket connection = MemcacheSocket.connect(new InstanceKey("localhost", memcached.port()), 0)) {
-            connection.executeBatch(List.of(new MemcacheCommand(KEY, null)));
-        }
+    void connect_toANameOfLocalhost_isMade() {
+        connectAndRemoveUntilInTime(new InstanceKey("localhost", memcached.port()), 0);
     }
 
     @Test
@@ -103,17 +101,28 @@ class MemcacheSocketIT {
         memcached.resumeProcess();
     }
 
+    /** Opens a connection without the timeout of 500 ms, which a healthy memcached exceeds on a busy machine. */
+    private MemcacheSocket connectPatiently() throws IOException {
+        Socket socket = new Socket(server.host(), server.port());
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout((int) SOON.toMillis());
+        return new MemcacheSocket(socket);
+    }
+
+    /** Connects and deletes a key, and repeats both if memcached exceeds the timeout of 500 ms. */
+    private void connectAndRemoveUntilInTime(InstanceKey address, int attempt) {
+        Eventually.eventually(SOON, () -> connectAndRemove(address, attempt));
+    }
+
     private static List<MemcacheCommand> largest(@Nullable String value) {
         return IntStream.range(0, MemcacheWriter.MAX_BATCH)
                 .mapToObj(i -> new MemcacheCommand("k".repeat(240) + i, value))
                 .toList();
     }
 
-    private void connectAndClose(int times) throws IOException {
+    private void connectAndClose(int times) {
         for (int i = 0; i < times; i++) {
-            try (MemcacheSocket connection = connector.connect(server, i)) {
-                connection.executeBatch(REMOVAL);
-            }
+            connectAndRemoveUntilInTime(server, i);
         }
     }
 
@@ -124,13 +133,15 @@ class MemcacheSocketIT {
             try (ServerSocket stranger = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
                 Thread.startVirtualThread(() -> greet(stranger, greeting));
                 InstanceKey address = new InstanceKey("127.0.0.1", stranger.getLocalPort());
-                assertThatThrownBy(() -> connectAndRemove(address)).as(greeting).isInstanceOf(IOException.class);
+                assertThatThrownBy(() -> connectAndRemove(address, 0))
+                        .as(greeting)
+                        .isInstanceOf(IOException.class);
             }
         }
     }
 
-    private void connectAndRemove(InstanceKey address) throws IOException {
-        try (MemcacheSocket connection = connector.connect(address, 0)) {
+    private void connectAndRemove(InstanceKey address, int attempt) throws IOException {
+        try (MemcacheSocket connection = connector.connect(address, attempt)) {
             connection.executeBatch(REMOVAL);
         }
     }

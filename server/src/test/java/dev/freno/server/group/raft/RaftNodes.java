@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -43,6 +44,7 @@ final class RaftNodes implements AutoCloseable {
     private final NodeGroupSettings.@Nullable RaftTls[] tls;
     private final List<List<GroupSecret>> secrets;
     private final @Nullable RaftGroup[] groups;
+    private final Map<Integer, RecordingGroupListener> listeners = new ConcurrentHashMap<>();
     final List<String> fatalErrors = new CopyOnWriteArrayList<>();
 
     RaftNodes(int count, Path directory, RaftTuning tuning) {
@@ -108,7 +110,14 @@ final class RaftNodes implements AutoCloseable {
     }
 
     RaftGroup open(int node) throws GroupStartException {
-        return open(node, new RecordingGroupListener(), false);
+        RecordingGroupListener listener = new RecordingGroupListener();
+        listeners.put(node, listener);
+        return open(node, listener, false);
+    }
+
+    /** Returns the changes of a node's leadership since it was last started by {@link #open(int)}, oldest first. */
+    List<Boolean> leadershipChangesOf(int node) {
+        return Objects.requireNonNull(listeners.get(node)).leadershipChanges();
     }
 
     RaftGroup open(int node, GroupListener listener, boolean forced) throws GroupStartException {

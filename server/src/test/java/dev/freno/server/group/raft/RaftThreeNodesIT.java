@@ -7,6 +7,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
+import dev.freno.lab.Eventually;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingGroupListener;
@@ -192,6 +193,12 @@ final class RaftThreeNodesIT {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();
         try (RaftNetworkPartition isolation = new RaftNetworkPartition()) {
+            int changesBefore = eventually(
+                            "the listener is notified of the leadership",
+                            Eventually.DEFAULT_TIMEOUT,
+                            () -> nodes.leadershipChangesOf(first),
+                            changes -> !changes.isEmpty() && changes.getLast())
+                    .size();
             isolation.isolate(nodes.raftAddressOf(target));
 
             String answer = ask(first, "transfer " + nodes.raftAddressOf(target));
@@ -199,7 +206,10 @@ final class RaftThreeNodesIT {
             // On a busy machine, the leader may notice first that the target is gone.
             assertThat(answer).isIn("ok", nodes.raftAddressOf(target) + " is not a member that answers");
             if (answer.equals("ok")) {
-                eventually("the claim is held", () -> !nodes.runningNode(first).isLeader());
+                // The lease is suspended for less than a second, which polling isLeader could miss.
+                eventually(
+                        "the lease has been suspended",
+                        () -> nodes.leadershipChangesOf(first).size() > changesBefore);
             }
             assertThat(nodes.awaitLeader()).isNotEqualTo(target);
             nodes.commitThrottles("a", 1);

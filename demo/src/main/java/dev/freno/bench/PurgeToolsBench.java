@@ -36,11 +36,6 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
      */
     private static final double LEAST_SECONDS = 0.1;
 
-    /**
-     * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
-     */
-    private static final int STARTUP_RUNS = 3;
-
     private static final Duration LIMIT = Duration.ofHours(2);
 
     @Option(
@@ -80,6 +75,11 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
             paramLabel = "DIRECTORY",
             description = "Where MySQL is, such as an unpacked archive (default: ${DEFAULT-VALUE}).")
     Path mySql = Path.of("/");
+
+    /**
+     * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
+     */
+    int startupRuns = 3;
 
     PurgeToolsBench() {
         super(1);
@@ -261,11 +261,11 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
         return result;
     }
 
-    private static PurgeResult runExternalTool(
+    private PurgeResult runExternalTool(
             PurgeBenchServer server, String name, PurgeTool tool, String condition, boolean isWatched)
             throws SQLException {
         String matching = "select count(*) from orders where " + condition;
-        double start = IntStream.range(0, STARTUP_RUNS)
+        double start = IntStream.range(0, startupRuns)
                 .mapToDouble(_ -> measurePurgeSeconds(name, tool, "no_orders", condition))
                 .min()
                 .orElseThrow();

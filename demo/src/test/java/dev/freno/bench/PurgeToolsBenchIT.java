@@ -23,7 +23,8 @@ class PurgeToolsBenchIT {
         bench.sizes = List.of(4_000);
         bench.servers = List.of(server);
         bench.nightly = 1_000;
-        // Each scenario starts each tool four times. HALF differs from ALL only in the number of deleted rows.
+        bench.startupRuns = 1;
+        // The scenario HALF is left out: it differs from ALL only in the number of deleted rows.
         bench.shares = List.of(PurgeScenario.NIGHTLY, PurgeScenario.ALL, PurgeScenario.HALF_WITH_AN_OLD_TRANSACTION);
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);
         bench.measure();

@@ -137,11 +137,24 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
 
     private void startServers() {
         primary().start();
+        makeLoginsCheap();
         primary()
                 .execute("CREATE ROLE freno LOGIN PASSWORD '%s' IN ROLE pg_monitor"
                         .formatted(probeUser().password()));
         forEachInParallel(replicas(), standby -> standby.replicateFrom(primary().port()));
         awaitCaughtUp();
+    }
+
+    /**
+     * Lets new passwords be hashed with one SCRAM iteration instead of 4,096, which PostgreSQL allows from version 16
+     * on. Tests log in hundreds of times, and the client repeats the iterations at each login.
+     */
+    private void makeLoginsCheap() {
+        if (primary().queryLong("SELECT count(*) FROM pg_settings WHERE name = 'scram_iterations'") == 1) {
+            String role = "ALTER ROLE " + rootUser().name();
+            primary().execute(role + " SET scram_iterations = 1");
+            primary().execute(role + " PASSWORD '" + rootUser().password() + "'");
+        }
     }
 
     private void awaitCaughtUp() {

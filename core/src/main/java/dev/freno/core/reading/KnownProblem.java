@@ -106,8 +106,8 @@ public enum KnownProblem {
             "The replica has just switched to another primary, or has just started to replicate.",
             "Wait a few seconds, until freno has measured the replica's lag again."),
     ELSEWHERE(
-            "The address of the replica's replication source leads to one server from the replica, but to a"
-                    + " different server from freno's machine.",
+            "freno and the replica use the same address for the replica's replication source, but they reach"
+                    + " different servers at that address.",
             "Set `Primary` to the address at which freno reaches the primary."),
     PRIMARY_DOWN(
             "The replica's primary does not answer, so freno cannot tell whether the replica has all"

@@ -60,7 +60,9 @@ public final class ConfigKeys {
                 tls_server_config.min_version | `TLS12`, `TLS13` | "TLS12" | protects | oldest TLS version that the node accepts
                 Hosts | list of strings | [] | | host names of the node. If the `Host` header has another name, freno [refuses](security.md#other-web-sites) commands and requests for reports; empty to accept any name
                 MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original freno do, or only with [POST and DELETE](http.md#control)
-                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies whose `X-Forwarded-For` header freno trusts. `/recent-apps` ignores this list, and shows the header whoever has sent it
+                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies \
+                whose `X-Forwarded-For` header freno trusts. `/recent-apps` ignores this list, and shows the header \
+                from any sender
                 """),
             parseTable("group", "", """
                 RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
@@ -105,7 +107,10 @@ public final class ConfigKeys {
                 DormantProbeMillis | integer, 0–300000 | 0 | | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | | timeout for connecting to a host, and for each query
                 CacheMillis | integer, 0–86400000 | 0 | original | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
-                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale, so that checks are refused. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four of that metric's intervals, such as 2 s for Prometheus
+                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale, so that checks \
+                are refused. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds \
+                `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four times that \
+                metric's interval, such as 4 × 2 s for Prometheus
                 IgnoreHosts | list of strings | [] | original | leave out hosts whose `host:port` contains one of these strings. With `=` in front, the name must match exactly: `=db1` matches db1, but not db10
                 IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts: first those whose probes fail, then those with the highest values
                 IgnoreHostsThreshold | number | 0 | original, guards | limits `IgnoreHostsCount`: a host whose probe succeeds is left out only if its value is above this number; 0 or less for no such limit

@@ -86,8 +86,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                                 + " `postgresql/STORE`.");
             case NOT_COLLECTED_YET ->
                 new RefusalCauseAndRemedy(
-                        "freno has just started, or the store or all its servers are new, and some servers have not"
-                                + " answered or caught up yet.",
+                        "Some servers have not answered or caught up yet. This happens just after freno starts, and"
+                                + " when the store or all its servers are new.",
                         "If this lasts longer than a few seconds, see `freno status --hosts`.");
             case NO_LEADER ->
                 new RefusalCauseAndRemedy(

@@ -216,7 +216,7 @@ func (p *Permission) ask(ctx context.Context, wait time.Duration) (*answer, erro
 
 // tell says why the app waits, once for each reason, and that it goes on.
 func (p *Permission) tell(refusal *answer) {
-	reason, sentence := "", p.app+" goes on at "+p.store
+	reason, sentence := "", p.app+" resumes on "+p.store
 	if refusal != nil {
 		reason, sentence = refusal.Reason+strconv.Itoa(refusal.status), p.sentence(refusal)
 	}

@@ -131,7 +131,7 @@ export class Permission {
     const reason = refusal ? (refusal.body.Reason ?? `${refusal.status}`) : "";
     if (reason !== this.#told) {
       this.#told = reason;
-      console.error(`freno: ${refusal ? this.#sentence(refusal) : `${this.#app} goes on at ${this.#store}`}`);
+      console.error(`freno: ${refusal ? this.#sentence(refusal) : `${this.#app} resumes on ${this.#store}`}`);
     }
   }
 

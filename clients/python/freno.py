@@ -120,7 +120,7 @@ class Permission:
         reason = str(refusal.body.get("Reason", refusal.status)) if refusal else ""
         if reason != self._told:
             self._told = reason
-            _LOG.warning("freno: %s", self._sentence(refusal) if refusal else f"{self._app} goes on at {self._store}")
+            _LOG.warning("freno: %s", self._sentence(refusal) if refusal else f"{self._app} resumes on {self._store}")
 
     def _sentence(self, refusal: _Answer) -> str:
         return f"{self._app} must wait on {self._store}: {_why(refusal)}"

@@ -193,7 +193,7 @@ module Freno
       return if reason == @told
 
       @told = reason
-      warn "freno: #{refusal ? sentence(refusal) : "#{@app} goes on at #{@store}"}"
+      warn "freno: #{refusal ? sentence(refusal) : "#{@app} resumes on #{@store}"}"
     end
 
     def sentence(refusal)

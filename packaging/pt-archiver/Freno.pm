@@ -239,7 +239,7 @@ sub _tell {
     my $reason = $refusal ? $refusal->{Reason} || "status $refusal->{status}" : '';
     return if $reason eq $self->{told};
     $self->{told} = $reason;
-    print STDERR $refusal ? $self->_sentence($refusal) : "freno: $self->{app} goes on at @{ $self->{stores} }\n";
+    print STDERR $refusal ? $self->_sentence($refusal) : "freno: $self->{app} resumes on @{ $self->{stores} }\n";
     return;
 }
 

@@ -359,7 +359,7 @@ class DocumentedJobsIT {
                 .containsExactly(
                         "archiver must wait on main1: there is no such store",
                         "archiver must wait on main1: Threshold exceeded (r1)",
-                        "archiver goes on at main1");
+                        "archiver resumes on main1");
         assertThat(written(run)).isEqualTo(CHUNKS);
     }
 

@@ -218,7 +218,7 @@ final class SharedThrottleWait {
         if (!loggedReason.isEmpty()) {
             LOG.log(
                     Level.INFO,
-                    "{0} goes on at {1}, after {2} s. It was held {3}",
+                    "{0} resumes on {1}, after {2} s. It was held {3}",
                     checkRequest.app(),
                     checkRequest.store(),
                     elapsedSeconds(),

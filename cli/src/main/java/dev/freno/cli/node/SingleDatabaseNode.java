@@ -67,7 +67,7 @@ public record SingleDatabaseNode(NodeConfig node, DiscoveredDatabase database, C
                 replicas,
                 "Check:  " + url + "/check/APP/" + storeUrlPath(store),
                 "Page:   " + url + "/",
-                "Throttles and skipped hosts end with this process. To keep them: freno config init --database URL");
+                "Throttle and skip rules end with this process. To keep them: freno config init --database URL");
     }
 
     /** Returns a store's type and name as they appear in the URL of a check, such as {@code mysql/shop}. */

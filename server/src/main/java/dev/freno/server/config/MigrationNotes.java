@@ -93,9 +93,8 @@ public final class MigrationNotes {
             if (!clusters.isEmpty()) {
                 clusterDefaults.reportWarning(
                         "Clusters",
-                        "a cluster without usable hosts refuses writes; in the original since 2026 it"
-                                + " allows them, unless"
-                                + " FailOnNoHosts is set");
+                        "a cluster without usable hosts refuses writes; versions of the original freno from 2026 on"
+                                + " allow writes, unless FailOnNoHosts is set");
             }
             clusters.forEach(cluster -> addClusterNotes(cluster, clusterDefaults));
         }

@@ -19,6 +19,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -37,6 +38,11 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class PageIT {
     private static final String KEYS = LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \""
             + PrimaryHeartbeatWriter.LAG_QUERY + "\", \"ThrottleThreshold\": 1";
+
+    /** For a store that must allow writes throughout, even if a busy machine lets its replica lag for seconds. */
+    private static final String HEALTHY_KEYS = KEYS.replace("\"ThrottleThreshold\": 1", "\"ThrottleThreshold\": 60");
+
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(100);
     private static final String LONG_NAME = "nightly-purge:orders";
     private static final Path AXE = Path.of("src", "test", "resources", "axe", "axe.min.js");
     private static final String VIOLATIONS = """
@@ -109,7 +115,7 @@ class PageIT {
                 keys,
                 clusterJson(
                         "main1", KEYS, lab.replica(0).address(), lab.replica(1).address()),
-                clusterJson("billing", KEYS, lab.replica(1).address()));
+                clusterJson("billing", HEALTHY_KEYS, lab.replica(1).address()));
     }
 
     private void open(LocalNode node, String view) {
@@ -168,7 +174,7 @@ class PageIT {
         String check = "/check/archiver/mysql/main1";
         try (LocalNode node = configured().start();
                 HttpClient waiter = HttpClient.newHttpClient();
-                CheckPoller archiver = CheckPoller.start(node.port(), check)) {
+                CheckPoller archiver = CheckPoller.start(node.port(), check, CHECK_PAUSE)) {
             node.awaitCheckStatus("main1", 200);
             node.awaitCheckStatus("billing", 200);
             open(node, "");
@@ -196,7 +202,7 @@ class PageIT {
             browser.awaitText("li.trouble", "backfill");
             assertThat(waits).isNotDone();
             // That wait ends after a minute, and a busy machine may need longer for what follows.
-            try (var _ = CheckPoller.start(node.port(), "/check/backfill/mysql/main1")) {
+            try (var _ = CheckPoller.start(node.port(), "/check/backfill/mysql/main1", CHECK_PAUSE)) {
                 inspect("trouble");
                 letGoOn(node, check);
             }
@@ -293,7 +299,7 @@ class PageIT {
         browser.pressKey("ArrowRight");
         browser.awaitText(".trial", "With a threshold of 1.1\u00a0s instead of 1\u00a0s:");
         browser.awaitText(".trial", "archiver would have been held for");
-        browser.awaitText(".trial", "That is no upper bound");
+        browser.awaitText(".trial", "These times may be too low");
         browser.awaitText(".trial", "because of " + lab.replica(0).address());
         // Another colour scheme would begin the view anew, without the trial.
         assertAccessible("trial", "");

@@ -48,7 +48,11 @@ class ChangeFaultsIT {
                 }
                 for (int round = 0; round < MOMENTS; round++) {
                     attempt(failures, faults, usualNanos, moment -> faults.killAndResume(work, moment));
-                    attempt(failures, faults, usualNanos, moment -> faults.startConcurrentRun(work, moment, usualNanos));
+                    attempt(
+                            failures,
+                            faults,
+                            usualNanos,
+                            moment -> faults.startConcurrentRun(work, moment, usualNanos));
                 }
             }
         }

@@ -73,7 +73,8 @@ class ChangePostgresIT {
     }
 
     private void growTableTo(int rows) {
-        lab.primary().execute("insert into t select n, n % 2 = 1 from generate_series(" + (ROWS + 1) + ", " + rows + ") n");
+        lab.primary()
+                .execute("insert into t select n, n % 2 = 1 from generate_series(" + (ROWS + 1) + ", " + rows + ") n");
     }
 
     /** Locks a row until the returned connection is closed, so that no job can change that row meanwhile. */

@@ -124,7 +124,10 @@ public final class FakeFreno implements AutoCloseable {
     public FakeFreno respondUnauthorized(String path) {
         answers.put(
                 path,
-                new Answer(401, JSON, "{\"StatusCode\":401,\"Message\":\"log in with a user or token that has the access level observe\"}\n"));
+                new Answer(
+                        401,
+                        JSON,
+                        "{\"StatusCode\":401,\"Message\":\"log in with a user or token that has the access level observe\"}\n"));
         return this;
     }
 

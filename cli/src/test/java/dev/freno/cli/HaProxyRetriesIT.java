@@ -52,7 +52,9 @@ final class HaProxyRetriesIT {
         String config = Files.readString(HaProxyFrontIT.CONFIG).replaceAll("timeout server \\w+", "timeout server 65s");
         proxy = HaProxyFrontIT.start(
                 config,
-                port, nodes.stream().map(node -> node.getAddress().getPort()).toList(), directory);
+                port,
+                nodes.stream().map(node -> node.getAddress().getPort()).toList(),
+                directory);
         Eventually.eventually("HAProxy serves", Eventually.DEFAULT_TIMEOUT, () -> statusOf("/lb-check") == 200);
     }
 

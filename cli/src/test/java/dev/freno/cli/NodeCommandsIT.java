@@ -192,7 +192,10 @@ class NodeCommandsIT {
         ExitCodeAndOutput outcome = node.runAnonymously("stores");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
-                .contains("log in with a user or token that has the access level observe: --user NAME", "$FRENO_TOKEN", "needs only --config FILE")
+                .contains(
+                        "log in with a user or token that has the access level observe: --user NAME",
+                        "$FRENO_TOKEN",
+                        "needs only --config FILE")
                 .hasLineCount(1);
         assertThat(node.runAnonymously("throttle", "x").err()).contains("access level operate: --user NAME");
         assertThat(node.runAsOperator("stores", "--user", "ops").exitCode()).isZero();

@@ -70,7 +70,8 @@ class RunCommandIT {
             // A check that times out also pauses the job, and can do so before the rule is reported.
             Eventually.eventually(
                     NodeFixture.SOON,
-                    () -> assertThat(run.err()).contains("job must wait on main1: the app is throttled by the rule for job."));
+                    () -> assertThat(run.err())
+                            .contains("job must wait on main1: the app is throttled by the rule for job."));
             awaitHeld();
             node.runAsOperator("unthrottle", "job");
             awaitTicks();

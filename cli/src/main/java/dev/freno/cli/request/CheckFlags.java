@@ -71,8 +71,11 @@ public final class CheckFlags {
                         + formatNumber(check.threshold());
             case "NO_SUCH_STORE" -> "there is no such store";
             case "APP_DENIED", "EXEMPT" ->
-                (reason.equals("EXEMPT") ? "the app is exempted by the rule for " : "the app is throttled by the rule for ")
-                        + check.rule() + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
+                (reason.equals("EXEMPT")
+                                ? "the app is exempted by the rule for "
+                                : "the app is throttled by the rule for ")
+                        + check.rule()
+                        + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
             default -> check.message() + (host.isEmpty() ? "" : " (" + host + ")");
         };
     }

@@ -45,7 +45,6 @@ class FastCheckHandlerTest {
     /** The read timeout for malformed conversations, after which the server may wait for more input. */
     private static final int SHORT_READ_MILLIS = 500;
 
-
     private static final List<String> TARGETS = List.of(
             "/check/app/mysql/ok",
             "/check/app/mysql/over",

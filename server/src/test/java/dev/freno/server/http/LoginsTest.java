@@ -160,7 +160,8 @@ class LoginsTest {
         Response refused = node.get("/rules");
         assertThat(refused.header("www-authenticate")).isNotEmpty();
         assertThat(refused.body())
-                .isEqualTo("{\"StatusCode\":401,\"Message\":\"log in with a user or token that has the access level observe\"}\n");
+                .isEqualTo(
+                        "{\"StatusCode\":401,\"Message\":\"log in with a user or token that has the access level observe\"}\n");
     }
 
     @Test

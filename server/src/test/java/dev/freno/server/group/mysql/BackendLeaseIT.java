@@ -52,7 +52,8 @@ final class BackendLeaseIT {
                 while (!over) {
                     List<MySqlGroup> leaders =
                             Arrays.stream(groups).filter(MySqlGroup::isLeader).toList();
-                    // Leadership may have moved while this thread was stalled between two nodes, so test the first again.
+                    // Leadership may have moved while this thread was stalled between two nodes, so test the first
+                    // again.
                     if (leaders.size() > 1 && leaders.getFirst().isLeader()) {
                         both.incrementAndGet();
                     }

@@ -119,8 +119,9 @@ final class RaftMembershipFixture implements AutoCloseable {
         eventually("all nodes have joined the group", () -> {
             InstanceKey leaderHttp = httpAddressOf(awaitLeader());
             return addresses.stream()
-                    .allMatch(address -> leaderHttp.equals(node(address).status().leaderHttp())
-                            && Files.notExists(dataDirectory(address).resolve("joining")));
+                    .allMatch(
+                            address -> leaderHttp.equals(node(address).status().leaderHttp())
+                                    && Files.notExists(dataDirectory(address).resolve("joining")));
         });
     }
 

@@ -103,8 +103,8 @@ final class RaftNodes implements AutoCloseable {
         eventually("all nodes have joined the group", () -> {
             InstanceKey leaderHttp = httpAddressOf(awaitLeader());
             return open().stream()
-                    .allMatch(node ->
-                            leaderHttp.equals(runningNode(node).status().leaderHttp())
+                    .allMatch(
+                            node -> leaderHttp.equals(runningNode(node).status().leaderHttp())
                                     && Files.notExists(dataDirectory(node).resolve("joining")));
         });
     }

@@ -49,8 +49,7 @@ class DomainsIT {
     }
 
     private ProbedStore probing(MariaDbTestServer server) {
-        return ProbedStore.withLongDeadline(lab.probeUser(), "lag")
-                .setHosts(List.of(parseAddress(server.address())));
+        return ProbedStore.withLongDeadline(lab.probeUser(), "lag").setHosts(List.of(parseAddress(server.address())));
     }
 
     /** A replica of one that leaves a domain out was refused indefinitely. */

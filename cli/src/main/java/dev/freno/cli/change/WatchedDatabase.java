@@ -81,8 +81,8 @@ final class WatchedDatabase implements AutoCloseable {
                 .toList()) {
             if (!database.canReadReplicationPosition(server)) {
                 try (Connection connection = database.connect(server)) {
-                    throw new IOException("'" + database.url().user() + "' may not read how far " + server
-                            + " is. Without GTIDs, that needs a right: "
+                    throw new IOException("'" + database.url().user() + "' may not read the binlog position of "
+                            + server + ". Without GTIDs, that needs a privilege: "
                             + database.grantStatement(connection, Privilege.READ_POSITION) + ". Nothing was changed");
                 }
             }

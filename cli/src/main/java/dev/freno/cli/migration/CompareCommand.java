@@ -88,7 +88,7 @@ public final class CompareCommand extends NodeCommand {
             return failWithExitCode(
                     EXIT_USAGE,
                     ConnectionFlags.removeCredentialsFromUrl(otherUrl)
-                            + " does not lead its group, and refuses all checks for that. "
+                            + " does not lead its group, and therefore refuses all checks. "
                             + (leader.isEmpty() ? "The group has no leader now" : leader + " leads it"));
         }
         List<ThrottleOrSkipRule> otherRules = ThrottleOrSkipRule.fetchAll(other, isOriginal);

@@ -93,7 +93,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
             }
             ThrottleOrSkipRule twin = strictest.getOrDefault(rule.identityKey(), rule);
             ThrottleOrSkipRule existing = twin.equals(rule) ? left.remove(rule.identityKey()) : null;
-            String against = twin.equals(rule) ? reasonNotToImport(rule) : "is the same name here as " + twin.name();
+            String against = twin.equals(rule) ? reasonNotToImport(rule) : "this freno treats it as " + twin.name();
             if (against != null) {
                 steps.add(new ImportDecision(rule, ImportOutcome.LEFT_OUT, "no: " + against));
             } else if (existing != null && areRulesEquivalent(rule, existing)) {

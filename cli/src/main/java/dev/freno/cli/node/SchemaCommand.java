@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 public final class SchemaCommand extends FrenoCommand {
     @Option(
             names = "--collation",
-            description = "Collation of names (default: ${DEFAULT-VALUE}, which compares every letter).")
+            description = "Collation of names (default: ${DEFAULT-VALUE}, which is case-sensitive).")
     private String collation = BackendSchema.DEFAULT_COLLATION;
 
     @Override

@@ -58,8 +58,8 @@ public final class KeysetChunker implements Chunker {
 
     public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
         if (!key.supportsKeysetPagination()) {
-            throw new IllegalArgumentException("rows of " + key.table()
-                    + " are not in the order in which their keys compare, so a job cannot go along them with "
+            throw new IllegalArgumentException("the key of " + key.table()
+                    + " sorts differently than it compares, as an ENUM does, so a job cannot split the table with "
                     + SqlTemplate.CHUNK + ". --delete-from and --update can do it");
         }
         this.transactions = transactions;

@@ -125,7 +125,8 @@ public record ChildTableTree(
                     if (!key.parent().equals(table)) {
                         throw new IllegalArgumentException(
                                 REFUSAL_PREFIX + "the foreign key " + key.name() + " refers only to " + key.parent()
-                                        + ", which is a part of " + table + ". Run a job for each part");
+                                        + ", which is a partition or child table of " + table
+                                        + ". Run a separate job for each of those");
                     }
                     indexes = indexes == null ? Index.readAll(connection, dialect, table) : indexes;
                     List<Column> parentColumns = Index.findIndexedColumns(indexes, key.parentColumns());
@@ -211,7 +212,7 @@ public record ChildTableTree(
                             : properties.getOrDefault("trigger", "");
             if (!deleteBlocker.isEmpty()) {
                 throw new IllegalArgumentException(REFUSAL_PREFIX + deleteBlocker + " can keep a row of " + table
-                        + " after the rest of its family was deleted. Delete the child rows with jobs of their own");
+                        + " after its related rows were deleted. Delete the child rows with jobs of their own");
             }
             // A foreign key covers the partitions of a table, but not the tables that inherit from it.
             boolean isPartitioned = "p".equals(properties.get("relkind"));

@@ -86,7 +86,7 @@ final class KeylessCopyChunker implements Chunker {
     private IndexScan decodeIndexScan(JobPosition position) {
         IndexScan pass = IndexScan.decode(position.end(), table, indexes);
         if (pass == null) {
-            throw new IllegalStateException("the index of " + tableName() + " along which this copy has begun is gone."
+            throw new IllegalStateException("the index of " + tableName() + " that this copy was reading is gone."
                     + " Create it again; then the same command continues");
         }
         return pass;

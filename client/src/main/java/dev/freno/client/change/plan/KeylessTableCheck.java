@@ -100,7 +100,7 @@ final class KeylessTableCheck {
         }
         if (indexes.isEmpty()) {
             throw refusalException(
-                    "a copy must go along an index, and it has none that sorts its rows",
+                    "a copy must read it in index order, and it has no index that is suitable for range scans",
                     "Create an index on columns that no session updates");
         }
     }
@@ -134,8 +134,8 @@ final class KeylessTableCheck {
                         > MAX_ROWS_WITHOUT_INDEX
                 && (isMove || dialect.explainIndexAccess(connection, table, matching.alias(), matchingRows) == null)) {
             throw refusalException(
-                    "freno must go along an index, and it has none that divides its rows into small groups",
-                    "Create an index, at best on the columns of the condition");
+                    "freno needs an index to split it into chunks, and finds none that is selective enough",
+                    "Create an index, preferably on the columns of the condition");
         }
     }
 

@@ -236,7 +236,7 @@ final class StatementCheck {
             }
             if (own == null) {
                 String other = named.isEmpty() ? "a query" : named.get(0).table();
-                String where = "{chunk} is of " + other + ", but the job goes along " + table;
+                String where = "{chunk} refers to " + other + ", but the job splits " + table + " into chunks";
                 throw refusalException(
                         statement + buildRewriteAdvice(statement),
                         where + ". Write that table's {chunk}, or add --table");
@@ -324,7 +324,9 @@ final class StatementCheck {
             if (key.columnNames().stream()
                     .anyMatch(own -> statement.of(own).qualifiedNameAt(0).get(0).equalsIgnoreCase(name))) {
                 throw refusalException(
-                        statement, "a row could be changed twice, since the job goes along " + table + " by " + name);
+                        statement,
+                        "a row could be changed twice, since the job splits " + table + " by " + name
+                                + ", and this statement updates that column");
             }
         }
     }

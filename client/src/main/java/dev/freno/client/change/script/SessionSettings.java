@@ -125,8 +125,8 @@ final class SessionSettings {
             }
             if (STOP_REPLICATION.contains(name)) {
                 return new RefusalReason(
-                        "this setting would also keep the job's checkpoint from the replicas, which would stop when"
-                                + " a later job changes it",
+                        "with this setting, the job's checkpoint would not be replicated either, so replication would"
+                                + " stop when a later job changes the checkpoint",
                         null);
             }
             boolean isOtherEncoding = name.equals("names")

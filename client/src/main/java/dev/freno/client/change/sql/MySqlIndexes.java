@@ -128,7 +128,7 @@ final class MySqlIndexes {
 
     private static String unusableReason(String index, String column, String type, boolean repeatsHours) {
         if (type.equals("FLOAT") || type.equals("DOUBLE")) {
-            return index + " has " + column + ", which is " + type + ": its values have no exact text";
+            return index + " has " + column + ", which is " + type + ": freno cannot find rows by approximate values";
         }
         if (type.equals("TIMESTAMP") && repeatsHours) {
             return column + " is a TIMESTAMP in " + index + ", whose text repeats when daylight saving time ends."

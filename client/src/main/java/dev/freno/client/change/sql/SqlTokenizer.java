@@ -141,7 +141,7 @@ public final class SqlTokenizer {
             }
             if ((text.length() == 1 && "'\"`".contains(text)) || sql.startsWith("/*", next.start())) {
                 throw new IllegalArgumentException((text.equals("/")
-                                ? "this comment does not end, or is a part of the statement: "
+                                ? "this comment does not end, or is an executable comment (/*! … */): "
                                 : "this quote does not end: ")
                         + sql.substring(next.start()));
             }

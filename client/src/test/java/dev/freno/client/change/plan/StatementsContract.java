@@ -215,19 +215,19 @@ abstract class StatementsContract {
     @Test
     void check_whenTheChunkIsOfAnotherTable_namesIt() {
         assertRefused(
-                "{chunk} is of orders, but the job goes along users. Write that table's {chunk}",
+                "{chunk} refers to orders, but the job splits users into chunks. Write that table's {chunk}",
                 "users",
                 "UPDATE users SET points = 1 WHERE id IN (SELECT customer FROM orders WHERE total > 9 AND {chunk})");
         assertRefused(
-                "{chunk} is of orders, but the job goes along items",
+                "{chunk} refers to orders, but the job splits items",
                 "items",
                 "INSERT INTO archive SELECT o.* FROM orders o JOIN items i ON i.order_id = o.id WHERE o.{chunk}");
         assertRefused(
-                "{chunk} is of a query",
+                "{chunk} refers to a query",
                 "orders",
                 "INSERT INTO archive SELECT * FROM (SELECT * FROM orders) c WHERE c.{chunk}");
         assertRefused(
-                "{chunk} is of items, but the job goes along orders",
+                "{chunk} refers to items, but the job splits orders",
                 "orders",
                 "DELETE FROM items WHERE created < '2021-01-01' AND {chunk}",
                 "DELETE FROM orders WHERE created < '2021-01-01' AND {chunk}");
@@ -237,7 +237,7 @@ abstract class StatementsContract {
     @Test
     void check_ofAnUpdateOfTheKey_refuses() {
         assertRefused(
-                "the job goes along orders by id", "orders", "UPDATE orders SET total = 1, id = id + 1 WHERE {chunk}");
+                "the job splits orders by id", "orders", "UPDATE orders SET total = 1, id = id + 1 WHERE {chunk}");
         assertAccepted("orders", "UPDATE orders SET total = id WHERE {chunk}");
     }
 

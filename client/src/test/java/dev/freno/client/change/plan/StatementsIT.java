@@ -136,7 +136,7 @@ class StatementsIT extends StatementsContract {
     void check_ofAKeyWithSeveralColumns_findsItsTable() {
         assertAccepted("visits", "UPDATE visits SET n = n + 1 WHERE {chunk}");
         assertRefused(
-                "the job goes along visits by Day",
+                "the job splits visits by Day",
                 "visits",
                 "UPDATE visits v SET v.Day = v.day + INTERVAL 1 DAY WHERE {chunk}");
     }

@@ -157,10 +157,9 @@ class StatementsPostgresIT extends StatementsContract {
 
         assertAccepted("visits_of_all", "UPDATE visits_of_all v SET n = n + 1 WHERE v.{chunk}");
         assertAccepted("visits_2024", "UPDATE visits_2024 SET n = n + 1 WHERE {chunk}");
+        assertRefused("the job splits visits_2024", "visits_2024", "UPDATE visits_of_all SET n = n + 1 WHERE {chunk}");
         assertRefused(
-                "the job goes along visits_2024", "visits_2024", "UPDATE visits_of_all SET n = n + 1 WHERE {chunk}");
-        assertRefused(
-                "the job goes along visits_of_all by day",
+                "the job splits visits_of_all by day",
                 "visits_of_all",
                 "UPDATE visits_of_all SET (n, day) = (1, day + 1) WHERE {chunk}");
         assertRefused(

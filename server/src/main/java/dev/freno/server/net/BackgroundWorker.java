@@ -81,7 +81,7 @@ public final class BackgroundWorker implements Executor {
                     // A bug or an OutOfMemoryError must not end a periodic task. If the task is the leader election,
                     // for example, the node would never become leader again.
                     if (outage.recordFailure() && !thread.isShutdown()) {
-                        LOG.error("a step of {} failed, the next one comes in its time", name, e);
+                        LOG.error("a step of {} failed; the next step runs as scheduled", name, e);
                     }
                 } finally {
                     executeAfter(interval.get().minusNanos(moments.now().nanos() - begunNanos), this);

@@ -198,7 +198,7 @@ public record MySqlFailure(ProbeFailureKind kind, ReadingExplanation why, Reconn
             return text;
         }
         String why = METHODS_IN_CLEAR.contains(named.group(1))
-                ? " gives the password away, which freno does only with TLS of the mode verify-full"
+                ? " needs the password in clear text, which freno sends only with TLS mode verify-full"
                 : " is not known to freno";
         return "the account's login method " + named.group(1) + why
                 + "; use mysql_native_password, caching_sha2_password or ed25519";

@@ -210,7 +210,7 @@ final class HaProxyStatsPage {
         InstanceKey address = parseHost(server, null);
         return address == null || address.port() == host.port()
                 ? null
-                : "server " + truncate(server.name) + " is asked at " + host + ", and HAProxy has it at " + address
+                : "server " + truncate(server.name) + " is probed at " + host + ", but HAProxy connects to " + address
                         + ": if its name is only a label, set UseServerAddress";
     }
 
@@ -220,8 +220,8 @@ final class HaProxyStatsPage {
                     ? " has no address on the page: HAProxy shows them with 'stats show-legends'"
                     : " has no address that can be asked: '" + truncate(server.address) + "'";
         }
-        return " is not a host name or address, and the hosts of a store are the names of the servers"
-                + (server.address.isBlank() ? "" : "; their addresses are on the page: UseServerAddress");
+        return " is not a host name or address, but freno uses HAProxy's server names as host names"
+                + (server.address.isBlank() ? "" : "; to use their addresses, set UseServerAddress");
     }
 
     private static String truncate(String text) {

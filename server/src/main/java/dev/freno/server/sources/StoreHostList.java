@@ -37,7 +37,7 @@ record StoreHostList(Map<InstanceKey, Member> members, Set<InstanceKey> departed
     private static final Duration TIME_FOR_PROBE_AFTER_PAUSE = Duration.ofSeconds(1);
 
     private static final String MISSING = "missing";
-    private static final String UNLISTED = "not named, but running";
+    private static final String UNLISTED = "not listed, but running";
 
     /**
      * The discovery status of one host that belongs to the store.

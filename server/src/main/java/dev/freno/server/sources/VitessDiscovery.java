@@ -111,7 +111,7 @@ record VitessDiscovery(HostDiscoverySettings.Vitess settings, HttpFetcher fetche
                 type == null ? "" : type.toString(),
                 mySqlHost.isEmpty() ? host : mySqlHost,
                 port == 0 ? mapped : port,
-                lacksHealthStats ? "without statistics of its own" : error);
+                lacksHealthStats ? "has not reported its health" : error);
     }
 
     /** Builds the URL of vtctld's tablet list. With an empty shard, vtctld lists the tablets of all shards. */

@@ -209,7 +209,7 @@ class HaProxyStatsPageTest {
     void hosts_whenANameIsALabelAndTheAddressIsThere_namesTheKey() {
         assertRefused(
                 "# pxname,svname,status,addr\np,replica one,UP,127.0.0.1:23301\n",
-                "their addresses are on the page: UseServerAddress");
+                "to use their addresses, set UseServerAddress");
     }
 
     /** replica1 is a valid host name, so that all that one heard was "could not connect". */
@@ -218,8 +218,8 @@ class HaProxyStatsPageTest {
         String page = "# pxname,svname,status,addr\np,replica1,UP,127.0.0.1:%s\n";
         assertThat(list(page.formatted(23301), "p", PORT).warning())
                 .isEqualTo(
-                        "server replica1 is asked at replica1:3306, and HAProxy has it at 127.0.0.1:23301: if its name is"
-                                + " only a label, set UseServerAddress");
+                        "server replica1 is probed at replica1:3306, but HAProxy connects to 127.0.0.1:23301: if its"
+                                + " name is only a label, set UseServerAddress");
         assertThat(list(page.formatted(3306), "p", PORT).warning()).isNull();
         assertThat(list(page.formatted(23301), "p", BY_ADDRESS).warning()).isNull();
     }

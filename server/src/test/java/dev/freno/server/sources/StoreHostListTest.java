@@ -170,7 +170,7 @@ class StoreHostListTest {
         StoreHostList later = lookedAt(both, said, following(true), 1, 3600);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         assertThat(later.describeHostsMissingFromDiscovery())
-                .isEqualTo("kept while they answer: b:1 (not named, but running)");
+                .isEqualTo("kept while they answer: b:1 (not listed, but running)");
         // It restarts, which its source sees a little later than freno.
         later = lookedAt(later, said, host -> host.host().equals("a"), 3601, 3620);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());

@@ -130,9 +130,9 @@ class SplitBrainCheckTest {
         store.advanceTime(Duration.ofSeconds(1));
         boolean isNamed = cluster.isEmpty();
         assertThat(List.of(newest(primary), newest(one)))
-                .allMatch(reading -> reading.contains(isNamed ? "db:3 may write" : "fallen into parts"));
+                .allMatch(reading -> reading.contains(isNamed ? "db:3 may write" : "split brain: more nodes"));
         assertThat(List.of(newest(two), newest(three)))
-                .allMatch(reading -> reading.contains(isNamed ? "db:1 may write" : "fallen into parts"));
+                .allMatch(reading -> reading.contains(isNamed ? "db:1 may write" : "split brain: more nodes"));
         together(primary, one, two, three);
         store.advanceTime(Duration.ofSeconds(1));
         assertThat(store.allowsWrites()).isTrue();

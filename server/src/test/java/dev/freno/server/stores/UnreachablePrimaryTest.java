@@ -377,7 +377,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         store.addUnlistedServer(middle).listHosts(primary, one).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isFalse();
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
-                .endsWith("replicates from it; db:4 may do so, but refuses freno's login: set Primary to"
+                .endsWith("replicates from it; db:4 may be its replica, but refuses freno's login: set Primary to"
                         + " the server that takes writes");
     }
 

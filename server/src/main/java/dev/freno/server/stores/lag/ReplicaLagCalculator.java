@@ -216,7 +216,7 @@ public final class ReplicaLagCalculator {
             }
             if (sharesGtidDomainWithOtherPrimary(primary, clock, replica.primaries())) {
                 return replica.failedReading(
-                        ProbeFailureKind.PRIMARY_UNKNOWN, "its primaries number their transactions alike");
+                        ProbeFailureKind.PRIMARY_UNKNOWN, "two of its primaries write in the same GTID domain");
             }
             if (isPrimaryPositionPending(primary, context.lastProbeAllNanos())
                     && context.nowNanos() - context.lastProbeAllNanos() < POSITION_OVERDUE_NANOS) {

@@ -195,7 +195,7 @@ final class HeartbeatLagReader {
         if (counted.size() > 1) {
             notes.add(ReadingExplanation.of("the servers "
                     + counted.stream().map(writer -> writer.id).sorted().collect(Collectors.joining(" and "))
-                    + " write heartbeats side by side, and the oldest counts; " + heartbeat.text()
+                    + " each write a heartbeat, and the one that lags most counts; " + heartbeat.text()
                     + "@SERVER_ID chooses one"));
         }
         if (worst.clockSkewSeconds() >= REPORTED_SKEW_SECONDS) {

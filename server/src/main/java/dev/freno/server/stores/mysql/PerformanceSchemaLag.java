@@ -115,7 +115,7 @@ final class PerformanceSchemaLag {
                 .orElse(0);
         return Double.isNaN(seconds)
                 ? QueryResultReader.parseFailure(
-                        "a transaction is on its way, and its commit time is not known", atNanos)
+                        "a transaction is not applied yet, and its commit time is not known", atNanos)
                 : MetricReading.ofMeasurement(seconds, atNanos);
     }
 

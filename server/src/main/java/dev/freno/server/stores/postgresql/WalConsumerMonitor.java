@@ -256,7 +256,7 @@ final class WalConsumerMonitor {
             note += !keepsUp
                     ? " but slow"
                     : retainedBytes - unconfirmedBytes > KEEPING_UP_BYTES
-                            ? " and has read nearly all: an open transaction may keep the rest"
+                            ? " and is nearly caught up: an open transaction may retain the WAL"
                             : "";
         } else {
             double growth = observedSeconds < 1 ? 0 : (retainedBytes - last.retainedBytes) / observedSeconds;

@@ -35,7 +35,7 @@ public final class QueryResultReader {
         }
         String instead = sql.toLowerCase(Locale.ROOT).contains("threads_running")
                 ? "use threads-running"
-                : "what the server counts is shown by show global status";
+                : "for status variables, use show global status";
         return parseFailure("no row: there is no such variable; " + instead, atNanos);
     }
 

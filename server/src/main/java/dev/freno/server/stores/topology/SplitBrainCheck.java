@@ -33,8 +33,8 @@ public record SplitBrainCheck(ClusterServers store, ReplicationRoles roles) {
         InstanceKey partitionedServer = findServerInOtherPartition(server, upstreamPrimaries);
         return partitionedServer == null
                 ? null
-                : "it does not get what " + partitionedServer + " may write, since they are not together in a cluster:"
-                        + " if that one is gone for good, take it off the list";
+                : "it does not get what " + partitionedServer + " may write, because they are not in the same cluster:"
+                        + " if that server is gone for good, remove it from the store's hosts";
     }
 
     private @Nullable ClusterView clusterViewOf(InstanceKey server) {
@@ -109,14 +109,14 @@ public record SplitBrainCheck(ClusterServers store, ReplicationRoles roles) {
             }
         }
         if (nodes.size() > size) {
-            return "more nodes of its cluster take writes than there are by their account: it has fallen into parts";
+            return "split brain: more nodes of its cluster accept writes than the cluster size that they report";
         }
         long accountedFor = store.hosts().stream()
                 .filter(host -> explainsMissingGaleraNode(host, cluster))
                 .count();
         return nodes.size() + accountedFor >= size
                 ? null
-                : "the nodes of its cluster do not say where the others are, and not all of them are listed and answer:"
+                : "the nodes of its cluster do not report their addresses, and some are unlisted or unreachable:"
                         + " list them, or set wsrep_node_incoming_address on each";
     }
 

@@ -227,8 +227,8 @@ final class TopologyDiagnoser {
                 .findFirst()
                 .map(relay -> new TopologyDiagnosis(
                         ReplicationSituation.WRITABLE_RELAY,
-                        "the replicas of " + relay.address() + " need its own transactions, and those of "
-                                + describePrimaries()))
+                        "the relay " + relay.address() + " accepts writes, so its replicas need its transactions and"
+                                + " those of " + describePrimaries()))
                 .or(() -> writtenReplicas.stream()
                         .findFirst()
                         .map(replica -> new TopologyDiagnosis(

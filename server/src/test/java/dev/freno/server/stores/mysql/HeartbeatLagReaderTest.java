@@ -127,7 +127,7 @@ class HeartbeatLagReaderTest {
         pass(20, 1, 2);
         assertThat(value().note())
                 .asString()
-                .isEqualTo("the servers 1 and 2 write heartbeats side by side, and the oldest counts;"
+                .isEqualTo("the servers 1 and 2 each write a heartbeat, and the one that lags most counts;"
                         + " heartbeat:meta.heartbeat@SERVER_ID chooses one");
         pass(1_000, 2);
         assertThat(value().value()).isEqualTo(1_000, EXACTLY);

@@ -306,8 +306,8 @@ class ServerKindsIT {
     @ParameterizedTest
     @CsvSource({
         "auth_gssapi_client, is not known to freno",
-        "dialog, 'gives the password away, which freno does only with TLS of the mode verify-full'",
-        "mysql_clear_password, 'gives the password away, which freno does only with TLS of the mode verify-full'"
+        "dialog, 'needs the password in clear text, which freno sends only with TLS mode verify-full'",
+        "mysql_clear_password, 'needs the password in clear text, which freno sends only with TLS mode verify-full'"
     })
     void connect_whenTheLoginMethodCannotBeUsed_namesItAndHardlyTriesAgain(String method, String why) {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"))

@@ -72,8 +72,8 @@ class FollowersTest {
 
         assertThat(value(slot)).isEqualTo(0.4);
         assertThat(text(slot))
-                .isEqualTo(
-                        "keeps 4 GB; its consumer is connected and has read nearly all: an open transaction may keep the rest");
+                .isEqualTo("keeps 4 GB; its consumer is connected and is nearly caught up:"
+                        + " an open transaction may retain the WAL");
     }
 
     @Test

@@ -101,7 +101,7 @@ class QueryResultReaderTest {
                 .isEqualTo(QueryResultReader.parseFailure("no row: there is no such variable; use threads-running", 1));
         assertThat(QueryResultReader.readShowResult("SHOW VARIABLES LIKE 'questions'", none, 1))
                 .isEqualTo(QueryResultReader.parseFailure(
-                        "no row: there is no such variable; what the server counts is shown by show global status", 1));
+                        "no row: there is no such variable; for status variables, use show global status", 1));
         assertThat(QueryResultReader.readShowResult("show global status like 'x'", none, 1))
                 .isEqualTo(QueryResultReader.parseFailure("no row", 1));
     }

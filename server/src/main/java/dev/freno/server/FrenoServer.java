@@ -302,8 +302,8 @@ public final class FrenoServer implements AutoCloseable {
                 Path directory = config.stateDirectory();
                 if (directory != null && RaftGroup.hasRaftData(directory)) {
                     LOG.info(
-                            "this node shares the rules of its MySQL backend. Those of the raft group in {} are not among them: 'freno import-rules'"
-                                    + " copies them from a node that still runs with raft",
+                            "this node uses the rules in its MySQL backend, and ignores the raft group's rules"
+                                    + " in {}: 'freno import-rules' copies them from a node that still runs with raft",
                             directory);
                 }
                 yield MySqlGroup.open(

@@ -136,7 +136,8 @@ public record AccessSettings(
                     PASSWORD, "not the bcrypt hash of a password, as freno access add-user or htpasswd -B make it");
         } else if (Integer.parseInt(parts.group(1)) > MAX_COST) {
             user.reportError(
-                    PASSWORD, "costs " + parts.group(1) + ": more than " + MAX_COST + " takes too long to check");
+                    PASSWORD,
+                    "the bcrypt cost is " + parts.group(1) + ": more than " + MAX_COST + " takes too long to check");
         }
         return new User(hash, readLevel(user, AccessLevel.OPERATE));
     }

@@ -182,7 +182,7 @@ public final class MigrationNotes {
         warnIfKeyIsSet(
                 cluster,
                 "HAProxySettings",
-                "with all servers out of service, writes are refused; the original goes by the last ones known");
+                "with all servers out of service, writes are refused; the original uses the last known servers");
     }
 
     private static void warnOfEmbeddedVariables(ConfigSection section) {

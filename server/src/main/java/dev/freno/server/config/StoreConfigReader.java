@@ -436,7 +436,7 @@ final class StoreConfigReader {
         if (threshold > highest) {
             store.reportError(
                     "RecoveryThreshold",
-                    threshold + " is above ThrottleThreshold, which is " + highest + ": writes are refused there");
+                    threshold + " is above ThrottleThreshold, which is " + highest + ": it must not be higher");
         } else if (!duration.isZero()
                 && !metrics.isEmpty()
                 && metrics.getFirst().watchOnly()) {

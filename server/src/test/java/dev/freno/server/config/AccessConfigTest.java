@@ -106,7 +106,7 @@ class AccessConfigTest {
         assertThat(problems("\"basic_auth_users\": {\"alice\": \"" + HASH.replace("$10$", "$18$") + "\"}"))
                 .singleElement()
                 .asString()
-                .contains("costs 18");
+                .contains("the bcrypt cost is 18");
     }
 
     @Test

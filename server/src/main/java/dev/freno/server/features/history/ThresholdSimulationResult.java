@@ -71,7 +71,7 @@ public record ThresholdSimulationResult(
         public String describe() {
             long before = recorded == null ? 0 : recorded.millis();
             if (simulated == null) {
-                return name + " would not have been held, and was for " + HistorySummary.formatDuration(before);
+                return name + " would not have been held, but was held for " + HistorySummary.formatDuration(before);
             }
             String time = HistorySummary.formatDuration(simulatedThrottledMillis());
             boolean isSame = before > 0 && time.equals(HistorySummary.formatDuration(before));

@@ -65,7 +65,7 @@ public record PeerHealthReport(Map<StoreKey, Long> secondsSinceHealthy) {
             }
         }
         if (parser.nextToken() != null) {
-            throw new FetchException("there is something behind the object of metrics");
+            throw new FetchException("the answer has extra data after its JSON object");
         }
         return entries;
     }

@@ -124,7 +124,7 @@ final class BackendRuleStore {
     private boolean reloadRules(boolean asHolder) {
         return failures.runAndLogFailure(() -> backendConnection.run(connection -> {
             if (asHolder && !LeaseTable.holdsLease(connection, self)) {
-                throw new SQLException("this server does not have the lease of this node");
+                throw new SQLException("service_election on this server has no valid lease of this node");
             }
             return readAllRules(connection);
         }));
@@ -360,7 +360,7 @@ final class BackendRuleStore {
         Rule stored = table.lockAndReadRule(connection, key);
         if (!RuleTable.withoutAuthorAndReason(after).equals(stored)) {
             return refusedCommandResult(
-                    "the backend's table keeps " + stored + " for " + RuleTable.withoutAuthorAndReason(after));
+                    "the backend's table stored " + stored + " instead of " + RuleTable.withoutAuthorAndReason(after));
         }
         return rules.withRule(origins.writeRuleAuthor(connection, table, after));
     }

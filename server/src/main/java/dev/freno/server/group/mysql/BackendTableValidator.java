@@ -72,7 +72,8 @@ record BackendTableValidator(String table, String nameColumn, int length) {
                 warnings.add(table + "." + column + " holds " + maxLength + " characters: longer names are refused");
             }
             if (isOfThrottles && collation != null && collation.endsWith("_ci")) {
-                warnings.add("throttled_apps.app_name is " + collation + ": names that differ in case only are one");
+                warnings.add("throttled_apps.app_name is " + collation
+                        + ": app names that differ only in case are treated as the same app");
             }
         }
         return warnings;

@@ -73,7 +73,7 @@ final class HeartbeatTable {
         this.self = self;
         this.failures = new BackendErrors(
                 "the services at the " + backend + " cannot be listed",
-                "Status shows none; nothing else depends on it");
+                "The status lists no healthy nodes; nothing else is affected");
     }
 
     /**

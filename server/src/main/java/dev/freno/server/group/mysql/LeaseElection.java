@@ -188,8 +188,8 @@ final class LeaseElection {
         if (row == null) {
             claimFromNanos += LeaseTable.LEASE_DURATION.toNanos();
             LOG.info(
-                    "there was no lease row of domain '{}': it is held for {} s before this node leads, in case it was"
-                            + " deleted under a leader",
+                    "domain '{}' had no lease row: this node waits {} s before it leads, in case the row was"
+                            + " deleted while another node was the leader",
                     self.domain(),
                     LeaseTable.LEASE_DURATION.toSeconds());
         }

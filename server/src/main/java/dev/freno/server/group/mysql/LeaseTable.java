@@ -54,8 +54,8 @@ record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self)
 
     private LeaseRow toLeaseRow(ResultSet row) throws SQLException {
         if (!self.domain().equals(row.getString(1))) {
-            throw new SQLException("the backend's table takes the domains '" + row.getString(1) + "' and '"
-                    + self.domain() + "' for one; give service_election.domain a binary collation");
+            throw new SQLException("the backend's table treats the domains '" + row.getString(1) + "' and '"
+                    + self.domain() + "' as equal; give service_election.domain a binary collation");
         }
         return new LeaseRow(row.getString(2), row.getString(3), row.getInt(4) != 0);
     }

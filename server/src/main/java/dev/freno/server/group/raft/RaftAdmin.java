@@ -103,7 +103,7 @@ public final class RaftAdmin {
         InstanceKey added = parseAddress(address);
         if (configured.listensOnLoopbackOnly()) {
             throw new GroupChangeException("other nodes cannot reach the raft port of " + configured.ownName()
-                    + ", which is open to its own machine only for as long as nothing protects it. "
+                    + ", which listens only on loopback because it has no GroupSecret or RaftTLS. "
                     + GroupSecret.HOW_TO_ADD + "; restart it, and try again");
         }
         Set<InstanceKey> members = awaitStableLeader().state().members();

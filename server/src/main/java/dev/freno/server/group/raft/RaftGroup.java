@@ -277,7 +277,7 @@ public final class RaftGroup implements Group {
 
     private void reportFatalError(String cause) {
         String why = directory.describeFailure(cause);
-        LOG.error("this node's part in the raft group is over: {}", why);
+        LOG.error("raft cannot continue on this node: {}", why);
         proposals.abandonPendingCommands(why);
         notifyLeadershipChange();
         events.execute(() -> onFatal.accept(why));

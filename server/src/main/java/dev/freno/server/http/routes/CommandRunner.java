@@ -212,8 +212,8 @@ public final class CommandRunner {
                 forwarder.putLeaderHeader(request);
                 yield serviceUnavailableResponse(
                         node.group().status().forced()
-                                ? "No leader: nothing has changed. Leadership is forced here, which commits nothing:"
-                                        + " commands need the group"
+                                ? "No leader: nothing has changed. This node's leadership is forced, so it cannot"
+                                        + " commit commands: they need an elected leader"
                                 : forwarder.noLeaderMessage());
             }
         };

@@ -212,8 +212,8 @@ final class RaftJoinLoop implements AutoCloseable {
                         "the group " + leader.state().members()
                                 + " counts this node as a member, but its data directory "
                                 + directory
-                                + " has nothing of it. It must not vote, so it is removed from the group and then added"
-                                + " again, with all data");
+                                + " has no raft data. The node must not vote, so it is removed from the group"
+                                + " and then added again, with all data");
                 directory.markJoining(true);
                 Set<InstanceKey> newMembers = new TreeSet<>(leader.state().members());
                 newMembers.remove(configured.self());

@@ -98,7 +98,7 @@ final class RaftJoinPlanner {
                 || configured.majoritySize() == configured.all().size();
         return atOnce || ++roundsOfAll >= ROUNDS_TO_BE_SEEN
                 ? new JoinStep.Bootstrap("all of " + configured + " are new")
-                : new JoinStep.PollAgain("the others to see, too, that all of " + configured + " are new");
+                : new JoinStep.PollAgain("the other nodes to detect that none of " + configured + " has raft data");
     }
 
     private JoinStep planJoinOfExistingGroup(RaftGroupReport report, List<InstanceKey> empty) {
@@ -111,7 +111,7 @@ final class RaftJoinPlanner {
                     ? new JoinStep.PollAgain("the group to have a leader")
                     : new JoinStep.NeedsManualIntervention(
                             (empty.isEmpty() ? "this node has" : "this node and " + empty + " have")
-                                    + " lost the group's data, so that the others are no majority"
+                                    + " lost the group's data, so the remaining nodes are not a majority"
                                     + " and cannot elect a leader. Stop all nodes, copy the data directory of one that has its"
                                     + " data to this one, and start them");
         }
@@ -147,8 +147,8 @@ final class RaftJoinPlanner {
                             + describeUnreachableNodes(unreachableNodes, report));
         }
         if (++roundsOfMajority >= ROUNDS_FOR_UNREACHABLE) {
-            return new JoinStep.Bootstrap(
-                    "a majority of " + configured + " is new, and " + unreachableNodes + " did not come");
+            return new JoinStep.Bootstrap("a majority of " + configured + " has no raft data, and " + unreachableNodes
+                    + " could not be reached");
         }
         return new JoinStep.PollAgain(unreachableNodes + " to start: they might have the group's data"
                 + describeUnreachableNodes(unreachableNodes, report));

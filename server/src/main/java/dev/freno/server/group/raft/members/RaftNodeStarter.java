@@ -158,8 +158,8 @@ public final class RaftNodeStarter implements AutoCloseable {
         }
         if (configured.listensOnLoopbackOnly()) {
             throw new GroupStartException(
-                    difference + ". The others could not reach this node, whose raft port is open to"
-                            + " this machine only for as long as nothing protects it. " + GroupSecret.HOW_TO_ADD);
+                    difference + ". The others could not reach this node, whose raft port listens only"
+                            + " on loopback because it has no GroupSecret or RaftTLS. " + GroupSecret.HOW_TO_ADD);
         }
         LOG.warn(
                 "{}. The stored membership is in force, the configured one is not. Set RaftNodes to the stored one, or"

@@ -150,11 +150,13 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
      * on. Tests log in hundreds of times, and the client repeats the iterations at each login.
      */
     private void makeLoginsCheap() {
-        if (primary().queryLong("SELECT count(*) FROM pg_settings WHERE name = 'scram_iterations'") == 1) {
-            String role = "ALTER ROLE " + rootUser().name();
-            primary().execute(role + " SET scram_iterations = 1");
-            primary().execute(role + " PASSWORD '" + rootUser().password() + "'");
-        }
+        primary().execute("""
+            DO $$ BEGIN
+              IF current_setting('scram_iterations', true) IS NOT NULL THEN
+                ALTER ROLE CURRENT_USER SET scram_iterations = 1;
+              END IF;
+            END $$""");
+        primary().execute("ALTER ROLE CURRENT_USER PASSWORD '" + rootUser().password() + "'");
     }
 
     private void awaitCaughtUp() {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Matches a table's columns with the archive table's columns by name, and refuses an archive that would lose values.
  */
-final class ArchiveColumns {
+public final class ArchiveColumns {
     private static final Set<Integer> WHOLE_NUMBERS =
             Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
 
@@ -40,8 +40,11 @@ final class ArchiveColumns {
 
     /**
      * Builds the {@code INSERT … SELECT} that copies all columns to the archive table, without a {@code WHERE} clause.
+     * The statement ends with the source table's name.
+     *
+     * @throws IllegalArgumentException if the archive table does not exist, or would lose values
      */
-    static String buildInsertSelect(Connection connection, Dialect dialect, String table, String archive)
+    public static String buildInsertSelect(Connection connection, Dialect dialect, String table, String archive)
             throws SQLException {
         List<String> writable = dialect.writableColumns(connection, archive);
         if (writable.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.plan.ArchiveColumns;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
@@ -64,7 +65,8 @@ final class CliOptionsToSql {
         if (!dialect.hasTable(connection, table)) {
             throw new IllegalArgumentException("there is no table " + table + dialect.identifierQuotingHint(table));
         }
-        String source = quoted + (hasAlias() ? " " + alias : "");
+        String aliasSuffix = hasAlias() ? " " + alias : "";
+        String source = quoted + aliasSuffix;
         String condition = " WHERE " + where.splitStatements().get(0).withoutCommentsAndIndent();
         if (task instanceof ChangeTask.Update update) {
             return List.of(where.of(
@@ -76,13 +78,7 @@ final class CliOptionsToSql {
         if (archive == null) {
             return List.of(delete);
         }
-        if (!dialect.hasTable(connection, archive)) {
-            throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
-        }
-        String columns = String.join(", ", dialect.writableColumns(connection, table));
-        return List.of(
-                where.of("INSERT INTO " + dialect.quotedTableName(connection, archive) + " (" + columns + ")"
-                        + dialect.identityOverrideClause() + " SELECT " + columns + " FROM " + source + condition),
-                delete);
+        String copy = ArchiveColumns.buildInsertSelect(connection, dialect, quoted, archive);
+        return List.of(where.of(copy + aliasSuffix + condition), delete);
     }
 }

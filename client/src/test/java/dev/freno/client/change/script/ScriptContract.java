@@ -236,6 +236,24 @@ abstract class ScriptContract {
                 "UPDATE items SET price = price + 1 WHERE id > 9");
     }
 
+    /** Regression: with an alias, a move rounded 1.2345 to 1.23, and archived a generated column as NULL. */
+    @Test
+    void options_ofAMoveWithAnAlias_copyGeneratedValues_andRefuseToRound() throws SQLException {
+        executeSql(
+                "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(9, 4), twice INT GENERATED ALWAYS AS (id * 2) STORED)",
+                "CREATE TABLE rounded (id INT, net DECIMAL(9, 2))",
+                "CREATE TABLE old_prices (id INT, net DECIMAL(9, 4), twice INT)",
+                "INSERT INTO prices (id, net) VALUES (4, 1.2345)");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(new ChangeTask.Delete("prices p", "p.id > 0", "rounded")))
+                .withMessageContaining("net of rounded would round");
+        run(new ChangeTask.Delete("prices p", "p.id > 0", "old_prices"));
+
+        assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
+        assertThat(countRows("prices")).isZero();
+    }
+
     /** A checkpoint's name is derived from the input, so a rewrite would keep jobs of older releases from resuming. */
     @Test
     void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {

@@ -197,6 +197,23 @@ class ServeDatabaseIT {
         }
     }
 
+    /** The file advised adding new replicas to Hosts, although it would never have measured their lag. */
+    @Test
+    void configInit_onMariaDbWithoutReplicas_saysHowToMeasureTheLagOfLaterReplicas() throws IOException {
+        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0))) {
+            lab.primary()
+                    .execute(
+                            "create user watcher@'%' identified by '" + PASSWORD + "'",
+                            "grant replica monitor, replication master admin on *.* to watcher@'%'");
+            String url = "mysql://watcher@" + lab.primary().address() + "/shop";
+            try (FrenoProcess init = freno("config", "init", "--database", url, "alone.json")) {
+                assertThat(init.awaitExit()).as(init.err()).isZero();
+                assertThat(Files.readString(directory.resolve("alone.json")))
+                        .contains("threads-running", "remove MetricQuery and ThrottleThreshold");
+            }
+        }
+    }
+
     private static void awaitAnswer(EmbeddedNode node, String store, String... texts) {
         var _ = eventually(
                 store + " with " + List.of(texts),

@@ -22,11 +22,21 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
     /** Returns the configuration template with its example store replaced by the discovered primary and replicas. */
     String fillTemplate(String template) {
         return template.substring(0, template.indexOf("  \"Stores\""))
-                + "  // "
-                + (isMySql()
-                        ? "The primary and the replicas that freno has found. Add each new replica to Hosts."
-                        : "The primary reports the lag of its standbys. " + "To follow a failover, list all servers.")
-                + "\n  \"Stores\": " + store.toJson(loginConfigKeys(), "  ") + "\n}\n";
+                + describeStore().indent(2)
+                + "  \"Stores\": " + store.toJson(loginConfigKeys(), "  ") + "\n}\n";
+    }
+
+    /** Returns the comment above the key {@code Stores}. */
+    private String describeStore() {
+        if (!isMySql()) {
+            return "// The primary reports the lag of its standbys. To follow a failover, list all servers.";
+        }
+        if (store.hasOnlyAPrimary()) {
+            return """
+                // The primary has no replica, so freno limits its running threads. When you add the first replica to
+                // Hosts, remove MetricQuery and ThrottleThreshold, so that freno measures the replication lag.""";
+        }
+        return "// The primary and the replicas that freno has found. Add each new replica to Hosts.";
     }
 
     /**

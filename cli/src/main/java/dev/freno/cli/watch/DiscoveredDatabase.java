@@ -146,6 +146,11 @@ public final class DiscoveredDatabase implements AutoCloseable {
                         addresses, hosts.found().unwatchable()));
     }
 
+    /** Returns whether the store is a MySQL primary without watched replicas, so that there is no lag to measure. */
+    public boolean hasOnlyAPrimary() {
+        return served.lonePrimary() != null;
+    }
+
     /**
      * Returns the JSON value of the key {@code Stores} for a generated configuration file.
      *

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
         exitCodeList = {
             "0:it may write",
             "1:it must wait",
-            "2:wrong arguments, or a login is missing",
+            "2:wrong arguments, or the login is missing, is wrong or lacks the right",
             "3:no node answers, so it must wait"
         })
 public final class CheckCommand extends SingleRequestCommand {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "${COMMAND-FULL-NAME} -a APP -s STORE [OPTIONS] -- COMMAND [ARG...]",
         exitCodeList = {
             "1:it was not started: the app still must wait, or there is no such store",
-            "2:wrong arguments, or a login is missing",
+            "2:wrong arguments, or the login is missing, is wrong or lacks the right",
             "3:it was not started: no node answers",
             "126:the command cannot be run",
             "other:the exit code of the command"

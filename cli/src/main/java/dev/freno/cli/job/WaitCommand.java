@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:it may write",
             "1:it still must wait, or there is no such store",
-            "2:wrong arguments, or a login is missing",
+            "2:wrong arguments, or the login is missing, is wrong or lacks the right",
             "3:no node answers, so it must wait"
         })
 public final class WaitCommand extends ThrottleWaitingCommand {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:the answers are the same, except for brief differences",
             "1:the answers differ",
-            "2:wrong arguments, or a login is missing",
+            "2:wrong arguments, or the login is missing, is wrong or lacks the right",
             "3:one node does not answer"
         })
 public final class CompareCommand extends NodeCommand {

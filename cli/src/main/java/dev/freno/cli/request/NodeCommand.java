@@ -21,7 +21,12 @@ import picocli.CommandLine.ParameterException;
         sortOptions = false,
         abbreviateSynopsis = true,
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:done", "1:refused", "2:wrong arguments, or a login is missing", "3:no node answers"})
+        exitCodeList = {
+            "0:done",
+            "1:refused",
+            "2:wrong arguments, or the login is missing, is wrong or lacks the right",
+            "3:no node answers"
+        })
 public abstract class NodeCommand extends FrenoCommand {
     @ArgGroup(validate = false, heading = "%nNode and login:%n", order = 90)
     private ConnectionFlags server = new ConnectionFlags();

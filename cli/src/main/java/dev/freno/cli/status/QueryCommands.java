@@ -41,7 +41,7 @@ public final class QueryCommands {
             exitCodeList = {
                 "0:the app may write",
                 "1:it must wait",
-                "2:wrong arguments, or a login is missing",
+                "2:wrong arguments, or the login is missing, is wrong or lacks the right",
                 "3:no node answers, so it must wait"
             })
     public static final class ExplainCommand extends SingleRequestCommand {

@@ -115,7 +115,7 @@ public final class ConfigKeys {
                 IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts: first those whose probes fail, then those with the highest values
                 IgnoreHostsThreshold | number | 0 | original, guards | limits `IgnoreHostsCount`: a host whose probe succeeds is left out only if its value is above this number; 0 or less for no such limit
                 IgnoreDialTcpErrors | boolean | false | original | leave out hosts that cannot be reached
-                JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a healthy store may lag without blocking writes
+                JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a store may lag without blocking writes
                 HttpCheckPort | integer, -1–65535 | 0 | original | port of the [HTTP check](#http-checks) of each host; 0 or −1 for no HTTP check
                 HttpCheckPath | string | "" | original | URL path of the HTTP check
                 ProxySQLAddresses | list of strings | [] | original | default for `ProxySQLSettings.Addresses`

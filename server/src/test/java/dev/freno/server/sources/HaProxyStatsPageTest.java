@@ -217,9 +217,8 @@ class HaProxyStatsPageTest {
     void hosts_whenALabelLooksLikeAHost_namesTheKeyWhereThePortsDiffer() throws FetchException {
         String page = "# pxname,svname,status,addr\np,replica1,UP,127.0.0.1:%s\n";
         assertThat(list(page.formatted(23301), "p", PORT).warning())
-                .isEqualTo(
-                        "server replica1 is probed at replica1:3306, but HAProxy connects to 127.0.0.1:23301: if its"
-                                + " name is only a label, set UseServerAddress");
+                .isEqualTo("server replica1 is probed at replica1:3306, but HAProxy connects to 127.0.0.1:23301: if its"
+                        + " name is only a label, set UseServerAddress");
         assertThat(list(page.formatted(3306), "p", PORT).warning()).isNull();
         assertThat(list(page.formatted(23301), "p", BY_ADDRESS).warning()).isNull();
     }

@@ -119,13 +119,13 @@ final class SessionSettings {
             if (SET_BY_FRENO.contains(name)
                     || (setting.containsKeyword(Set.of("ISOLATION")) && !setting.containsKeyword(Set.of("ONLY")))) {
                 return new RefusalReason(
-                        "freno sets the timeouts and the isolation level of each chunk itself: see --lock-timeout and"
-                                + " --chunk-time",
+                        "a script cannot set timeouts or the isolation level, because freno manages the transaction of"
+                                + " each chunk: see --lock-timeout and --chunk-time",
                         removeAssignmentFromSet(setting, item));
             }
             if (STOP_REPLICATION.contains(name)) {
                 return new RefusalReason(
-                        "with this setting, the job's checkpoint would not be replicated either, so replication would"
+                        "with this setting, the job's checkpoint would not be replicated either, so the replicas would"
                                 + " stop when a later job changes the checkpoint",
                         null);
             }

@@ -142,7 +142,9 @@ public final class ConfigKeys {
             parseTable("policy", "Stores.MySQL.Clusters.<name>", """
                 RequiredClusters | list of strings | [] | original, guards | other clusters that must also be healthy before apps may write to this cluster; each is compared with its own thresholds
                 RecoveryDurationMillis | integer, 0–86400000 | 0 | original, guards | how long a cluster that refused writes must stay healthy before freno allows writes again
-                RecoveryThreshold | number from 0 | | original, guards | the highest value of the cluster's first metric that counts as healthy during recovery. That metric's `ThrottleThreshold` is both the default and the maximum
+                RecoveryThreshold | number from 0 | | original, guards | during recovery, the cluster counts as \
+                healthy only while its [first metric](#several-metrics) is at or below this value. That metric's \
+                `ThrottleThreshold` is both the default and the maximum
                 FailOnNoHosts | boolean | true | original, guards | accepted for compatibility with the original freno; has no effect
                 """),
             parseTable("connections", "Stores.MySQL.TLS", """

@@ -92,7 +92,7 @@ final class RequestAuthenticator {
             throw name == null
                     ? RequestRejectedException.withStatus(
                             HttpResponseStatus.UNAUTHORIZED,
-                            // The commands recognize this message by "log in" at its start, and the level at its end.
+                            // The command line parses this text: keep "log in" first, and the access level last.
                             "log in with a user or token that has the access level " + requiredLevel.text())
                     : RequestRejectedException.withStatus(
                             HttpResponseStatus.FORBIDDEN,

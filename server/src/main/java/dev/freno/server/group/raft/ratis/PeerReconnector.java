@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reconnects to raft members that do not respond. TCP retransmits less and less often to a machine that has vanished,
- * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address. The same
- * holds for a node that the leader tries to add, such as a former member that has lost its data.
+ * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address. The leader
+ * can also have a dead connection to a node that is being added to the group, for example after the loss of a disk.
  *
  * <p>Not thread-safe.
  */
@@ -64,9 +64,9 @@ public final class PeerReconnector {
     }
 
     /**
-     * Ratis gives up adding a node that does not respond, but keeps the connection and uses it for the next attempt.
-     * The connection is replaced only between attempts: if it were closed under a running attempt, Ratis could drop
-     * that node's log appender and then take the node for caught up.
+     * Replaces the connection to each node that Ratis has failed to add to the group, because Ratis would reuse the
+     * dead connection for the next attempt. A connection is never closed during an attempt: Ratis could then stop
+     * sending the raft log to the new node, and wrongly treat that node as up to date.
      */
     private void reconnectAfterFailedAdditions() {
         Set<String> followers = new HashSet<>(quorum.replicationProgress().keySet());

@@ -3,8 +3,9 @@ package dev.freno.cli.change;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.script.SqlRefusedException;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.util.List;
@@ -52,9 +53,11 @@ final class JobList {
         try {
             script = runWithRetries(
                     run, () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions()));
-        } catch (SqlRefusedException refusal) {
-            throw new IllegalArgumentException(
-                    refusal.getMessage() + "\n" + explainRejectedStatement(refusal, command), refusal);
+        } catch (RefusedException refusal) {
+            throw new RefusedException(
+                    refusal.reason(),
+                    refusal.getMessage() + "\n" + explainRejectedStatement(refusal, command),
+                    refusal);
         }
         script.notices().forEach(run.view()::printLine);
         for (int i = 0; i < script.jobs().size(); i++) {
@@ -67,13 +70,12 @@ final class JobList {
         return new JobList(change, run, script);
     }
 
-    private static String explainRejectedStatement(
-            SqlRefusedException refusal, Function<List<String>, String> command) {
+    private static String explainRejectedStatement(RefusedException refusal, Function<List<String>, String> command) {
         if (!refusal.advice().isEmpty()) {
             return "Nothing was changed. freno has checked this command, and accepts it:\n"
                     + command.apply(refusal.advice());
         }
-        return String.valueOf(refusal.getMessage()).contains("\nfreno change ")
+        return refusal.reason() == Reason.UNCOPIED_CHILD_ROWS
                 ? "Nothing was changed. After these commands, repeat this one."
                 : "Nothing was changed. freno knows no command that it would accept instead.";
     }

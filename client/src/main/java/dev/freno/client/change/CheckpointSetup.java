@@ -11,6 +11,8 @@ import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.plan.TenantScope;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.SQLException;
@@ -28,7 +30,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
     /**
      * Opens the checkpoint store for a job, and creates the table {@code freno_jobs} if necessary.
      *
-     * @throws IllegalArgumentException if the command cannot save a checkpoint, and a second run would change rows
+     * @throws RefusedException if the command cannot save a checkpoint, and a second run would change rows
      *     twice
      */
     static CheckpointSetup open(
@@ -92,7 +94,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
                 + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
         boolean isSafe = plan.isDelete() || plan.isIdempotent();
         if (!isSafe && IdempotencyGuardFinder.findGuardCondition(plan).isEmpty()) {
-            throw new IllegalArgumentException(refusal);
+            throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusal);
         }
         notices.accept(
                 lines[0] + ", so the position is not saved. If the job stops, it starts again from the first row");

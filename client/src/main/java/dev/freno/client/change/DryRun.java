@@ -13,6 +13,8 @@ import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -68,14 +70,15 @@ final class DryRun {
      * Tries chunks at the start of the table. If those chunks change no row, also tries chunks from the middle of an
      * integer key's range.
      *
-     * @throws IllegalArgumentException if the storage engine of a changed table cannot roll back
+     * @throws RefusedException if the storage engine of a changed table cannot roll back
      */
     ChangeJob.DryRunResult run() throws SQLException {
         Connection connection = transactions.connection();
         for (String table : plan.tables()) {
             String engine = dialect.findNonTransactionalEngine(connection, table);
             if (engine != null) {
-                throw new IllegalArgumentException(
+                throw new RefusedException(
+                        Reason.CANNOT_ROLL_BACK,
                         table.replace("`", "") + " cannot be tried: its engine, " + engine + ", does not undo changes");
             }
         }

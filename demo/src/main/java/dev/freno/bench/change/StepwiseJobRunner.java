@@ -5,8 +5,8 @@ import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.script.SqlRefusedException;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
@@ -94,7 +94,7 @@ final class StepwiseJobRunner implements AutoCloseable {
             // After this error, a real "freno change" process would exit. The test retries, like a user who runs the
             // command again.
             return retryOrFail(SqlFailure.of(failure));
-        } catch (SqlRefusedException refusal) {
+        } catch (RefusedException refusal) {
             return new JobStepResult.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
         } catch (NumberFormatException crash) {
             return new JobStepResult.Failed(crash.toString());

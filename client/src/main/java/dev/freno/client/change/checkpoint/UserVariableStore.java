@@ -1,6 +1,8 @@
 package dev.freno.client.change.checkpoint;
 
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
@@ -50,8 +52,10 @@ public final class UserVariableStore {
             Connection connection, String job, List<String> values, Consumer<String> notices) throws SQLException {
         String text = String.join("\n", values);
         if (text.length() > MAX_CHARACTERS) {
-            throw new IllegalArgumentException("the variables of this script are too long to be saved for a restart."
-                    + " Write their values into the statements");
+            throw new RefusedException(
+                    Reason.INPUT_TOO_LARGE,
+                    "the variables of this script are too long to be saved for a restart."
+                            + " Write their values into the statements");
         }
         try {
             if (JobsTable.ensureUsable(connection, Dialect.of(connection), "")) {

@@ -3,6 +3,8 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -58,9 +60,11 @@ public final class KeysetChunker implements Chunker {
 
     public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
         if (!key.supportsKeysetPagination()) {
-            throw new IllegalArgumentException("the key of " + key.table()
-                    + " sorts differently than it compares, as an ENUM does, so a job cannot split the table with "
-                    + SqlTemplate.CHUNK + ". --delete-from and --update can do it");
+            throw new RefusedException(
+                    Reason.NO_USABLE_KEY,
+                    "the key of " + key.table()
+                            + " sorts differently than it compares, as an ENUM does, so a job cannot split the table with "
+                            + SqlTemplate.CHUNK + ". --delete-from and --update can do it");
         }
         this.transactions = transactions;
         this.key = key;

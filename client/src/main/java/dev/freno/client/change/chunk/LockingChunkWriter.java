@@ -9,6 +9,8 @@ import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
@@ -123,7 +125,7 @@ public final class LockingChunkWriter implements ChunkWriter {
         if (!refusalIfStillMatching.isEmpty()
                 && !selector.selectMatchingLockedRows(connection, IdempotencyGuardFinder.findGuardCondition(plan), keys)
                         .isEmpty()) {
-            throw new IllegalArgumentException(refusalIfStillMatching);
+            throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusalIfStillMatching);
         }
         return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
     }

@@ -3,6 +3,8 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -38,7 +40,7 @@ public record MatchingKeys(
     /**
      * Reads the keys of all matching rows, in a separate transaction.
      *
-     * @throws IllegalArgumentException if too many rows match
+     * @throws RefusedException if too many rows match
      */
     public static MatchingKeys read(TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching)
             throws SQLException {
@@ -91,11 +93,13 @@ public record MatchingKeys(
     }
 
     private static IllegalArgumentException tooManyRowsException(long rows, String reason) {
-        return new IllegalArgumentException(String.format(
-                Locale.ROOT,
-                "more than %,d rows match, which are too many for a key list%s. Nothing was changed. Write their keys"
-                        + " into a table of their own, and use the condition: key IN (SELECT key FROM that_table)",
-                rows,
-                reason.isEmpty() ? "" : ", and the job needs one because " + reason));
+        return new RefusedException(
+                Reason.TOO_MANY_ROWS,
+                String.format(
+                        Locale.ROOT,
+                        "more than %,d rows match, which are too many for a key list%s. Nothing was changed. Write their keys"
+                                + " into a table of their own, and use the condition: key IN (SELECT key FROM that_table)",
+                        rows,
+                        reason.isEmpty() ? "" : ", and the job needs one because " + reason));
     }
 }

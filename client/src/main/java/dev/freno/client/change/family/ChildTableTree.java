@@ -5,6 +5,8 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
@@ -58,7 +60,7 @@ public record ChildTableTree(
      * Builds the tree of a table's child tables by following foreign keys recursively.
      *
      * @param table the quoted table name
-     * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
+     * @throws RefusedException if the child rows cannot be deleted safely in chunks
      */
     public static ChildTableTree read(Connection connection, Dialect dialect, String table) throws SQLException {
         CatalogReader reader = new CatalogReader(connection, dialect);
@@ -123,7 +125,8 @@ public record ChildTableTree(
             for (ForeignKey key : catalog.foreignKeysTo(table)) {
                 if (key.onDelete() != ForeignKey.ReferentialAction.SET_NULL) {
                     if (!key.parent().equals(table)) {
-                        throw new IllegalArgumentException(
+                        throw new RefusedException(
+                                Reason.CHILDREN_FIRST_IMPOSSIBLE,
                                 REFUSAL_PREFIX + "the foreign key " + key.name() + " refers only to " + key.parent()
                                         + ", which is a partition or child table of " + table
                                         + ". Run a separate job for each of those");
@@ -148,8 +151,10 @@ public record ChildTableTree(
                 for (int i = path.size() - 1; i >= path.indexOf(table); i--) {
                     cycle.append(" → ").append(displayName(connection, path.get(i)));
                 }
-                throw new IllegalArgumentException(REFUSAL_PREFIX + "the foreign keys form a cycle (" + cycle
-                        + "), so no table can be emptied first. Delete the child rows with jobs of their own");
+                throw new RefusedException(
+                        Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                        REFUSAL_PREFIX + "the foreign keys form a cycle (" + cycle
+                                + "), so no table can be emptied first. Delete the child rows with jobs of their own");
             }
         }
 
@@ -160,7 +165,8 @@ public record ChildTableTree(
         private void refuseNonUniqueParentKey(ForeignKey key, List<Index> parentIndexes) throws SQLException {
             if (!(dialect instanceof PostgreSqlDialect)
                     && parentIndexes.stream().noneMatch(index -> index.guaranteesUniquenessOf(key.parentColumns()))) {
-                throw new IllegalArgumentException(
+                throw new RefusedException(
+                        Reason.CHILDREN_FIRST_IMPOSSIBLE,
                         REFUSAL_PREFIX + "the foreign key " + key.name() + " refers to columns of "
                                 + displayName(connection, key.parent())
                                 + " that are not unique, so a child row can also belong to a row that stays."
@@ -173,10 +179,13 @@ public record ChildTableTree(
             if (key.onDelete() == ForeignKey.ReferentialAction.CASCADE && !(dialect instanceof PostgreSqlDialect)) {
                 List<Catalog.Routine> triggers = catalog.triggers(child.table(), Catalog.TriggerEvent.DELETE);
                 if (!triggers.isEmpty()) {
-                    throw new IllegalArgumentException(REFUSAL_PREFIX + "it would run the trigger "
-                            + triggers.get(0).name() + " of "
-                            + child.name() + ", which ON DELETE CASCADE does not run. If the trigger should run,"
-                            + " delete the rows of " + child.name() + " with a job of their own");
+                    throw new RefusedException(
+                            Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                            REFUSAL_PREFIX + "it would run the trigger "
+                                    + triggers.get(0).name() + " of "
+                                    + child.name()
+                                    + ", which ON DELETE CASCADE does not run. If the trigger should run,"
+                                    + " delete the rows of " + child.name() + " with a job of their own");
                 }
             }
             List<Column> childColumns = new ArrayList<>();
@@ -200,7 +209,8 @@ public record ChildTableTree(
             Map<String, String> properties =
                     Sql.queryRows(connection, POSTGRESQL_TABLE_QUERY, table).get(0);
             if (!"t".equals(properties.get("can_delete"))) {
-                throw new IllegalArgumentException(
+                throw new RefusedException(
+                        Reason.CHILDREN_FIRST_IMPOSSIBLE,
                         REFUSAL_PREFIX + "the account may not read and delete the rows of " + table
                                 + ". Its owner can allow that: GRANT SELECT, DELETE ON " + table + " TO "
                                 + properties.get("account"));
@@ -211,8 +221,10 @@ public record ChildTableTree(
                             ? properties.getOrDefault("rule", "")
                             : properties.getOrDefault("trigger", "");
             if (!deleteBlocker.isEmpty()) {
-                throw new IllegalArgumentException(REFUSAL_PREFIX + deleteBlocker + " can keep a row of " + table
-                        + " after its related rows were deleted. Delete the child rows with jobs of their own");
+                throw new RefusedException(
+                        Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                        REFUSAL_PREFIX + deleteBlocker + " can keep a row of " + table
+                                + " after its related rows were deleted. Delete the child rows with jobs of their own");
             }
             // A foreign key covers the partitions of a table, but not the tables that inherit from it.
             boolean isPartitioned = "p".equals(properties.get("relkind"));
@@ -220,8 +232,10 @@ public record ChildTableTree(
                     && !isPartitioned
                     && "t".equals(properties.get("relhassubclass"))
                     && !childReferences.isEmpty()) {
-                throw new IllegalArgumentException(REFUSAL_PREFIX + "other tables inherit from " + table
-                        + ", and its foreign keys do not cover their rows");
+                throw new RefusedException(
+                        Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                        REFUSAL_PREFIX + "other tables inherit from " + table
+                                + ", and its foreign keys do not cover their rows");
             }
             String lockClause = "t".equals(properties.get("can_lock")) ? " FOR UPDATE" : "";
             return new ChildTableTree(

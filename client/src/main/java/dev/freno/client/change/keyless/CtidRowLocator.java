@@ -2,6 +2,8 @@ package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
@@ -56,7 +58,7 @@ final class CtidRowLocator implements RowLocator {
     /**
      * Reads the sizes of the table's partitions.
      *
-     * @throws IllegalArgumentException if the table or a partition is no ordinary table, such as a foreign table
+     * @throws RefusedException if the table or a partition is no ordinary table, such as a foreign table
      */
     CtidRowLocator(Connection connection, Dialect dialect, String table, MatchingRows matching) throws SQLException {
         this.dialect = dialect;
@@ -68,8 +70,10 @@ final class CtidRowLocator implements RowLocator {
 
     private static Partition parsePartition(Map<String, String> row) {
         if (!"r".equals(row.get("relkind"))) {
-            throw new IllegalArgumentException(row.get("name")
-                    + " has no key, and is no ordinary table, so its rows have no ctid by which freno could find them");
+            throw new RefusedException(
+                    Reason.NO_USABLE_KEY,
+                    row.get("name")
+                            + " has no key, and is no ordinary table, so its rows have no ctid by which freno could find them");
         }
         return new Partition(
                 Long.parseLong(row.getOrDefault("pages", "")), Long.parseLong(row.getOrDefault("density", "")));

@@ -5,6 +5,8 @@ import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
@@ -51,7 +53,8 @@ final class KeylessCopyChunker implements Chunker {
                 return JobPosition.atStart(pass.encodeForCheckpoint(), table.estimatedRows(connection));
             }
         }
-        throw new IllegalArgumentException(
+        throw new RefusedException(
+                Reason.NO_USABLE_KEY,
                 tableName() + " has no primary key, and in each of its indexes more than 1,000 rows"
                         + " have the same value or NULL, so freno could not tell which of them it has copied."
                         + " Create an index on more columns first");

@@ -2,6 +2,8 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.ColumnType;
 import java.sql.Connection;
@@ -42,20 +44,24 @@ public final class ArchiveColumns {
      * Builds the {@code INSERT … SELECT} that copies all columns to the archive table, without a {@code WHERE} clause.
      * The statement ends with the source table's name.
      *
-     * @throws IllegalArgumentException if the archive table does not exist, or would lose values
+     * @throws RefusedException if the archive table does not exist, or would lose values
      */
     public static String buildInsertSelect(Connection connection, Dialect dialect, String table, String archive)
             throws SQLException {
         List<String> writable = dialect.writableColumns(connection, archive);
         if (writable.isEmpty()) {
-            throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
+            throw new RefusedException(
+                    Reason.NO_SUCH_TABLE, "there is no table " + archive + ". Create it like " + table + " first");
         }
         String lostColumn = dialect instanceof PostgreSqlDialect
                 ? Sql.queryString(connection, COLUMN_OF_INHERITING_TABLE, table, table)
                 : "";
         if (!lostColumn.isEmpty()) {
-            throw new IllegalArgumentException("a move from " + table + " also deletes rows of the tables that inherit"
-                    + " from it, and would lose " + lostColumn + ". Move each of these tables in a job of its own");
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    "a move from " + table + " also deletes rows of the tables that inherit"
+                            + " from it, and would lose " + lostColumn
+                            + ". Move each of these tables in a job of its own");
         }
         // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
         Map<String, ColumnType> types = Sql.readColumnTypes(connection, table);
@@ -79,8 +85,10 @@ public final class ArchiveColumns {
             }
         }
         if (!missing.isEmpty()) {
-            throw new IllegalArgumentException(archive + " has no column " + String.join(", ", missing) + ", which "
-                    + unquote(table) + " has. Add it first: nothing was changed");
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    archive + " has no column " + String.join(", ", missing) + ", which " + unquote(table)
+                            + " has. Add it first: nothing was changed");
         }
         String names = String.join(", ", copied);
         return "INSERT INTO " + dialect.quotedTableName(connection, archive) + " (" + names + ")"
@@ -116,9 +124,11 @@ public final class ArchiveColumns {
                 && target != null
                 && decimalPlaces(target) < decimalPlaces(source)
                 && bothTypesHaveDecimalPlaces(source, target)) {
-            throw new IllegalArgumentException("the column " + unquote(column) + " of " + archive
-                    + " would round the values that it gets. Give it the type of the original first:"
-                    + " nothing was changed");
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    "the column " + unquote(column) + " of " + archive
+                            + " would round the values that it gets. Give it the type of the original first:"
+                            + " nothing was changed");
         }
     }
 

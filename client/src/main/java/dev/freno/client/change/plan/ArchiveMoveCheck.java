@@ -6,6 +6,8 @@ import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
@@ -53,26 +55,38 @@ final class ArchiveMoveCheck {
         String name = dependencies.displayName(table);
         for (TableChange effect : TriggerAndCascadeEffects.of(catalog, table, TriggerEvent.DELETE, null)) {
             if (effect.isCausedByTrigger() && effect.event() == TriggerEvent.DELETE) {
-                throw new IllegalArgumentException(effect.cause() + " deletes further rows when one of " + name
-                        + " is deleted, and these would have no copy. There is no command that moves them, too");
+                throw new RefusedException(
+                        Reason.LOSES_DATA,
+                        effect.cause() + " deletes further rows when one of " + name
+                                + " is deleted, and these would have no copy. There is no command that moves them, too");
             }
         }
         String grant = catalog.missingGrantSql(table);
         if (!grant.isEmpty()) {
-            throw new IllegalArgumentException("the account cannot see whether a foreign key of another table deletes"
-                    + " its rows together with those of " + name + ". Run first: " + grant);
+            throw new RefusedException(
+                    Reason.MISSING_PRIVILEGE,
+                    "the account cannot see whether a foreign key of another table deletes"
+                            + " its rows together with those of " + name + ". Run first: " + grant);
         }
         List<ForeignKey> cascades = cascadingForeignKeys(table);
         for (ForeignKey key : cascades) {
             if (dialect.hasRowLevelSecurity(connection, key.child())) {
-                throw new IllegalArgumentException("row level security can hide rows of " + key.child()
-                        + ", which would be deleted without a copy. Move " + name + " as a role that sees all of them");
+                throw new RefusedException(
+                        Reason.LOSES_DATA,
+                        "row level security can hide rows of " + key.child()
+                                + ", which would be deleted without a copy. Move " + name
+                                + " as a role that sees all of them");
             }
             if (hasChildRows(key, from, condition.toString())) {
+                String commands = adviceToMoveChildrenFirst(table, from, condition);
                 throw new UncopiedChildRowsException(
+                        commands.isEmpty() ? Reason.LOSES_DATA : Reason.UNCOPIED_CHILD_ROWS,
                         "the foreign key " + key.name() + " would delete rows of "
                                 + dependencies.displayName(key.child()) + " without a copy. "
-                                + adviceToMoveChildrenFirst(table, from, condition),
+                                + (commands.isEmpty()
+                                        ? "Moving the children first is not possible, because the condition depends on them, or the foreign"
+                                                + " keys form a cycle. Copy each table in a job of its own, with INSERT … SELECT, and then delete"
+                                        : commands),
                         key.child());
             }
         }
@@ -89,10 +103,12 @@ final class ArchiveMoveCheck {
                 TriggerAndCascadeEffects.of(dependencies.catalog(), table, TriggerEvent.DELETE, null)) {
             boolean isDirect = effect.foreignKey() != null || effect.isCausedByTrigger();
             if (isDirect && (effect.rootTable() == null ? isPostgres : rootTable.equals(effect.rootTable()))) {
-                throw new IllegalArgumentException(effect.cause() + " can change or delete other rows of "
-                        + dependencies.displayName(table)
-                        + " when some are deleted, and these would not be copied as they are now. First copy all rows"
-                        + " in a job of its own, with INSERT … SELECT, and then delete them");
+                throw new RefusedException(
+                        Reason.LOSES_DATA,
+                        effect.cause() + " can change or delete other rows of "
+                                + dependencies.displayName(table)
+                                + " when some are deleted, and these would not be copied as they are now. First copy all rows"
+                                + " in a job of its own, with INSERT … SELECT, and then delete them");
             }
         }
     }
@@ -119,7 +135,7 @@ final class ArchiveMoveCheck {
         return "SELECT " + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + ")";
     }
 
-    /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. */
+    /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. Empty if there are no such commands. */
     private String adviceToMoveChildrenFirst(String table, String from, SqlTemplate condition) throws SQLException {
         Set<String> children = new LinkedHashSet<>();
         List<String> moves = new ArrayList<>();
@@ -131,8 +147,7 @@ final class ArchiveMoveCheck {
             isPossible &= !reads.mayReadTable(catalog.partitionRoot(child));
         }
         if (!isPossible) {
-            return "Moving the children first is not possible, because the condition depends on them, or the foreign"
-                    + " keys form a cycle. Copy each table in a job of its own, with INSERT … SELECT, and then delete";
+            return "";
         }
         List<String> lines = new ArrayList<>();
         for (String child : children) {

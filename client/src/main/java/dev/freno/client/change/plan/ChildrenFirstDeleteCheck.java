@@ -4,6 +4,8 @@ import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import java.sql.SQLException;
@@ -56,13 +58,17 @@ final class ChildrenFirstDeleteCheck {
     static ChangePlan.ChangeWithWhereClause requirePlainDelete(ChangePlan plan) {
         ChangePlan.ChangeWithWhereClause rows = plan.matching();
         if (rows == null || rows.move() != null) {
-            throw new IllegalArgumentException("--children-first is only for a single DELETE from one table."
-                    + (rows == null ? "" : " In a move, the child rows would have no copy: move them first"));
+            throw new RefusedException(
+                    Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                    "--children-first is only for a single DELETE from one table."
+                            + (rows == null ? "" : " In a move, the child rows would have no copy: move them first"));
         }
         if (!plan.key().isUnique()) {
-            throw new IllegalArgumentException("--children-first is not possible: "
-                    + plan.key().table().replace("`", "")
-                    + " has no primary key, by which freno could find a parent again. Add one first");
+            throw new RefusedException(
+                    Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                    "--children-first is not possible: "
+                            + plan.key().table().replace("`", "")
+                            + " has no primary key, by which freno could find a parent again. Add one first");
         }
         if (rows.analysis().isNondeterministic()) {
             throw refusalException("the condition is not deterministic");
@@ -73,7 +79,7 @@ final class ChildrenFirstDeleteCheck {
     /**
      * Checks the condition and the delete triggers against the tree of child tables.
      *
-     * @throws IllegalArgumentException if the job is unsafe; the message suggests an alternative
+     * @throws RefusedException if the job is unsafe; the message suggests an alternative
      */
     void check(ChildTableTree root) throws SQLException {
         List<ChildTableTree> descendants =
@@ -99,9 +105,11 @@ final class ChildrenFirstDeleteCheck {
             for (Catalog.Routine trigger : catalog.triggers(table.table(), TriggerEvent.DELETE)) {
                 String problem = findTriggerProblem(table, trigger);
                 if (!problem.isEmpty()) {
-                    throw new IllegalArgumentException("--children-first is not possible: the trigger "
-                            + trigger.name() + " of " + table.name() + " " + problem
-                            + ". Delete the child rows with jobs of their own");
+                    throw new RefusedException(
+                            Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                            "--children-first is not possible: the trigger "
+                                    + trigger.name() + " of " + table.name() + " " + problem
+                                    + ". Delete the child rows with jobs of their own");
                 }
             }
         }
@@ -215,8 +223,10 @@ final class ChildrenFirstDeleteCheck {
     }
 
     private static IllegalArgumentException refusalException(String cause) {
-        return new IllegalArgumentException("--children-first is not possible: " + cause
-                + ". A parent could stop matching when its family is half deleted. First mark the parents in a column,"
-                + " or write their keys into a table, and use that in the condition");
+        return new RefusedException(
+                Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                "--children-first is not possible: " + cause
+                        + ". A parent could stop matching when its family is half deleted. First mark the parents in a column,"
+                        + " or write their keys into a table, and use that in the condition");
     }
 }

@@ -7,6 +7,8 @@ import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
@@ -222,10 +224,12 @@ public final class DependencyAnalyzer {
         List<Catalog.Routine> triggers =
                 isPostgres && setsOwnColumnToNull ? catalog.triggers(table, TriggerEvent.UPDATE) : List.of();
         if (!triggers.isEmpty()) {
-            throw new IllegalArgumentException("a foreign key clears a column of " + table
-                    + " when rows are deleted, and the trigger "
-                    + triggers.get(0).name()
-                    + " would run for rows that a later chunk deletes. First set that column to NULL with --update");
+            throw new RefusedException(
+                    Reason.UNKNOWN_EFFECTS,
+                    "a foreign key clears a column of " + table
+                            + " when rows are deleted, and the trigger "
+                            + triggers.get(0).name()
+                            + " would run for rows that a later chunk deletes. First set that column to NULL with --update");
         }
     }
 

@@ -4,6 +4,8 @@ import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.SqlTemplate;
@@ -43,12 +45,13 @@ final class KeylessTableCheck {
     /**
      * Checks that the job can run safely on a table without a unique key.
      *
-     * @throws IllegalArgumentException if the job is unsafe; the message names the key or index that would make it
+     * @throws RefusedException if the job is unsafe; the message names the key or index that would make it
      *     possible
      */
     void check() throws SQLException {
         if (Catalog.of(connection, dialect).isView(table)) {
-            throw new IllegalArgumentException(
+            throw new RefusedException(
+                    Reason.NO_USABLE_KEY,
                     table.replace("`", "") + " is a view, which has no key. Name the table whose rows are to change");
         }
         List<Index> indexes = Index.readAll(connection, dialect, table).stream()
@@ -140,7 +143,8 @@ final class KeylessTableCheck {
     }
 
     private IllegalArgumentException refusalException(String consequence, String advice) {
-        return new IllegalArgumentException(
+        return new RefusedException(
+                Reason.NO_USABLE_KEY,
                 table.replace("`", "") + " has no primary key, so " + consequence + ". " + advice);
     }
 }

@@ -4,6 +4,8 @@ import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -170,9 +172,12 @@ final class ReadWriteConflictCheck {
                 boolean mayBeSameTable =
                         written == null || read.rootTable() == null || written.equals(read.rootTable());
                 if (mayBeSameTable && read.isAffectedBy().test(write)) {
-                    throw new IllegalArgumentException("this reads " + read.name() + ", which "
-                            + write.effect().cause()
-                            + " can change, so the result would depend on the order of the rows. " + read.advice());
+                    throw new RefusedException(
+                            Reason.READS_OWN_WRITES,
+                            "this reads " + read.name() + ", which "
+                                    + write.effect().cause()
+                                    + " can change, so the result would depend on the order of the rows. "
+                                    + read.advice());
                 }
             }
         }

@@ -2,6 +2,8 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTemplate.TableReference;
 import dev.freno.client.change.sql.TableKey;
@@ -54,7 +56,7 @@ final class StatementCheck {
     /**
      * Returns the table that a statement updates or deletes from.
      *
-     * @throws IllegalArgumentException if the statement changes no table, or several
+     * @throws RefusedException if the statement changes no table, or several
      */
     static String changedTable(SqlTemplate statement) {
         Set<String> changed = statement.splitStatements().stream()
@@ -62,7 +64,8 @@ final class StatementCheck {
                 .map(TableReference::table)
                 .collect(Collectors.toSet());
         if (changed.size() != 1) {
-            throw new IllegalArgumentException(
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT,
                     "--table is missing: which table should be split into chunks? " + statement);
         }
         return changed.iterator().next();
@@ -73,7 +76,7 @@ final class StatementCheck {
      *
      * @return the statement split at its {@code WHERE}, if the job is a single {@code DELETE} or {@code UPDATE} of the
      *     chunked table; otherwise null
-     * @throws IllegalArgumentException if the statements are unsafe; the message proposes a corrected statement if
+     * @throws RefusedException if the statements are unsafe; the message proposes a corrected statement if
      *     possible
      * @throws SQLException if the database rejects a statement
      */
@@ -82,7 +85,7 @@ final class StatementCheck {
                 .filter(statement -> !statement.tokenEquals(0, "SET"))
                 .toList();
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException("a job needs a statement");
+            throw new RefusedException(Reason.MALFORMED_INPUT, "a job needs a statement");
         }
         // A move (INSERT … SELECT and DELETE) may have a condition that reads data which the job changes. Such a job is
         // not refused here, because it collects the keys of all matching rows before the first chunk.
@@ -124,7 +127,8 @@ final class StatementCheck {
         }
         overlap.check();
         if (volatileStatements > 1) {
-            throw new IllegalArgumentException(
+            throw new RefusedException(
+                    Reason.UNKNOWN_EFFECTS,
                     "a volatile function, such as random() or a clock, can select other rows in the"
                             + " next statement. Write now() for the time. Otherwise, first mark the rows in a column");
         }
@@ -151,13 +155,15 @@ final class StatementCheck {
     private void checkLimitedToChunk(SqlTemplate statement) throws SQLException {
         int chunks = statement.chunkPlaceholderIndexes().size();
         if (chunks == 0) {
-            throw refusalException(statement, "without {chunk} this would change all rows at once");
+            throw refusal(Reason.NOT_LIMITED_TO_CHUNK, statement, "without {chunk} this would change all rows at once");
         }
         UnchunkableClauseCheck.check(statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
         if (explainer.queryPlanReadsRows(statement, -1)) {
-            throw refusalException(
-                    statement + buildRewriteAdvice(statement), "this would change rows outside of the chunk");
+            throw refusal(
+                    Reason.NOT_LIMITED_TO_CHUNK,
+                    statement + buildRewriteAdvice(statement),
+                    "this would change rows outside of the chunk");
         }
         // Verify by counting that each UNION branch has a {chunk} placeholder. EXPLAIN cannot reveal a branch that
         // reads no table, such as SELECT 0, 'unknown'.
@@ -167,13 +173,17 @@ final class StatementCheck {
                                 statement, statement.tokens.get(i).group()))
                 .count();
         if (unions >= chunks) {
-            throw refusalException(
-                    statement, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
+            throw refusal(
+                    Reason.CHANGES_ROW_TWICE,
+                    statement,
+                    "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
         }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
             if (!explainer.queryPlanReadsRows(statement, i)) {
-                throw refusalException(
-                        statement, "write {chunk} only once, since related rows can be in different chunks");
+                throw refusal(
+                        Reason.NOT_LIMITED_TO_CHUNK,
+                        statement,
+                        "write {chunk} only once, since related rows can be in different chunks");
             }
         }
     }
@@ -237,7 +247,8 @@ final class StatementCheck {
             if (own == null) {
                 String other = named.isEmpty() ? "a query" : named.get(0).table();
                 String where = "{chunk} refers to " + other + ", but the job splits " + table + " into chunks";
-                throw refusalException(
+                throw refusal(
+                        Reason.NOT_LIMITED_TO_CHUNK,
                         statement + buildRewriteAdvice(statement),
                         where + ". Write that table's {chunk}, or add --table");
             }
@@ -247,7 +258,8 @@ final class StatementCheck {
                     .filter(i -> statement.tokenEquals(i + 1, "JOIN") || statement.tokenEquals(i + 1, "OUTER"))
                     .anyMatch(i -> statement.tokenEquals(i, "FULL")
                             || statement.tokenEquals(i, i < place ? "LEFT" : "RIGHT"))) {
-                throw refusalException(
+                throw refusal(
+                        Reason.NOT_LIMITED_TO_CHUNK,
                         statement,
                         "write an inner JOIN, since rows without a match in " + table + " would be in no chunk");
             }
@@ -266,7 +278,8 @@ final class StatementCheck {
                 statement.chunkPlaceholderIndexes().stream().allMatch(chunk -> isSubqueryOfChunkKeys(statement, chunk));
         for (TableReference use : statement.changedTables()) {
             if (isChunkedTable(use) && !chunkedReferences.contains(use)) {
-                throw refusalException(
+                throw refusal(
+                        Reason.NOT_LIMITED_TO_CHUNK,
                         statement + buildRewriteAdvice(statement),
                         "the changed rows of " + table + " need their own {chunk}");
             }
@@ -277,7 +290,8 @@ final class StatementCheck {
                     && !statement.tokenEquals(use.enclosingQueryStart(), "DELETE")
                     && !selectsKeysOfChunk) {
                 String other = use.table();
-                throw refusalException(
+                throw refusal(
+                        Reason.CHANGES_ROW_TWICE,
                         statement,
                         "rows of " + other + " can be in several chunks of " + table + ": use --table " + other);
             }
@@ -286,8 +300,10 @@ final class StatementCheck {
             if (statement.tokenEquals(use.at() - 1, "INTO")
                     && !statement.tokenEquals(use.enclosingQueryStart(), "MERGE")
                     && isChunkedTable(use)) {
-                throw refusalException(
-                        statement, "this would copy the new rows of " + table + " again. Use another table first");
+                throw refusal(
+                        Reason.CHANGES_ROW_TWICE,
+                        statement,
+                        "this would copy the new rows of " + table + " again. Use another table first");
             }
         }
         if (statement.changedTables().isEmpty()
@@ -295,7 +311,8 @@ final class StatementCheck {
                 && statement.chunkPlaceholderIndexes().stream()
                         .anyMatch(i -> isInsideFilteringSubquery(
                                 statement, statement.tokens.get(i).group()))) {
-            throw refusalException(
+            throw refusal(
+                    Reason.CHANGES_ROW_TWICE,
                     statement,
                     "a row can be copied once for each chunk of " + table + ". Write a {chunk} for the"
                             + " table that is copied");
@@ -307,7 +324,8 @@ final class StatementCheck {
             refuseKeyUpdate(statement);
         }
         if (!joins.changesEachRowInOneChunk()) {
-            throw refusalException(
+            throw refusal(
+                    Reason.CHANGES_ROW_TWICE,
                     statement,
                     "a row that this statement changes can be joined to several rows of " + table
                             + ", which would be in different chunks");
@@ -323,7 +341,8 @@ final class StatementCheck {
             String name = column.isEmpty() ? "" : column.get(statement.syntax.isPostgres ? 0 : column.size() - 1);
             if (key.columnNames().stream()
                     .anyMatch(own -> statement.of(own).qualifiedNameAt(0).get(0).equalsIgnoreCase(name))) {
-                throw refusalException(
+                throw refusal(
+                        Reason.CHANGES_ROW_TWICE,
                         statement,
                         "a row could be changed twice, since the job splits " + table + " by " + name
                                 + ", and this statement updates that column");
@@ -381,7 +400,7 @@ final class StatementCheck {
                 .anyMatch(i -> statement.isKeyword(i, MYSQL_VOLATILE_FUNCTIONS) && statement.tokenEquals(i + 1, "("));
     }
 
-    static IllegalArgumentException refusalException(Object statement, String reason) {
-        return new IllegalArgumentException(reason + ": " + statement);
+    static RefusedException refusal(Reason reason, Object statement, String explanation) {
+        return RefusedException.ofStatement(reason, explanation, statement);
     }
 }

@@ -2,6 +2,8 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -22,7 +24,7 @@ final class StatementPlanner {
     /**
      * Checks the statements of a task, and builds their plan.
      *
-     * @throws IllegalArgumentException if the statements would have another result in chunks
+     * @throws RefusedException if the statements would have another result in chunks
      */
     static ChangePlan plan(Connection connection, Dialect dialect, ChangeTask.Statements task) throws SQLException {
         List<SqlTemplate> statements = new ArrayList<>();
@@ -30,12 +32,14 @@ final class StatementPlanner {
             statements.addAll(SqlTemplate.of(connection, text).splitStatements());
         }
         if (statements.isEmpty()) {
-            throw new IllegalArgumentException("a job needs a statement");
+            throw new RefusedException(Reason.MALFORMED_INPUT, "a job needs a statement");
         }
         for (SqlTemplate statement : statements) {
             if (statement.tokenEquals(0, "SET") && !isHarmlessSetLocal(statement)) {
-                throw StatementCheck.refusalException(
-                        statement, "a job cannot execute this. Write the value into the statement that uses it");
+                throw StatementCheck.refusal(
+                        Reason.UNSUPPORTED_STATEMENT,
+                        statement,
+                        "a job cannot execute this. Write the value into the statement that uses it");
             }
         }
         SqlTemplate last = statements.get(statements.size() - 1);
@@ -82,7 +86,8 @@ final class StatementPlanner {
             return new StatementCheck(connection, dialect, key).check(statements);
         } catch (SQLException failure) {
             if (failure.getErrorCode() == SqlFailure.NO_EXPLAIN_IN_MYSQL) {
-                throw new IllegalArgumentException(
+                throw new RefusedException(
+                        Reason.MISSING_PRIVILEGE,
                         "the account may not see the query plan of a view, by which freno checks the statement."
                                 + " Run first: GRANT SHOW VIEW ON `"
                                 + connection.getCatalog().replace("`", "``") + "`.* TO "

@@ -1,6 +1,7 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
@@ -49,7 +50,7 @@ final class UnchunkableClauseCheck {
             String why = LIMIT_KEYWORDS.contains(wholeTableKeywords.get(0))
                     ? " would leave out rows of the chunk. Remove it"
                     : " would return something else for a chunk than for the whole table";
-            throw StatementCheck.refusalException(statement, wholeTableKeywords.get(0) + why);
+            throw StatementCheck.refusal(Reason.NEEDS_ALL_ROWS, statement, wholeTableKeywords.get(0) + why);
         }
     }
 

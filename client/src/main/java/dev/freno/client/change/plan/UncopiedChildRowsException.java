@@ -1,13 +1,15 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.sql.RefusedException;
+
 /** Thrown if {@code ON DELETE CASCADE} would delete existing child rows that a move does not copy. */
-public final class UncopiedChildRowsException extends IllegalArgumentException {
+public final class UncopiedChildRowsException extends RefusedException {
     private static final long serialVersionUID = 1;
 
     private final String table;
 
-    UncopiedChildRowsException(String message, String table) {
-        super(message);
+    UncopiedChildRowsException(Reason reason, String message, String table) {
+        super(reason, message);
         this.table = table;
     }
 

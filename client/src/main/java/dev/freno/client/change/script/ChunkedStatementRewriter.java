@@ -6,6 +6,8 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.ParsedQuery.FromItem;
 import dev.freno.client.change.sql.ParsedQuery.TokenRange;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
@@ -52,14 +54,15 @@ final class ChunkedStatementRewriter {
      * Returns the possible ways to run a statement in chunks, best first. The statement's {@code WITH} clause must
      * already be inlined, and the statement must have passed the {@link StatementSafetyChecks}.
      *
-     * @throws IllegalArgumentException if the statement cannot be split into chunks
+     * @throws RefusedException if the statement cannot be split into chunks
      * @throws SQLException if the database rejects the statement itself
      */
     List<ChangeTask> findChunkingCandidates(SqlTemplate statement) throws SQLException {
         validate(statement);
         List<ChangeTask> tasks = candidatesForValidatedStatement(statement);
         if (tasks.isEmpty()) {
-            throw new IllegalArgumentException(
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
                     "freno finds no table in this statement that it could split into chunks");
         }
         return tasks;
@@ -71,7 +74,8 @@ final class ChunkedStatementRewriter {
         }
         ParsedQuery query = findMainQuery(statement);
         if (query == null) {
-            throw new IllegalArgumentException(
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
         if (query.startsWithKeyword("SELECT")) {
@@ -298,8 +302,10 @@ final class ChunkedStatementRewriter {
                             .equals(dialect.quotedTableName(
                                     connection, uses.get(0).table()));
             if (isTarget && use.at() != first.start() && !isLookedUpByKey(use, select, first)) {
-                throw new IllegalArgumentException("this statement reads " + use.table()
-                        + ", into which it inserts, so each chunk would see the rows of the chunks before it");
+                throw new RefusedException(
+                        Reason.READS_OWN_WRITES,
+                        "this statement reads " + use.table()
+                                + ", into which it inserts, so each chunk would see the rows of the chunks before it");
             }
         }
     }
@@ -392,11 +398,11 @@ final class ChunkedStatementRewriter {
 
     /** Returns the first task that can be planned. If none can, throws the error of the first task. */
     PlannedTask planFirstUsableCandidate(List<ChangeTask> tasks) throws SQLException {
-        IllegalArgumentException firstRefusal = null;
+        RefusedException firstRefusal = null;
         for (ChangeTask task : tasks) {
             try {
                 return new PlannedTask(task, planTask(task));
-            } catch (IllegalArgumentException refused) {
+            } catch (RefusedException refused) {
                 firstRefusal = firstRefusal == null ? refused : firstRefusal;
             }
         }

@@ -4,6 +4,8 @@ import dev.freno.client.change.plan.ArchiveColumns;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -63,7 +65,8 @@ final class CliOptionsToSql {
         }
         String quoted = dialect.quotedTableName(connection, table);
         if (!dialect.hasTable(connection, table)) {
-            throw new IllegalArgumentException("there is no table " + table + dialect.identifierQuotingHint(table));
+            throw new RefusedException(
+                    Reason.NO_SUCH_TABLE, "there is no table " + table + dialect.identifierQuotingHint(table));
         }
         String aliasSuffix = hasAlias() ? " " + alias : "";
         String source = quoted + aliasSuffix;

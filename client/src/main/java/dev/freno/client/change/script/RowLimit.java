@@ -5,6 +5,8 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.ParsedQuery.FromItem;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.UniqueKeyFinder;
@@ -67,8 +69,10 @@ final class RowLimit {
         if (query == null
                 || query.sql.tokenEquals(query.tail, "UNION")
                 || (!query.startsWithKeyword("SELECT") && query.changedTables().isEmpty())) {
-            throw new SqlRefusedException(
-                    ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement), List.of());
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_SYNTAX,
+                    ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement),
+                    List.of());
         }
         String rows = " FROM " + query.fromClause() + (query.hasWhere() ? " WHERE " + query.whereCondition() : "");
         if (query.startsWithKeyword("SELECT") || query.sources.size() == 1) {

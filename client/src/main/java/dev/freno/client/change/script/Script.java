@@ -2,6 +2,7 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -43,7 +44,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      *
      * @param input the command's options, or statements with or without {@code {chunk}}; each text can hold several
      *     statements
-     * @throws SqlRefusedException if the input cannot run in chunks
+     * @throws RefusedException if the input cannot run in chunks
      * @throws SQLException if the database rejects a statement as written
      */
     public static Script validate(ChangeTask input, JobConnectionFactory sessions) throws SQLException {
@@ -55,20 +56,20 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
             throws SQLException {
         try {
             return new ScriptPlanner(sessions, childrenFirst, false).plan(input);
-        } catch (SqlRefusedException refusal) {
+        } catch (RefusedException refusal) {
             throw validateSuggestedRewrite(refusal, childrenFirst, sessions);
         }
     }
 
-    private static SqlRefusedException validateSuggestedRewrite(
-            SqlRefusedException refusal, boolean childrenFirst, JobConnectionFactory sessions) throws SQLException {
+    private static RefusedException validateSuggestedRewrite(
+            RefusedException refusal, boolean childrenFirst, JobConnectionFactory sessions) throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
         for (int round = 0; round < MAX_ADVICE_ROUNDS && !advice.isEmpty(); round++) {
             try {
                 new ScriptPlanner(sessions, childrenFirst, true).plan(new ChangeTask.Statements(null, advice));
-                return new SqlRefusedException(String.join("\n", causes), advice);
-            } catch (SqlRefusedException next) {
+                return new RefusedException(refusal.reason(), String.join("\n", causes), advice);
+            } catch (RefusedException next) {
                 causes.add(String.valueOf(next.getMessage()));
                 advice = next.advice().equals(advice) ? List.of() : next.advice();
             } catch (SQLException refused) {
@@ -77,6 +78,6 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
                 break;
             }
         }
-        return new SqlRefusedException(String.join("\n", causes), List.of());
+        return new RefusedException(refusal.reason(), String.join("\n", causes), List.of());
     }
 }

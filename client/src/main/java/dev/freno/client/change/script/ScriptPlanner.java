@@ -9,6 +9,8 @@ import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
@@ -69,10 +71,6 @@ final class ScriptPlanner {
             } else {
                 planJobFromCliOptions(input);
             }
-        } catch (SqlRefusedException refusal) {
-            throw refusal;
-        } catch (IllegalArgumentException unreadable) {
-            throw new SqlRefusedException(String.valueOf(unreadable.getMessage()), List.of());
         } finally {
             disconnect();
         }
@@ -118,8 +116,10 @@ final class ScriptPlanner {
         statements = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
         if (form.whereHasTrailingClauses()) {
-            throw new SqlRefusedException(
-                    "--where takes only a condition, without ORDER BY, LIMIT or a semicolon", toSqlStrings(plain));
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT,
+                    "--where takes only a condition, without ORDER BY, LIMIT or a semicolon",
+                    toSqlStrings(plain));
         }
         if (form.hasAlias()) {
             planJob(0, plain.size(), List.of());
@@ -133,7 +133,8 @@ final class ScriptPlanner {
         statements = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
         ScriptStatements.checkAllStatements(statements);
         if (statements.stream().noneMatch(StatementSafetyChecks::changesRows)) {
-            throw new SqlRefusedException("there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT, "there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
         }
         if (statements.stream()
                 .anyMatch(statement -> !statement.chunkPlaceholderIndexes().isEmpty())) {
@@ -141,8 +142,10 @@ final class ScriptPlanner {
             return;
         }
         if (input.table() != null) {
-            throw new SqlRefusedException(
-                    "--table is only for statements with " + SqlTemplate.CHUNK, toSqlStrings(statements));
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT,
+                    "--table is only for statements with " + SqlTemplate.CHUNK,
+                    toSqlStrings(statements));
         }
         List<SqlTemplate> pending = new ArrayList<>();
         int next = 0;
@@ -172,6 +175,7 @@ final class ScriptPlanner {
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
         ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
         ChangeTask task = null;
+        ChangePlan plan = null;
         List<String> warnings = List.of();
         try {
             requireVariablesAreSet(start, end);
@@ -181,7 +185,7 @@ final class ScriptPlanner {
             task = splits.get(0);
             ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(splits);
             task = split.task();
-            requireCheckpoint(split.plan());
+            plan = split.plan();
             warnings = new TableScanCheck(connection()).warnings(split.plan(), null);
         } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
@@ -189,20 +193,23 @@ final class ScriptPlanner {
             if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
                 throw children;
             }
-        } catch (SqlRefusedException refusal) {
-            throw refusal;
-        } catch (IllegalArgumentException refused) {
+        } catch (RefusedException refused) {
             List<String> alternative = splitter.suggestAlternative(last);
-            throw new SqlRefusedException(
-                    ScriptStatements.formatRefusal(stripSqlFromErrorMessage(refused), statements.get(start)),
+            throw new RefusedException(
+                    refused.reason(),
+                    ScriptStatements.formatRefusal(refused.explanation(), statements.get(start)),
                     alternative.isEmpty() ? List.of() : replaceStatements(start, end, alternative));
         } catch (SQLException refused) {
             throw statements.size() == 1 ? refused : addSqlToErrorMessage(refused, statements.get(start));
         }
+        if (plan != null) {
+            requireCheckpoint(plan);
+        }
         if (end - start == 1) {
             CopyBeforeDeleteCheck.UnsafeDelete remedy = copies.checkStatement(connection(), last);
             if (remedy != null) {
-                throw new SqlRefusedException(
+                throw new RefusedException(
+                        Reason.LOSES_DATA,
                         ScriptStatements.formatRefusal(remedy.cause(), statements.get(start)),
                         remedy.delete() == null ? List.of() : replaceStatements(start, end, List.of(remedy.delete())));
             }
@@ -239,8 +246,10 @@ final class ScriptPlanner {
         int first = statements.indexOf(changes.get(0));
         int end = statements.indexOf(changes.get(changes.size() - 1)) + 1;
         if (!isAsGiven && end - first > changes.size()) {
-            throw new SqlRefusedException(
-                    "statements with {chunk} run in one transaction, with nothing between them", plain);
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
+                    "statements with {chunk} run in one transaction, with nothing between them",
+                    plain);
         }
         List<SqlTemplate> newSettings = isAsGiven
                 ? List.of()
@@ -258,14 +267,15 @@ final class ScriptPlanner {
             SqlTemplate last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
             jobs.add(new Job(task, newSettings, identity, abbreviateStatements(changes), warnings(plan, last)));
-        } catch (IllegalArgumentException refused) {
-            throw new SqlRefusedException(stripSqlFromErrorMessage(refused), plain);
+        } catch (RefusedException refused) {
+            throw new RefusedException(refused.reason(), refused.explanation(), plain);
         } catch (SQLException refused) {
             // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
             if (!"42702".equals(refused.getSQLState())) {
                 throw refused;
             }
-            throw new SqlRefusedException(SqlFailure.of(refused).message(), plain);
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT, SqlFailure.of(refused).message(), plain);
         }
     }
 
@@ -308,7 +318,8 @@ final class ScriptPlanner {
         String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
         if (!obstacle.isEmpty()) {
-            throw new SqlRefusedException("this job needs a checkpoint, but " + obstacle, List.of());
+            throw new RefusedException(
+                    Reason.NEEDS_CHECKPOINT, "this job needs a checkpoint, but " + obstacle, List.of());
         }
     }
 
@@ -346,12 +357,6 @@ final class ScriptPlanner {
     private String unqualifiedName(String table) {
         List<String> name = statements.get(0).of(table).qualifiedNameAt(0);
         return name.isEmpty() ? "" : name.get(name.size() - 1).toLowerCase(Locale.ROOT);
-    }
-
-    /** Removes the rewritten statement, and any unvalidated advice after it, from the end of an error message. */
-    private static String stripSqlFromErrorMessage(IllegalArgumentException refused) {
-        return String.valueOf(refused.getMessage())
-                .replaceFirst("(?s): (?i:DELETE|UPDATE|INSERT|REPLACE|WITH|MERGE) .*\\{chunk}.*", "");
     }
 
     private static SQLException addSqlToErrorMessage(SQLException refused, SqlTemplate statement) {

@@ -3,6 +3,8 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.checkpoint.UserVariableStore;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -45,7 +47,7 @@ public final class ScriptRun {
      *
      * @param name the job's name, under which the values of its user variables are saved; null for a dry run
      * @return the source of connections for the job, with the settings applied
-     * @throws IllegalArgumentException if more rows match than {@code --at-most} allows. Before the first job, the rows
+     * @throws RefusedException if more rows match than {@code --at-most} allows. Before the first job, the rows
      *     of all jobs are counted
      */
     public JobConnectionFactory beginNextJob(@Nullable String name, JobConnectionFactory sessions) throws SQLException {
@@ -96,12 +98,14 @@ public final class ScriptRun {
                     : later.evaluateSetStatements(sessions, job.settings(), null)
                             .settings();
             if (RowLimit.isExceeded(job.task(), later.applyTo(sessions), limit)) {
-                throw new IllegalArgumentException(String.format(
-                        Locale.ROOT,
-                        "more rows match than --at-most %,d allows, so %s:\n  %s",
-                        limit,
-                        startedJobs == 0 ? "nothing was changed" : "the script stops before this statement",
-                        job.sql()));
+                throw new RefusedException(
+                        Reason.TOO_MANY_ROWS,
+                        String.format(
+                                Locale.ROOT,
+                                "more rows match than --at-most %,d allows, so %s:\n  %s",
+                                limit,
+                                startedJobs == 0 ? "nothing was changed" : "the script stops before this statement",
+                                job.sql()));
             }
         }
     }

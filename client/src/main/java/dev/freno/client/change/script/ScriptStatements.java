@@ -1,6 +1,8 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.script.StatementSafetyChecks.RefusalReason;
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ final class ScriptStatements {
     /**
      * Checks all statements of a script at once, so that a single suggested script can fix every problem.
      *
-     * @throws SqlRefusedException if a statement is refused; the suggested replacement is not validated yet
+     * @throws RefusedException if a statement is refused; the suggested replacement is not validated yet
      */
     static void checkAllStatements(List<SqlTemplate> statements) {
         List<String> causes = new ArrayList<>();
@@ -62,7 +64,8 @@ final class ScriptStatements {
             advice.add("COMMIT");
         }
         if (!causes.isEmpty()) {
-            throw new SqlRefusedException(String.join("\n", causes), hasRemedy ? advice : List.of());
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT, String.join("\n", causes), hasRemedy ? advice : List.of());
         }
     }
 

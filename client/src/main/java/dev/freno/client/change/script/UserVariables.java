@@ -1,5 +1,7 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
@@ -76,8 +78,10 @@ final class UserVariables {
                             .find()
                     && Sql.queryString(connection, "SELECT " + variable + " IS NULL")
                             .equals("1")) {
-                throw new IllegalArgumentException(variable + " is not set, so it would be NULL in each chunk. Put SET "
-                        + variable + " = … before this statement");
+                throw new RefusedException(
+                        Reason.PROBABLE_MISTAKE,
+                        variable + " is not set, so it would be NULL in each chunk. Put SET " + variable
+                                + " = … before this statement");
             }
         }
     }

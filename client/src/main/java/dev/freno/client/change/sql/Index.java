@@ -1,5 +1,6 @@
 package dev.freno.client.change.sql;
 
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,7 +44,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
     /**
      * Looks up the types of the parent columns of a foreign key in the parent's indexes, which always contain them.
      *
-     * @throws IllegalArgumentException if rows cannot be looked up reliably by one of the columns
+     * @throws RefusedException if rows cannot be looked up reliably by one of the columns
      */
     public static List<Column> findIndexedColumns(List<Index> indexes, List<String> names) {
         List<Column> columns = new ArrayList<>();
@@ -52,10 +53,11 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
                     .flatMap(index -> index.parts().stream())
                     .filter(candidate -> candidate.column().name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(
+                    .orElseThrow(() -> new RefusedException(
+                            Reason.NO_USABLE_KEY,
                             "a foreign key refers to the column " + name + ", which has no index that freno can use"));
             if (!part.unusableReason().isEmpty()) {
-                throw new IllegalArgumentException(part.unusableReason());
+                throw new RefusedException(Reason.NO_USABLE_KEY, part.unusableReason());
             }
             columns.add(part.column());
         }

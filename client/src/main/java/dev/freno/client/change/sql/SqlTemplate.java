@@ -1,5 +1,6 @@
 package dev.freno.client.change.sql;
 
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,7 +50,7 @@ public final class SqlTemplate {
     /**
      * Tokenizes a statement with the quoting rules of this connection.
      *
-     * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
+     * @throws RefusedException if a string, a comment or a parenthesis is not closed
      */
     public static SqlTemplate of(Connection connection, String sql) throws SQLException {
         return new SqlTemplate(SqlTokenizer.of(connection), sql);
@@ -64,18 +65,19 @@ public final class SqlTemplate {
      * Validates a user's {@code WHERE} condition, and returns text that is safe to enclose in parentheses, even if the
      * condition ends with a line comment.
      *
-     * @throws IllegalArgumentException if the text is empty, or contains a semicolon or a {@code {chunk}} placeholder
+     * @throws RefusedException if the text is empty, or contains a semicolon or a {@code {chunk}} placeholder
      */
     public static String validateCondition(Connection connection, String where) throws SQLException {
         SqlTemplate condition = of(connection, where);
         if (condition.tokens.isEmpty()) {
-            throw new IllegalArgumentException("the condition is empty. For all rows, write true");
+            throw new RefusedException(Reason.MALFORMED_INPUT, "the condition is empty. For all rows, write true");
         }
         if (condition.tokens.stream().anyMatch(token -> token.matches(";"))) {
-            throw new IllegalArgumentException("a condition has no semicolon: " + where);
+            throw new RefusedException(Reason.MALFORMED_INPUT, "a condition has no semicolon: " + where);
         }
         if (!condition.chunkPlaceholderIndexes().isEmpty()) {
-            throw new IllegalArgumentException("leave out " + CHUNK + ", which is added to the condition: " + where);
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT, "leave out " + CHUNK + ", which is added to the condition: " + where);
         }
         Token last = condition.tokens.get(condition.tokens.size() - 1);
         boolean endsWithComment = !where.substring(last.end()).isBlank();

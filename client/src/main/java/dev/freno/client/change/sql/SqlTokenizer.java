@@ -1,5 +1,6 @@
 package dev.freno.client.change.sql;
 
+import dev.freno.client.change.sql.RefusedException.Reason;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ public final class SqlTokenizer {
     /**
      * Splits a statement into tokens, dropping whitespace and comments.
      *
-     * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
+     * @throws RefusedException if a string, a comment or a parenthesis is not closed
      */
     public List<Token> tokenize(String sql) {
         List<Token> tokens = new ArrayList<>();
@@ -123,7 +124,8 @@ public final class SqlTokenizer {
             String text = next.group();
             if (text.equals(")")) {
                 if (group < 0) {
-                    throw new IllegalArgumentException("a parenthesis is closed that was not opened: " + sql);
+                    throw new RefusedException(
+                            Reason.MALFORMED_INPUT, "a parenthesis is closed that was not opened: " + sql);
                 }
                 group = tokens.get(group).group();
             }
@@ -140,14 +142,16 @@ public final class SqlTokenizer {
                 group = tokens.size() - 1;
             }
             if ((text.length() == 1 && "'\"`".contains(text)) || sql.startsWith("/*", next.start())) {
-                throw new IllegalArgumentException((text.equals("/")
-                                ? "this comment does not end, or is an executable comment (/*! … */): "
-                                : "this quote does not end: ")
-                        + sql.substring(next.start()));
+                throw new RefusedException(
+                        Reason.MALFORMED_INPUT,
+                        (text.equals("/")
+                                        ? "this comment does not end, or is an executable comment (/*! … */): "
+                                        : "this quote does not end: ")
+                                + sql.substring(next.start()));
             }
         }
         if (group >= 0) {
-            throw new IllegalArgumentException("a parenthesis is not closed: " + sql);
+            throw new RefusedException(Reason.MALFORMED_INPUT, "a parenthesis is not closed: " + sql);
         }
         return List.copyOf(tokens);
     }
@@ -174,7 +178,7 @@ public final class SqlTokenizer {
                 return at + 1;
             }
         }
-        throw new IllegalArgumentException("this comment does not end: " + sql.substring(start));
+        throw new RefusedException(Reason.MALFORMED_INPUT, "this comment does not end: " + sql.substring(start));
     }
 
     /**

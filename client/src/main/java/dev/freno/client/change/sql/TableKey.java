@@ -1,5 +1,6 @@
 package dev.freno.client.change.sql;
 
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.Sql.Parameter;
 import java.sql.Connection;
@@ -111,7 +112,7 @@ public final class TableKey {
     /**
      * Looks up the best key of a table in the catalog.
      *
-     * @throws IllegalArgumentException if there is no such table, or if the table's primary key cannot be used
+     * @throws RefusedException if there is no such table, or if the table's primary key cannot be used
      */
     public static TableKey of(Connection connection, Dialect dialect, String table) throws SQLException {
         String quoted = dialect.quotedTableName(connection, table);
@@ -128,7 +129,8 @@ public final class TableKey {
         }
         List<String> names = dialect.writableColumns(connection, table);
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("there is no table " + table + dialect.identifierQuotingHint(table));
+            throw new RefusedException(
+                    Reason.NO_SUCH_TABLE, "there is no table " + table + dialect.identifierQuotingHint(table));
         }
         // The table has no usable key. Use its first column as a stand-in, so that statements with a {chunk}
         // placeholder can still be validated.
@@ -138,7 +140,7 @@ public final class TableKey {
 
     private static TableKey ofUniqueIndex(Dialect dialect, String table, Index index) {
         if (!index.unusableReason().isEmpty()) {
-            throw new IllegalArgumentException(index.unusableReason());
+            throw new RefusedException(Reason.NO_USABLE_KEY, index.unusableReason());
         }
         return new TableKey(
                 dialect,

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -167,21 +168,21 @@ abstract class ScriptContract {
         assertSameAsPlain(scriptTask(script), script.split(";", -1));
     }
 
-    SqlRefusedException refusalOf(ChangeTask input) {
-        SqlRefusedException refusal = catchThrowableOfType(SqlRefusedException.class, () -> validateScript(input));
+    RefusedException refusalOf(ChangeTask input) {
+        RefusedException refusal = catchThrowableOfType(RefusedException.class, () -> validateScript(input));
         assertThat(refusal).as("the refusal of " + input).isNotNull();
         return refusal;
     }
 
     /** Asserts that the input is refused, and that the suggested rewrite has the result that the user intended. */
     void assertAdviceWorks(ChangeTask input, String cause, String meant) throws SQLException {
-        SqlRefusedException refusal = refusalOf(input);
+        RefusedException refusal = refusalOf(input);
         assertThat(refusal).hasMessageContaining(cause);
         assertSameAsPlain(new ChangeTask.Statements(null, refusal.advice()), meant.split(";", -1));
     }
 
     void assertNoAdvice(String script, String cause) {
-        SqlRefusedException refusal = refusalOf(scriptTask(script));
+        RefusedException refusal = refusalOf(scriptTask(script));
         assertThat(refusal).hasMessageContaining(cause);
         assertThat(refusal.advice()).isEmpty();
     }

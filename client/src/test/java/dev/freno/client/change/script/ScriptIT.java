@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.freno.client.StandaloneServer;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import java.sql.Connection;
@@ -135,14 +136,13 @@ class ScriptIT extends ScriptContract {
             return connection;
         };
         try {
-            SqlRefusedException adding = catchThrowableOfType(
-                    SqlRefusedException.class,
+            RefusedException adding = catchThrowableOfType(
+                    RefusedException.class,
                     () -> Script.validate(scriptTask("UPDATE orders SET total = total + 1"), sessions));
             assertThat(adding).hasMessageContainingAll("no WHERE", "needs a checkpoint", "GRANT");
             assertThat(adding.advice()).isEmpty();
-            SqlRefusedException clearing = catchThrowableOfType(
-                    SqlRefusedException.class,
-                    () -> Script.validate(scriptTask("UPDATE orders SET total = 0"), sessions));
+            RefusedException clearing = catchThrowableOfType(
+                    RefusedException.class, () -> Script.validate(scriptTask("UPDATE orders SET total = 0"), sessions));
             assertThat(clearing.advice()).containsExactly("UPDATE orders SET total = 0 WHERE true");
         } finally {
             server.execute("DROP USER pasted_job");

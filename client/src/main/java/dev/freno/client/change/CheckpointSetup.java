@@ -60,7 +60,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
             transactions.rollback();
             return withoutCheckpoint(plan, SqlFailure.of(refused).message(), notices);
         }
-        String work = String.join(";\n", task.text());
+        String work = String.join(";\n", task.checkpointText());
         String tenant = transactions.runReadOnly(
                 TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
         if (tenant.isEmpty()) {

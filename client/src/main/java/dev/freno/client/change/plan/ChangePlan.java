@@ -40,7 +40,8 @@ public record ChangePlan(
      *
      * @param from the table with its alias, such as {@code orders o}
      * @param alias the prefix of the table's columns, such as {@code o.}; empty if the table has no alias
-     * @param where the user's condition
+     * @param condition the user's condition, on which all analysis is based
+     * @param where the condition for SQL that is sent to the server; equivalent to the user's, but can be cheaper
      * @param statementsWithoutCondition the {@link #statements} without the condition, for rows that are already locked and known to match
      * @param assignedColumns the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
      * @param isIdempotent whether running the statements twice has the same result as running them once
@@ -51,6 +52,7 @@ public record ChangePlan(
     public record ChangeWithWhereClause(
             String from,
             String alias,
+            String condition,
             String where,
             List<SqlTemplate> statementsWithoutCondition,
             Set<String> assignedColumns,
@@ -125,9 +127,6 @@ public record ChangePlan(
         List<String> changes = new ArrayList<>(copies);
         changes.add(rows.statementHead());
         String chunk = rows.alias() + SqlTemplate.CHUNK;
-        List<SqlTemplate> statements = changes.stream()
-                .map(change -> condition.of(change + " WHERE (" + where + ") AND " + chunk))
-                .toList();
         List<SqlTemplate> chosen = changes.stream()
                 .map(change -> condition.of(change + " WHERE " + chunk))
                 .toList();
@@ -146,7 +145,7 @@ public record ChangePlan(
                         .unanalyzableFunctionName()
                         .isEmpty();
         if (set != null) {
-            new StatementCheck(connection, dialect, key).refuseKeyUpdate(statements.get(0));
+            new StatementCheck(connection, dialect, key).refuseKeyUpdate(chosen.get(0));
             ReadWriteConflictCheck overlap = new ReadWriteConflictCheck(dependencies);
             overlap.addWrites(chosen.get(0));
             overlap.addFunctionReads(set);
@@ -170,6 +169,10 @@ public record ChangePlan(
                         || (hasKnownValues
                                 && !isNonIdempotentUpdate(condition.of("UPDATE t SET " + set), assigned)
                                 && catalog.triggers(table, TriggerEvent.UPDATE).isEmpty()));
+        String executed = analysis.isNondeterministic() ? where : NotInRewriter.rewriteCondition(condition);
+        List<SqlTemplate> statements = changes.stream()
+                .map(change -> condition.of(change + " WHERE (" + executed + ") AND " + chunk))
+                .toList();
         boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(
                 key,
@@ -179,6 +182,7 @@ public record ChangePlan(
                         rows.from(),
                         rows.alias(),
                         where,
+                        executed,
                         chosen,
                         assigned,
                         analysis,
@@ -204,7 +208,7 @@ public record ChangePlan(
         }
         ChangeWithWhereClause rows = ChildrenFirstDeleteCheck.requirePlainDelete(this);
         ChildTableTree family = ChildTableTree.read(connection, dialect, key.table());
-        SqlTemplate condition = SqlTemplate.of(connection, rows.where());
+        SqlTemplate condition = SqlTemplate.of(connection, rows.condition());
         new ChildrenFirstDeleteCheck(catalog, key, dialect.writableColumns(connection, key.table()), condition)
                 .check(family);
         ConditionAnalysis analysis = dependencies.analyseCondition(
@@ -216,6 +220,7 @@ public record ChangePlan(
                 new ChangeWithWhereClause(
                         rows.from(),
                         rows.alias(),
+                        rows.condition(),
                         rows.where(),
                         rows.statementsWithoutCondition(),
                         Set.of(),

@@ -10,18 +10,45 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable.
  */
 public sealed interface ChangeTask {
+    /** Returns the task as statements with {@code {chunk}}. */
+    List<String> text();
+
+    /**
+     * Returns the text under which release 1.3.0 saved the checkpoint of this job, if that release rewrote the user's
+     * statement differently; otherwise empty.
+     */
+    List<String> earlierText();
+
     /**
      * Returns the SQL that is stored in the checkpoint, so that a different job with the same name cannot resume this
-     * one.
+     * one. The text must not change between releases, or a stopped job could not resume.
      */
-    List<String> text();
+    default List<String> checkpointText() {
+        return earlierText().isEmpty() ? text() : earlierText();
+    }
+
+    /** Returns this task with the checkpoint of another task, which changes the same rows. */
+    default ChangeTask withCheckpointOf(ChangeTask other) {
+        List<String> earlier = other.checkpointText().equals(text()) ? List.of() : other.checkpointText();
+        if (this instanceof Delete delete) {
+            return new Delete(delete.table(), delete.where(), delete.archive(), earlier);
+        }
+        return this instanceof Update update
+                ? new Update(update.table(), update.set(), update.where(), earlier)
+                : new Statements(((Statements) this).table(), text(), earlier);
+    }
 
     /**
      * Deletes the rows that match a condition.
      *
      * @param archive the table to which the rows are copied first; null for none
      */
-    record Delete(String table, String where, @Nullable String archive) implements ChangeTask {
+    record Delete(String table, String where, @Nullable String archive, List<String> earlierText)
+            implements ChangeTask {
+        public Delete(String table, String where, @Nullable String archive) {
+            this(table, where, archive, List.of());
+        }
+
         @Override
         public List<String> text() {
             String delete = "DELETE FROM " + table + " WHERE (" + where + ") AND " + SqlTemplate.CHUNK;
@@ -30,7 +57,11 @@ public sealed interface ChangeTask {
     }
 
     /** Updates the rows that match a condition. */
-    record Update(String table, String set, String where) implements ChangeTask {
+    record Update(String table, String set, String where, List<String> earlierText) implements ChangeTask {
+        public Update(String table, String set, String where) {
+            this(table, set, where, List.of());
+        }
+
         @Override
         public List<String> text() {
             return List.of("UPDATE " + table + " SET " + set + " WHERE (" + where + ") AND " + SqlTemplate.CHUNK);
@@ -42,9 +73,13 @@ public sealed interface ChangeTask {
      *
      * @param table the table that is split into chunks; null for the table that the last statement changes
      */
-    record Statements(@Nullable String table, List<String> text) implements ChangeTask {
+    record Statements(@Nullable String table, List<String> text, List<String> earlierText) implements ChangeTask {
         public Statements {
             text = List.copyOf(text);
+        }
+
+        public Statements(@Nullable String table, List<String> text) {
+            this(table, text, List.of());
         }
     }
 }

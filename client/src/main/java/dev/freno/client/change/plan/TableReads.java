@@ -147,7 +147,7 @@ public final class TableReads {
     }
 
     /** Whether the expression can have another value each time for the same rows, as with {@code random()}. */
-    boolean isNondeterministic() {
+    public boolean isNondeterministic() {
         return isNondeterministic;
     }
 }

@@ -9,17 +9,23 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Rewrites the anti-joins {@code LEFT JOIN … IS NULL} and {@code NOT IN (SELECT …)} as {@code NOT EXISTS}. */
+/** Rewrites the anti-join {@code LEFT JOIN … IS NULL} as {@code NOT EXISTS}. */
 final class AntiJoins {
     private AntiJoins() {}
 
     /**
      * Rewrites {@code LEFT JOIN p ON … WHERE p.id IS NULL} as {@code WHERE NOT EXISTS (SELECT 1 FROM p WHERE …)}.
      *
+     * <p>The tested column must be NULL only if the join has found no row. That holds for a column of the key, and for a
+     * column that the join compares with {@code =}.
+     *
      * @param key the quoted key columns of the joined table, which are never NULL
+     * @param dateColumns the columns for which {@code IS NULL} can also be true in a row that exists: MySQL and MariaDB
+     *     take {@code '0000-00-00'} for NULL in a date column that is {@code NOT NULL}
      * @return null if the join is no anti-join, or if the statement uses the joined table elsewhere
      */
-    static @Nullable SqlTemplate rewriteLeftJoin(ParsedQuery query, FromItem source, List<String> key) {
+    static @Nullable SqlTemplate rewriteLeftJoin(
+            ParsedQuery query, FromItem source, List<String> key, List<String> dateColumns) {
         SqlTemplate sql = query.sql;
         if (!sql.tokenEquals(source.end(), "ON")
                 || query.sources.stream()
@@ -37,7 +43,9 @@ final class AntiJoins {
             List<String> name = sql.qualifiedNameAt(part.start());
             boolean demandsNoRow = name.size() == 2
                     && sql.normalizedTokens(part.start() + 3, part.end()).equals(List.of("IS", "NULL"))
-                    && neverNull.stream().anyMatch(column -> query.refersToColumn(name, source, column));
+                    && neverNull.stream().anyMatch(column -> query.refersToColumn(name, source, column))
+                    && dateColumns.stream()
+                            .noneMatch(column -> query.refersToColumn(name, source, sql.unquoteIdentifier(column)));
             boolean isUsedElsewhere = IntStream.range(0, sql.tokens.size())
                     .filter(i -> i != part.start() && (i < source.start() || i >= source.conditionEnd()))
                     .anyMatch(i -> sql.tokenEquals(i + 1, ".")
@@ -51,39 +59,5 @@ final class AntiJoins {
             }
         }
         return null;
-    }
-
-    /**
-     * Rewrites {@code x NOT IN (SELECT …)} as {@code NOT EXISTS} conditions that can use an index, because PostgreSQL
-     * would otherwise read the whole subquery in each chunk. Like {@code NOT IN}, the new conditions match no row if
-     * the subquery returns a NULL.
-     */
-    static ParsedQuery rewriteNotIn(ParsedQuery query) {
-        SqlTemplate sql = query.sql;
-        SqlTemplate rewritten = sql;
-        List<TokenRange> parts = sql.isPostgres() ? query.conjuncts(query.where + 1, query.tail) : List.of();
-        // Replace from the end, so that the indexes of earlier tokens stay valid.
-        for (int i = parts.size() - 1; i >= 0; i--) {
-            TokenRange part = parts.get(i);
-            int not = part.start() + 2 * sql.qualifiedNameAt(part.start()).size() - 1;
-            if (not <= part.start()
-                    || !sql.tokenEquals(not, "NOT")
-                    || !sql.tokenEquals(not + 1, "IN")
-                    || !sql.tokenEquals(not + 3, "SELECT")) {
-                continue;
-            }
-            ParsedQuery inner = new ParsedQuery(sql, not + 3);
-            if (inner.end == part.end() - 1 && inner.tail == inner.end) {
-                String column = sql.textOfTokenRange(part.start(), not);
-                String none = "NOT EXISTS (SELECT 1 FROM " + sql.textOfTokenRange(not + 2, part.end())
-                        + " AS freno_in (freno_value)";
-                rewritten = sql.of(rewritten.replaceTokens(
-                        part.start(),
-                        part.end(),
-                        none + " WHERE " + column + " = freno_value) AND " + none + " WHERE freno_value IS NULL) AND ("
-                                + column + " IS NOT NULL OR " + none + "))"));
-            }
-        }
-        return rewritten.equals(sql) ? query : new ParsedQuery(rewritten, query.verb);
     }
 }

@@ -2,6 +2,7 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.plan.NotInRewriter;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.ParsedQuery.FromItem;
@@ -13,7 +14,11 @@ import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +75,17 @@ final class ChunkedStatementRewriter {
 
     private List<ChangeTask> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
         if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
-            return candidatesForDeleteOrUpdate(withoutAntiJoins(qualifyAssignments(new ParsedQuery(statement, 0))));
+            ParsedQuery change = qualifyAssignments(new ParsedQuery(statement, 0));
+            ParsedQuery exact = withoutAntiJoins(change, true);
+            List<ChangeTask> tasks = candidatesForDeleteOrUpdate(exact);
+            // Release 1.3.0 rewrote anti-joins on date columns, too, and saved its checkpoints under that text.
+            ParsedQuery earlier = withoutAntiJoins(change, false);
+            List<ChangeTask> earlierTasks = earlier.sql.toString().equals(exact.sql.toString())
+                    ? List.of()
+                    : candidatesForDeleteOrUpdate(earlier);
+            return tasks.stream()
+                    .map(task -> earlierTasks.isEmpty() ? task : task.withCheckpointOf(earlierTasks.get(0)))
+                    .toList();
         }
         ParsedQuery query = findMainQuery(statement);
         if (query == null) {
@@ -185,10 +200,10 @@ final class ChunkedStatementRewriter {
                         || query.startsWithKeyword("DELETE")
                         || isSetClauseIndependentOfJoin(single))) {
             ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
-                    ? AntiJoins.rewriteNotIn(SingleTableRewriter.flattenSameTableInSubquery(
-                            single, rowIdentifierColumns(targets.get(0))))
+                    ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
                     : single;
-            tasks.add(SingleTableRewriter.toChangeTask(simple));
+            tasks.add(SingleTableRewriter.toChangeTask(simple)
+                    .withCheckpointOf(SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(simple))));
         }
         if (query.sources.size() > 1) {
             tasks.addAll(chunkingCandidatesPerTable(query, targets));
@@ -199,7 +214,7 @@ final class ChunkedStatementRewriter {
     /**
      * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
      */
-    private ParsedQuery withoutAntiJoins(ParsedQuery query) throws SQLException {
+    private ParsedQuery withoutAntiJoins(ParsedQuery query, boolean skipsDateColumns) throws SQLException {
         ParsedQuery result = query;
         for (int i = query.sources.size() - 1;
                 i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
@@ -208,13 +223,36 @@ final class ChunkedStatementRewriter {
             if (source.join() == ParsedQuery.JoinType.LEFT
                     && !result.changedTables().contains(source)) {
                 SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
-                        result, source, UniqueKeyFinder.findColumns(connection, dialect, source.table()));
+                        result,
+                        source,
+                        UniqueKeyFinder.findColumns(connection, dialect, source.table()),
+                        skipsDateColumns ? findDateColumns(result, source) : List.of());
                 // Validate the rewritten statement. The rewrite moves the left-joined table into a NOT EXISTS subquery,
                 // so an unqualified column of that table elsewhere in the statement no longer resolves.
                 result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
             }
         }
         return result;
+    }
+
+    /** Returns the quoted names of the date columns of a table or a derived table. */
+    private List<String> findDateColumns(ParsedQuery query, FromItem source) throws SQLException {
+        String select = "SELECT * FROM " + query.sql.textOfTokenRange(source.start(), source.end()) + " LIMIT 0";
+        List<String> dates = new ArrayList<>();
+        try (PreparedStatement statement = connection.prepareStatement(select);
+                ResultSet empty = statement.executeQuery()) {
+            ResultSetMetaData columns = empty.getMetaData();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                if (columns.getColumnType(i) == Types.DATE || columns.getColumnType(i) == Types.TIMESTAMP) {
+                    dates.add("`" + columns.getColumnLabel(i).replace("`", "``") + "`");
+                }
+            }
+        } catch (SQLException unreadable) {
+            // The account may read only some columns, or the subquery is LATERAL. Any column can then be a date.
+            rethrowIfRetryable(unreadable);
+            return query.sql.tokens.stream().map(token -> token.text()).toList();
+        }
+        return dates;
     }
 
     private Set<String> rowIdentifierColumns(FromItem table) throws SQLException {

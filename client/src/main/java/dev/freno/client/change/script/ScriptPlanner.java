@@ -6,6 +6,7 @@ import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.plan.UncopiedChildRowsException;
 import dev.freno.client.change.script.Script.Job;
+import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.ParsedQuery;
@@ -179,6 +180,9 @@ final class ScriptPlanner {
         List<String> warnings = List.of();
         try {
             requireVariablesAreSet(start, end);
+            for (SqlTemplate statement : statements.subList(start, end)) {
+                CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
+            }
             List<ChangeTask> splits = end - start == 2
                     ? List.of(splitter.createArchiveMoveTask(first, last))
                     : splitter.findChunkingCandidates(last);
@@ -186,7 +190,7 @@ final class ScriptPlanner {
             ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(splits);
             task = split.task();
             plan = split.plan();
-            warnings = new TableScanCheck(connection()).warnings(split.plan(), null);
+            warnings = new TableScanCheck(connection()).warnings(split.plan());
         } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
@@ -295,7 +299,7 @@ final class ScriptPlanner {
 
     /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
     private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
-        List<String> warnings = new ArrayList<>(new TableScanCheck(connection()).warnings(plan, plain));
+        List<String> warnings = new ArrayList<>(new TableScanCheck(connection()).warnings(plan));
         if (StatementSafetyChecks.containsBatchLimit(plain)) {
             warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
                     + " loop, remove it");

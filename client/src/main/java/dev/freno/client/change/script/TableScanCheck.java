@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Runs {@code EXPLAIN} for one chunk of a job, and warns if every chunk would scan a large table completely. */
 final class TableScanCheck {
@@ -49,10 +48,8 @@ final class TableScanCheck {
 
     /**
      * Returns a warning for each large table that every chunk of the job would scan.
-     *
-     * @param plain the job written as an ordinary SQL statement; null if the user already gave the job in that form
      */
-    List<String> warnings(ChangePlan plan, @Nullable SqlTemplate plain) throws SQLException {
+    List<String> warnings(ChangePlan plan) throws SQLException {
         TableKey key = plan.key();
         List<SqlTemplate> joins = plan.statements().stream()
                 .filter(statement -> statement.tableReferences().size() > (statement.tokenEquals(0, "INSERT") ? 2 : 1))
@@ -73,7 +70,7 @@ final class TableScanCheck {
                                 new ChunkRows.Range(null, Objects.requireNonNull(end)));
                         ResultSet steps = explain.executeQuery()) {
                     for (String name : scannedTables(steps, statement.isPostgres())) {
-                        addWarning(select, name, plain, warnings);
+                        addWarning(select, name, warnings);
                     }
                 }
             }
@@ -127,8 +124,7 @@ final class TableScanCheck {
         return names;
     }
 
-    private void addWarning(SqlTemplate statement, String name, @Nullable SqlTemplate plain, Set<String> warnings)
-            throws SQLException {
+    private void addWarning(SqlTemplate statement, String name, Set<String> warnings) throws SQLException {
         List<ParsedQuery> queries = ParsedQuery.findAllQueries(statement);
         // PostgreSQL appends a suffix such as _1 to partitions and to repeated uses of a table without an alias.
         String unnumbered = name.replaceFirst("_\\d+$", "");
@@ -144,14 +140,14 @@ final class TableScanCheck {
                             "each chunk reads all of %s, about %,d rows. %s",
                             source.table().replace("`", ""),
                             rows,
-                            speedUpAdvice(query, source, plain)));
+                            speedUpAdvice(query, source)));
                     return;
                 }
             }
         }
     }
 
-    private String speedUpAdvice(ParsedQuery query, FromItem source, @Nullable SqlTemplate plain) throws SQLException {
+    private String speedUpAdvice(ParsedQuery query, FromItem source) throws SQLException {
         String column = findLookupColumn(query, source);
         if (!column.isEmpty() && !isIndexed(query.sql, source.table(), column)) {
             String table = source.table().replace("`", "");
@@ -159,12 +155,6 @@ final class TableScanCheck {
                     + (query.sql.isPostgres()
                             ? "CREATE INDEX CONCURRENTLY ON " + source.table() + " (" + column + ")"
                             : "ALTER TABLE " + table + " ADD INDEX (" + column + ")");
-        }
-        if (plain != null && (plain.tokenEquals(0, "DELETE") || plain.tokenEquals(0, "UPDATE"))) {
-            ParsedQuery whole = new ParsedQuery(plain, 0);
-            if (!AntiJoins.rewriteNotIn(whole).equals(whole)) {
-                return "freno avoids that if the job is given as a plain statement: " + plain;
-            }
         }
         return "freno knows no faster form. A longer --chunk-time reads the table less often";
     }

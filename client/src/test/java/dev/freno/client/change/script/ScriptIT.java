@@ -75,6 +75,15 @@ class ScriptIT extends ScriptContract {
         assertSameAsPlain(script);
     }
 
+    @Test
+    void leftJoinThatTestsADateForNullAlsoMatchesZeroDates() throws SQLException {
+        executeSql(
+                "SET SESSION sql_mode = ''",
+                "CREATE TABLE days (id INT, day DATE NOT NULL, PRIMARY KEY (id, day))",
+                "INSERT INTO days SELECT n, IF(n % 2, '0000-00-00', '2020-01-01') FROM numbers WHERE n < 100");
+        assertSameAsPlain("DELETE o FROM orders o LEFT JOIN days d ON d.id = o.id WHERE d.day IS NULL");
+    }
+
     /** The SET was dropped, and the whole column became NULL. */
     @Test
     void set_beforeAStatementWithChunk_isExecuted() throws SQLException {

@@ -2,7 +2,9 @@ package dev.freno.client.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.PostgresCluster;
@@ -110,6 +112,59 @@ class ScriptPostgresIT extends ScriptContract {
                 "order of the rows");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WITH \"Items\" AS (SELECT id FROM numbers, orders) DELETE FROM orders WHERE id IN (SELECT id FROM \"Items\")"
+                        + " AND id IN (SELECT order_id FROM items WHERE price = 1) AND id NOT IN (SELECT price FROM Items)",
+                "WITH few AS (SELECT n FROM numbers) DELETE FROM orders WHERE id IN (SELECT n FROM few)"
+                        + " AND id IN (WITH few AS (SELECT n FROM few WHERE n < 5) SELECT n FROM few)",
+                "WITH few AS (SELECT n FROM numbers WHERE n < 50) DELETE FROM orders"
+                        + " WHERE id IN (WITH numbers AS (SELECT 7 AS n) SELECT n FROM few)",
+                "WITH numbers AS (SELECT 7) DELETE FROM orders WHERE id IN (TABLE numbers)",
+                "WITH orders AS (SELECT 7 AS id) DELETE FROM ONLY orders WHERE id IN (SELECT id FROM orders)",
+                "WITH luck AS (SELECT n FROM numbers WHERE random() < 2) DELETE FROM orders WHERE id IN (SELECT n FROM luck)",
+            })
+    void withQueryKeepsTheMeaningOfItsNames(String script) throws SQLException {
+        assertSameAsPlain(script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id IN (SELECT n FROM luck) AND id NOT IN (SELECT n FROM luck)",
+                "id IN (SELECT n FROM same) AND id NOT IN (SELECT n FROM same)",
+                "EXISTS (SELECT 1 FROM luck WHERE n = id OFFSET 0)",
+            })
+    void volatileWithQueryThatWouldBeEvaluatedSeveralTimesIsRefused(String condition) {
+        assertNoAdvice(
+                "WITH luck AS (SELECT n FROM numbers WHERE random() < 0.5), same AS (SELECT n FROM luck)"
+                        + " DELETE FROM orders WHERE " + condition,
+                "WITH query luck can return other rows each time");
+    }
+
+    @Test
+    void childrenFirstAcceptsNotInAndNeedsNoKeyList() throws SQLException {
+        executeSql("CREATE TABLE tasks (id INT PRIMARY KEY, o INT REFERENCES orders ON DELETE CASCADE)");
+        try (Connection session = connect()) {
+            ChangeTask task = Script.validate(
+                            scriptTask("DELETE FROM orders WHERE id NOT IN (SELECT o FROM tasks)"), true, this::connect)
+                    .jobs()
+                    .get(0)
+                    .task();
+            assertThat(ChangePlan.of(session, Dialect.of(session), task).reasonToCollectKeysFirst())
+                    .isEmpty();
+            assertThat(task.checkpointText())
+                    .as("the text in the checkpoints of release 1.3.0")
+                    .containsExactly(
+                            "DELETE FROM orders WHERE (%1$s WHERE id = freno_value) AND %1$s WHERE freno_value IS NULL) AND (id IS NOT NULL OR %1$s))) AND {chunk}"
+                                    .formatted(
+                                            "NOT EXISTS (SELECT 1 FROM (SELECT o FROM tasks) AS freno_in (freno_value)"));
+        } finally {
+            executeSql("DROP TABLE tasks");
+        }
+    }
+
     @Test
     void searchPath_decidesWhichTableIsChanged() throws SQLException {
         executeSql("CREATE SCHEMA other", "CREATE TABLE other.orders (LIKE orders INCLUDING ALL)");
@@ -150,10 +205,7 @@ class ScriptPostgresIT extends ScriptContract {
                 .contains("each chunk reads all of events", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
         String unused = "id NOT IN (SELECT indexed FROM events)";
         assertThat(warnings(scriptTask("DELETE FROM orders WHERE " + unused))).isEmpty();
-        assertThat(warnings(new ChangeTask.Delete("orders", unused, null)))
-                .singleElement()
-                .asString()
-                .endsWith("plain statement: DELETE FROM orders WHERE " + unused);
+        assertThat(warnings(new ChangeTask.Delete("orders", unused, null))).isEmpty();
     }
 
     /** The constant row was inserted once for each chunk. */

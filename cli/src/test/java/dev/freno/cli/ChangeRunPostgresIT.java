@@ -25,7 +25,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
 
     /** It ended with status 1, and a retry changed all rows a second time. */
     @Test
-    void backfill_ofATableThatGetsInserts_succeeds_andMentionsTheSpace(@TempDir Path directory) throws SQLException {
+    void backfill_ofATableThatGetsInserts_succeeds(@TempDir Path directory) throws SQLException {
         execute("begin");
         execute("select * from orders for update"); // the job waits for these locks
         try (FrenoProcess job =
@@ -34,7 +34,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
             execute("insert into orders values (5, 0)");
             execute("commit");
             assertThat(job.awaitExit()).as(job.logs()).isZero();
-            assertThat(job.out()).contains("orders and its indexes can double in size", " rows updated in ");
+            assertThat(job.out()).contains(" rows updated in ").doesNotContain("double in size");
         }
         assertThat(queryLong("select sum(total) from orders")).isEqualTo(10_000);
     }

@@ -259,6 +259,7 @@ public final class ChangeRun {
             throw failed;
         }
         run.sessions().statementCanceller().stopCancelling();
+        view.printNoteOnFreedSpace(isPostgres());
         view.printFinishedSummary();
         isFinished = true;
         list.finishScript();

@@ -54,7 +54,6 @@ final class ChunkLoop {
                         if (ready.isDone()) {
                             return 0;
                         }
-                        run.warnAboutTableBloat(ready.tables());
                     }
                     case StepResult.MatchingRowsFound noted -> {
                         needsCount = false;
@@ -69,6 +68,7 @@ final class ChunkLoop {
                         run.sessions().onChunkSucceeded();
                         chunkTime = done.time();
                         view.onChunkCommitted(done);
+                        run.warnAboutTableBloat();
                         afterStop = view.hasChangedRows() ? afterFirstChange : afterStop;
                         if (done.isLast()) {
                             if (done.changed() == 0) {

@@ -34,7 +34,6 @@ final class JobDryRun {
                 + tried.describe("would be ", change.pastTenseVerb()) + ".");
         trial.examples().forEach(row -> view.printLine("  " + row));
         trial.warnings().forEach(warning -> view.printLine("Warning: " + warning));
-        run.warnAboutTableBloat(trial.tables());
         printMatchCount(trial);
         return tried;
     }

@@ -4,7 +4,6 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.StepResult;
-import dev.freno.client.change.sql.TableRowCount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,6 +53,7 @@ final class ProgressPrinter implements ThrottleListener {
     private long loggedMillis;
     private long chunksAtLastPoll = -1;
     private boolean isOver;
+    private boolean hasWarnedAboutBloat;
     private @Nullable Answer refusal;
     private long refusedMillis;
     private Duration held = Duration.ZERO;
@@ -149,14 +149,20 @@ final class ProgressPrinter implements ThrottleListener {
         refreshProgress();
     }
 
-    /** Warns that an UPDATE can double a table's size on PostgreSQL, which keeps the old row versions until VACUUM. */
-    void warnAboutTableBloat(List<TableRowCount> tables) {
-        for (TableRowCount count : tables) {
-            if (count.action() == TableRowCount.Action.UPDATED) {
-                printLineOnce("Note: PostgreSQL keeps the old version of each updated row until VACUUM, so "
-                        + count.table() + " and its indexes can double in size.");
-            }
+    /** Prints one note for the run as soon as the run has updated many rows. Call it only for PostgreSQL. */
+    synchronized void warnAboutTableBloat() {
+        if (!hasWarnedAboutBloat) {
+            DiskSpaceNotes.afterUpdate(rowsOfThisRun()).ifPresent(note -> {
+                hasWarnedAboutBloat = true;
+                printLine(note);
+            });
         }
+    }
+
+    /** Prints that the files do not shrink if the finished jobs have deleted many rows. */
+    synchronized void printNoteOnFreedSpace(boolean isPostgres) {
+        DiskSpaceNotes.afterDelete(sumRowTotalsOfAllJobs(JobProgress::rowsOfAllRuns), isPostgres)
+                .ifPresent(this::printLine);
     }
 
     @Override

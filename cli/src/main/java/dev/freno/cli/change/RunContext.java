@@ -3,9 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.client.Throttler;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableRowCount;
 import java.sql.SQLException;
-import java.util.List;
 
 /**
  * The sessions and other state that all jobs of one {@code freno change} run share.
@@ -38,9 +36,9 @@ record RunContext(
         stop.runInterruptibly(() -> retries.waitBeforeRetry(failure, () -> view.printLine(warning)));
     }
 
-    void warnAboutTableBloat(List<TableRowCount> tables) {
+    void warnAboutTableBloat() {
         if (isPostgres) {
-            view.warnAboutTableBloat(tables);
+            view.warnAboutTableBloat();
         }
     }
 }

@@ -329,6 +329,28 @@ class ProgressPrinterTest {
                 .isEmpty();
     }
 
+    @Test
+    void onlyALargeUpdateGetsTheNoteOnTableSize_andOnlyOnce() {
+        begin();
+        for (long rows : List.of(20L, DiskSpaceNotes.MANY_ROWS, 2 * DiskSpaceNotes.MANY_ROWS)) {
+            assertThat(said().isEmpty()).isEqualTo(rows <= DiskSpaceNotes.MANY_ROWS);
+            view.onChunkCommitted(chunk(rows, 0, List.of(new TableRowCount("orders", Action.UPDATED, rows)), false));
+            view.warnAboutTableBloat();
+        }
+        assertThat(said()).containsOnlyOnce("orders and its indexes can double in size");
+    }
+
+    @Test
+    void onlyALargeDeleteGetsTheNoteThatFilesDoNotShrink() {
+        begin();
+        progressed(20, false);
+        view.printNoteOnFreedSpace(false);
+        assertThat(said()).isEmpty();
+        progressed(DiskSpaceNotes.MANY_ROWS, true);
+        view.printNoteOnFreedSpace(false);
+        assertThat(said()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
+    }
+
     /** In 80 columns, the line ended with "is 6.0 s behi…". */
     @Test
     void statusLine_widerThanTheWindow_isWrapped() {

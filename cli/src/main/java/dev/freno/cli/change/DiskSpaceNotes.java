@@ -1,0 +1,43 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.client.change.sql.TableRowCount.Action;
+import java.util.List;
+import java.util.Optional;
+
+/** The notes on what a large job does to the size of a table's files. A small job gets no such note. */
+final class DiskSpaceNotes {
+    /** A job that changes this many rows of one table is large. */
+    static final long MANY_ROWS = 100_000;
+
+    private DiskSpaceNotes() {}
+
+    /** Returns the note for a PostgreSQL job that has updated many rows. */
+    static Optional<String> afterUpdate(RowTotals rows) {
+        return findTablesWithManyRows(rows, Action.UPDATED).stream()
+                .findFirst()
+                .map(table -> "Note: PostgreSQL keeps the old version of each updated row until VACUUM, so " + table
+                        + " and its indexes can double in size.");
+    }
+
+    /** Returns the note for a run that has deleted many rows. */
+    static Optional<String> afterDelete(RowTotals rows, boolean isPostgres) {
+        List<String> tables = findTablesWithManyRows(rows, Action.DELETED);
+        if (tables.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "Note: the files of " + String.join(", ", tables)
+                        + " do not shrink by themselves, but new rows reuse the space. "
+                        + (isPostgres
+                                ? "pg_repack returns the space to the disk; so does VACUUM FULL, which blocks all use of the table."
+                                : "OPTIMIZE TABLE returns the space to the disk, but rebuilds the table and delays the replicas."));
+    }
+
+    private static List<String> findTablesWithManyRows(RowTotals rows, Action action) {
+        return rows.tables().stream()
+                .filter(count -> count.action() == action && count.rows() >= MANY_ROWS)
+                .map(TableRowCount::table)
+                .toList();
+    }
+}

@@ -226,11 +226,13 @@ final class ProgressPrinter implements ThrottleListener {
         if (isOver || jobs.isEmpty()) {
             return;
         }
+        // The line of a finished job would stand below the heading of the script's next job.
+        JobProgress job = jobs.getLast();
         if (log.hasProgressLine()) {
-            log.redrawProgressLine(progressBar(jobs.getLast()) + progressText(jobs.getLast()));
-        } else if (clock.getAsLong() - loggedMillis >= LOG_INTERVAL_MILLIS) {
+            log.redrawProgressLine(job.isFinished() ? "" : progressBar(job) + progressText(job));
+        } else if (!job.isFinished() && clock.getAsLong() - loggedMillis >= LOG_INTERVAL_MILLIS) {
             loggedMillis = clock.getAsLong();
-            printLine(progressText(jobs.getLast()));
+            printLine(progressText(job));
         }
     }
 

@@ -351,6 +351,13 @@ class ProgressPrinterTest {
         assertThat(said()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
     }
 
+    @Test
+    void finishedJobHasNoProgressLineWhileTheNextJobIsPrepared() {
+        begin();
+        progressed(600, true);
+        assertThat(line()).isEmpty();
+    }
+
     /** In 80 columns, the line ended with "is 6.0 s behi…". */
     @Test
     void statusLine_widerThanTheWindow_isWrapped() {

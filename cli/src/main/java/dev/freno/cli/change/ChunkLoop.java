@@ -60,7 +60,9 @@ final class ChunkLoop {
                         view.onRowsCounted(
                                 noted.rows(),
                                 view.changedRows(),
-                                noted.reason().isEmpty() ? "" : ". freno uses a key list, since " + noted.reason());
+                                noted.reason().isEmpty()
+                                        ? ""
+                                        : ". freno collects their keys first, in a key list, since " + noted.reason());
                     }
                     case StepResult.HousekeepingDone _ -> retries.recordSuccess();
                     case StepResult.ChunkDone done -> {

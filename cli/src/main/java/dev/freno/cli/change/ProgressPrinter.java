@@ -57,6 +57,8 @@ final class ProgressPrinter implements ThrottleListener {
     private @Nullable Answer refusal;
     private long refusedMillis;
     private Duration held = Duration.ZERO;
+    private Duration longestHold = Duration.ZERO;
+    private String longestHoldReason = "";
     private Duration slowed = Duration.ZERO;
 
     /**
@@ -184,6 +186,10 @@ final class ProgressPrinter implements ThrottleListener {
             slowed = slowed.plus(time);
         } else {
             held = held.plus(time);
+            if (time.compareTo(longestHold) > 0) {
+                longestHold = time;
+                longestHoldReason = WaitReasons.describeRefusal(why);
+            }
         }
         refusal = null;
     }
@@ -330,7 +336,8 @@ final class ProgressPrinter implements ThrottleListener {
     private String describeWaits() {
         String text = totalThrottledTime().toMillis() < SHOWN_WAIT_MILLIS
                 ? ""
-                : " Held for " + formatDuration(totalThrottledTime());
+                : " Held for " + formatDuration(totalThrottledTime())
+                        + (refusal == null ? " (" + longestHoldReason + ")" : "");
         if (slowed.toMillis() >= SHOWN_WAIT_MILLIS) {
             text += (text.isEmpty() ? " Slowed" : ", slowed") + " down for " + formatDuration(slowed);
         }

@@ -229,7 +229,7 @@ class ProgressPrinterTest {
         view.waited(Duration.ofMillis(900), answer("db3", "lag"));
         out.reset();
         view.printFinishedSummary();
-        assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s.");
+        assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s (db3 is 4.2 s behind).");
     }
 
     /** It was the total of all runs, with the time of the last one. */

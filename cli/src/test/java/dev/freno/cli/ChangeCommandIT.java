@@ -210,16 +210,20 @@ class ChangeCommandIT {
 
     @Test
     void change_whileAReplicaStandsStill_waitsUntilItIsStopped() {
+        lab.primary().execute("grant replica monitor on *.* to job@'%'");
+        lab.repairAllServers(); // Waits until the replicas have the grant.
         lab.stopReplicaSqlThread(0);
         lab.primary().execute("update change_it.t set times = 5 where id = 1");
         try (FrenoProcess job = change(List.of("--max-lag", "500ms"), "--delete-from", "t", "--where", "old")) {
             Eventually.eventually(
-                    "the job reports its wait",
+                    "the job reports why it waits",
                     NodeFixture.SOON,
-                    () -> job.out().contains("held for "));
+                    () -> job.out().contains("applier running: No"));
             job.terminate(); // what runs in the background of a shell ignores Ctrl-C
             assertThat(job.awaitExit()).isEqualTo(130);
-            assertThat(job.out()).contains("Stopped at 0 %: 0 rows deleted.", "The same command continues from here.");
+            assertThat(job.out())
+                    .contains("Stopped at 0 %: 0 rows deleted.", "The same command continues from here.")
+                    .doesNotContain("--ignore");
         }
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }

@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
@@ -18,8 +19,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,15 +139,23 @@ public final class ChangeRun {
         ServerRoles.requirePrimaryAndReplicas(database, guard);
         if (guard.service() == null) {
             try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::printLine)) {
-                runThrottled(node.throttleClient(), node.storeName(), node::checkForNewReplica);
+                runThrottled(node.throttleClient(), node.storeName(), monitor -> {
+                    monitor.explainHolds(node::report);
+                    monitor.stopIfUnmonitoredReplicaAppears(node::checkForNewReplica);
+                });
             }
             return;
         }
+        String service = guard.service().replaceFirst("//.*@", "//");
         try (Connection connection = database.connect()) {
-            view.printLine(database.describeServer(connection) + ": asking "
-                    + guard.service().replaceFirst("//.*@", "//") + " about " + guard.store());
+            view.printLine(database.describeServer(connection) + ": asking " + service + " about " + guard.store());
         }
-        runThrottled(createRemoteFrenoClient(guard.service()), guard.store(), () -> null);
+        runThrottled(
+                createRemoteFrenoClient(guard.service()),
+                guard.store(),
+                monitor -> monitor.printAfterLongHold(
+                        "This command shows why the job waits: " + FrenoCommand.programName() + " explain --server "
+                                + service + " --app " + guard.app() + " --store " + guard.store()));
     }
 
     /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
@@ -155,7 +164,7 @@ public final class ChangeRun {
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private void runThrottled(Freno client, String store, Supplier<@Nullable String> findNewReplica)
+    private void runThrottled(Freno client, String store, Consumer<RunMonitor> startMonitoring)
             throws SQLException, IOException {
         String app = change.throttling().app();
         Freno freno = dryRunRows == null
@@ -174,12 +183,10 @@ public final class ChangeRun {
                 dryRunJobs(run);
                 return;
             }
-            monitor.refreshLagWhileThrottled(
-                    () -> {
-                        var _ = freno.checkAsync(app, store);
-                    },
-                    change.throttling().service() == null);
-            monitor.stopIfUnmonitoredReplicaAppears(findNewReplica);
+            monitor.refreshLagWhileThrottled(() -> {
+                var _ = freno.checkAsync(app, store);
+            });
+            startMonitoring.accept(monitor);
             if (isPostgres()) {
                 monitor.reportSyncStandbyWaits(database);
             }

@@ -2,9 +2,16 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.client.Answer;
+import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.server.stores.report.StoreReport;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,10 +28,10 @@ final class RunMonitor implements AutoCloseable {
     private static final Duration POLL_COMMIT = Duration.ofSeconds(5);
     private static final Duration POLL_REPLICAS = Duration.ofMinutes(1);
 
-    /**
-     * After the job has waited this long for one replica, freno suggests {@code --ignore}, in case of a delayed
-     * replica.
-     */
+    /** After the job has waited this long, freno prints the problem that it has diagnosed on the replica. */
+    private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
+
+    /** After the job has waited this long without a diagnosis, freno prints where to look for the cause. */
     private static final Duration LONG_HOLD = Duration.ofSeconds(30);
 
     /**
@@ -59,16 +66,56 @@ final class RunMonitor implements AutoCloseable {
      * Sends an extra check every second while the job waits, to keep the displayed lag current. The job's own check is
      * a long poll, which returns only seconds later.
      */
-    void refreshLagWhileThrottled(Runnable check, boolean canIgnoreReplicas) {
+    void refreshLagWhileThrottled(Runnable check) {
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
             if (view.isThrottled()) {
                 check.run();
             }
-            Answer refusal = view.lastRefusalIfThrottledLong(LONG_HOLD);
-            String advice =
-                    refusal == null || !canIgnoreReplicas ? "" : WaitReasons.suggestIgnoringLaggingReplica(refusal);
-            if (!advice.isEmpty()) {
-                view.printLineOnce(advice);
+        });
+    }
+
+    /** Prints each diagnosed problem of a host that holds the job once, as {@code freno status} would show it. */
+    void explainHolds(Supplier<StoreReport> report) {
+        Set<String> explained = new HashSet<>();
+        scheduleRepeating(CHECK_WHILE_HELD, () -> {
+            Answer refusal = view.lastRefusalIfThrottledLong(SHORT_HOLD);
+            if (refusal == null) {
+                return;
+            }
+            String host = refusal.host().orElse("");
+            ReadingExplanation diagnosis = findDiagnosis(report.get(), host);
+            if (diagnosis != null && diagnosis.cause() != null) {
+                if (explained.add(host + " " + diagnosis.cause())) {
+                    view.printLine(WaitReasons.describeProblem(refusal, diagnosis.cause(), diagnosis.text()));
+                }
+            } else if (view.lastRefusalIfThrottledLong(LONG_HOLD) != null) {
+                WaitReasons.suggestCheckingStandby(refusal).ifPresent(view::printLineOnce);
+            }
+        });
+    }
+
+    private static @Nullable ReadingExplanation findDiagnosis(StoreReport report, String host) {
+        for (List<HostReading> hostsOfMetric : report.hosts()) {
+            for (HostReading state : hostsOfMetric) {
+                MetricReading reading = state.reading();
+                if (reading != null
+                        && reading.cause() != null
+                        && state.host().toString().equals(host)) {
+                    return switch (reading) {
+                        case MetricReading.Value value -> value.note();
+                        case MetricReading.Failure failure -> failure.why();
+                    };
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Prints a line if the job waits long, such as the command that asks a freno service for the cause. */
+    void printAfterLongHold(String line) {
+        scheduleRepeating(CHECK_WHILE_HELD, () -> {
+            if (view.lastRefusalIfThrottledLong(LONG_HOLD) != null) {
+                view.printLineOnce(line);
             }
         });
     }

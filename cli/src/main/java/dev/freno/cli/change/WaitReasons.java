@@ -3,9 +3,10 @@ package dev.freno.cli.change;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.core.reading.KnownProblem;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
+import java.util.Optional;
 
 /** Explains to the user why a job waits, in database terms such as "db2 is 3.1 s behind". */
 final class WaitReasons {
@@ -23,14 +24,31 @@ final class WaitReasons {
                 : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
     }
 
-    /** Returns the advice to use {@code --ignore} if a replica's lag caused the refused check; otherwise empty. */
-    static String suggestIgnoringLaggingReplica(Answer refusal) {
-        boolean isLag = refusal.reason().equals("THRESHOLD_EXCEEDED")
-                && !List.of("load", "busy", "slots", "archiver").contains(refusal.metric());
-        return !isLag || refusal.host().isEmpty()
-                ? ""
-                : "If " + shortHostName(refusal) + " is delayed on purpose, --ignore " + shortHostName(refusal)
-                        + " lets the job run without waiting for it.";
+    /**
+     * Explains a diagnosed problem of the host that holds the job. Only an intended delay gets the advice to use {@code
+     * --ignore}: a job that ignores a broken replica leaves that replica even further behind.
+     */
+    static String describeProblem(Answer refusal, KnownProblem problem, String detail) {
+        String host = shortHostName(refusal);
+        return host + ": " + problem.descriptionAsClause() + " (" + detail + "). "
+                + (problem == KnownProblem.DELAYED
+                        ? "--ignore " + host + " lets the job run without waiting for this replica."
+                        : "The job waits until that is fixed.");
+    }
+
+    /**
+     * Returns advice for a long wait for a PostgreSQL standby that only its primary reports; otherwise empty. The
+     * primary cannot tell a delay on purpose from a standby that is slow or stuck.
+     */
+    static Optional<String> suggestCheckingStandby(Answer refusal) {
+        if (!refusal.reason().equals("THRESHOLD_EXCEEDED")
+                || !refusal.host().orElse("").startsWith("standby.")) {
+            return Optional.empty();
+        }
+        String host = shortHostName(refusal);
+        return Optional.of("The log of the standby " + host
+                + " shows why it is behind. If the cause is recovery_min_apply_delay, --ignore " + host
+                + " lets the job run without waiting for this standby.");
     }
 
     private static String shortHostName(Answer refusal) {

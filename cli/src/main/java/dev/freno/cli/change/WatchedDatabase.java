@@ -9,9 +9,11 @@ import dev.freno.cli.watch.StoreDefinition;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
+import dev.freno.server.stores.report.StoreReport;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -215,6 +217,11 @@ final class WatchedDatabase implements AutoCloseable {
         return Freno.in(target -> node.inProcessCheckApi()
                 .answerCheck(target)
                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())));
+    }
+
+    /** Returns what the in-process node has recorded about the database's servers. */
+    StoreReport report() {
+        return node.storeReport(new StoreKey(database.url().kind().storeType(), NAME));
     }
 
     /** Returns the store name that the job uses in its checks. */

@@ -10,6 +10,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TableRowCount.Action;
+import dev.freno.core.reading.KnownProblem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -323,10 +324,20 @@ class ProgressPrinterTest {
         view.printStoppedSummary("");
         assertThat(said())
                 .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
-        assertThat(WaitReasons.suggestIgnoringLaggingReplica(answer("db3:3306", "lag")))
+    }
+
+    @Test
+    void onlyADelayedReplicaGetsTheAdviceToIgnoreIt() {
+        Answer behind = answer("db3:3306", "lag");
+        assertThat(WaitReasons.describeProblem(behind, KnownProblem.DELAYED, "delayed by 3600 s on purpose"))
                 .contains("--ignore db3 ");
-        assertThat(WaitReasons.suggestIgnoringLaggingReplica(answer("db1:3306", "busy")))
-                .isEmpty();
+        assertThat(WaitReasons.describeProblem(behind, KnownProblem.APPLIER_STOPPED, "applier running: No"))
+                .contains("db3: the replica has stopped", "applier running: No")
+                .doesNotContain("--ignore");
+        assertThat(WaitReasons.suggestCheckingStandby(behind)).isEmpty();
+        assertThat(WaitReasons.suggestCheckingStandby(answer("standby.db4", "standbys"))
+                        .orElseThrow())
+                .contains("recovery_min_apply_delay, --ignore db4 ");
     }
 
     @Test

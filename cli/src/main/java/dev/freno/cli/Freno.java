@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -166,6 +167,10 @@ public final class Freno extends FrenoCommand {
         // Use a custom execution strategy. With the default one, picocli redirects its errors to System.err whenever
         // that stream is replaced, which Vert.x does briefly.
         line.setExecutionStrategy(parsed -> {
+            CommandLine command = parsed.asCommandLineList().getLast();
+            if (command.isUsageHelpRequested() && printMistakenLoginFlags(command, parsed.originalArgs())) {
+                return CommandLine.ExitCode.USAGE;
+            }
             if (parsed.hasSubcommand() && !parsed.matchedOptions().isEmpty()) {
                 line.getErr()
                         .println("warning: options before the command have no effect: write them after "
@@ -203,13 +208,28 @@ public final class Freno extends FrenoCommand {
     /** Prints a usage error and the command's synopsis. The full help is left out, because it would bury the error. */
     private static int printUsageError(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
+        if (wrong instanceof CommandLine.UnmatchedArgumentException
+                && printMistakenLoginFlags(line, List.of(arguments))) {
+            return CommandLine.ExitCode.USAGE;
+        }
         PrintWriter err = line.getErr();
         err.println(TextSanitizer.sanitizeLines(String.valueOf(wrong.getMessage())));
         CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
-        err.print("Usage: " + line.getHelp().synopsis(0));
+        // A cause means that the command has understood its arguments and refused a value. A synopsis is no help then.
+        if (!(wrong.getCause() instanceof IllegalArgumentException)) {
+            err.print("Usage: " + line.getHelp().synopsis(0));
+        }
         err.println(line.getCommandSpec().qualifiedName() + " --help explains the options.");
         err.flush();
         return CommandLine.ExitCode.USAGE;
+    }
+
+    /** Prints an error if the arguments have login flags of {@code mysql} or {@code psql}, and returns whether they do. */
+    private static boolean printMistakenLoginFlags(CommandLine command, List<String> arguments) {
+        Optional<String> mistake = DatabaseClientFlags.explainMistake(command.getCommandSpec(), arguments);
+        mistake.map(TextSanitizer::sanitizeLines).ifPresent(command.getErr()::println);
+        command.getErr().flush();
+        return mistake.isPresent();
     }
 
     /** Parses a duration such as 500ms, 90s, 30m, 2h or 1d. */

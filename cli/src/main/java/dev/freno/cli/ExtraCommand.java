@@ -18,14 +18,13 @@ import picocli.CommandLine.Unmatched;
  * {@link Command#name} gives the command's name.
  */
 public interface ExtraCommand extends Callable<Integer> {
-    /** Returns the installed command with this name, or a placeholder that prints how to install it. */
-    static ExtraCommand findByName(String name) {
+    /** Returns the class of the installed command with this name, or of a placeholder that prints how to install it. */
+    static Class<?> findByName(String name) {
         return ServiceLoader.load(ExtraCommand.class).stream()
-                .filter(found ->
-                        found.type().getAnnotation(Command.class).name().equals(name))
+                .<Class<?>>map(ServiceLoader.Provider::type)
+                .filter(type -> type.getAnnotation(Command.class).name().equals(name))
                 .findFirst()
-                .map(ServiceLoader.Provider::get)
-                .orElseGet(MissingCommandPlaceholder::new);
+                .orElse(MissingCommandPlaceholder.class);
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */

@@ -52,19 +52,22 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
         name = "freno",
-        description = "Lets bulk jobs write to a database only while its replicas keep up.",
-        synopsisHeading = "Usage: ",
-        customSynopsis = "freno COMMAND [OPTIONS]",
-        footer = {
-            "%n'freno COMMAND --help' lists the options of a command.",
-            "%nExample: delete old rows in chunks, and wait whenever a replica falls behind.",
-            "  freno change --database mysql://me@db1/shop \\",
-            "    \"DELETE FROM orders WHERE created < '2020-01-01'\"",
-            "%nManual: every node serves it at /docs, such as http://localhost:9777/docs"
-        },
+        description = Freno.DESCRIPTION,
+        customSynopsis = Freno.SYNOPSIS,
+        footer = Freno.FOOTER,
         sortOptions = false)
 public final class Freno extends FrenoCommand {
+    static final String DESCRIPTION = "Lets bulk jobs write to a database only while its replicas keep up.";
+    static final String SYNOPSIS = "freno COMMAND [OPTIONS]";
+    static final String FOOTER = "%n'freno COMMAND --help' lists the options of a command.%n"
+            + "%nExample: delete old rows in chunks, and wait whenever a replica falls behind.%n"
+            + "  freno change --database mysql://me@db1/shop \\%n"
+            + "    \"DELETE FROM orders WHERE created < '2020-01-01'\"%n"
+            + "%nManual: every node serves it at /docs, such as http://localhost:9777/docs";
+
     private static final String HELP = "help";
+
+    private static final Set<String> HELP_WORDS = Set.of(HELP, "--help", "-help", "-h");
 
     /** The name of {@code freno status} in version 1.0, kept as a hidden alias. */
     private static final String STORES = "stores";
@@ -95,45 +98,45 @@ public final class Freno extends FrenoCommand {
     private ServeCommand.Flags flags = new ServeCommand.Flags();
 
     /**
-     * Returns a factory for each subcommand. Subcommands are created lazily, because loading all their classes takes
-     * longer than most commands need to run.
+     * Returns the class of each subcommand. The classes are loaded lazily, because loading all of them takes longer
+     * than most commands need to run.
      */
-    private static Map<String, Supplier<Object>> subcommandFactories() {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("change", () -> new ChangeCommand());
-        commands.put("wait", () -> new WaitCommand());
-        commands.put("run", () -> new RunCommand());
-        commands.put("check", () -> new CheckCommand());
-        commands.put("status", () -> new QueryCommands.StatusCommand());
-        commands.put("explain", () -> new QueryCommands.ExplainCommand());
-        commands.put("watch", () -> new WatchCommand());
-        commands.put("events", () -> new QueryCommands.ListEventsCommand());
-        commands.put("recent", () -> new QueryCommands.RecentAppsCommand());
-        commands.put("what-if", () -> new WhatIfCommand());
-        commands.put("throttle", () -> new RuleCommands.ThrottleAppCommand());
-        commands.put("unthrottle", () -> new RuleCommands.UnthrottleAppCommand());
-        commands.put("exempt", () -> new RuleCommands.ExemptAppCommand());
-        commands.put("unexempt", () -> new RuleCommands.UnexemptAppCommand());
-        commands.put("skip-host", () -> new RuleCommands.SkipHostCommand());
-        commands.put("recover-host", () -> new RuleCommands.RecoverHostCommand());
-        commands.put("throttled", () -> new ListRulesCommand());
-        commands.put("serve", () -> new ServeCommand());
-        commands.put("config", () -> new ConfigCommand());
-        commands.put("access", () -> new AccessCommand());
-        commands.put("group", () -> new GroupCommand());
-        commands.put("health", () -> new HealthCommand());
-        commands.put("schema", () -> new SchemaCommand());
-        commands.put("compare", () -> new CompareCommand());
-        commands.put("import-rules", () -> new ImportRulesCommand());
+    private static Map<String, Supplier<Class<?>>> subcommandClasses() {
+        Map<String, Supplier<Class<?>>> commands = new LinkedHashMap<>();
+        commands.put("change", () -> ChangeCommand.class);
+        commands.put("wait", () -> WaitCommand.class);
+        commands.put("run", () -> RunCommand.class);
+        commands.put("check", () -> CheckCommand.class);
+        commands.put("status", () -> QueryCommands.StatusCommand.class);
+        commands.put("explain", () -> QueryCommands.ExplainCommand.class);
+        commands.put("watch", () -> WatchCommand.class);
+        commands.put("events", () -> QueryCommands.ListEventsCommand.class);
+        commands.put("recent", () -> QueryCommands.RecentAppsCommand.class);
+        commands.put("what-if", () -> WhatIfCommand.class);
+        commands.put("throttle", () -> RuleCommands.ThrottleAppCommand.class);
+        commands.put("unthrottle", () -> RuleCommands.UnthrottleAppCommand.class);
+        commands.put("exempt", () -> RuleCommands.ExemptAppCommand.class);
+        commands.put("unexempt", () -> RuleCommands.UnexemptAppCommand.class);
+        commands.put("skip-host", () -> RuleCommands.SkipHostCommand.class);
+        commands.put("recover-host", () -> RuleCommands.RecoverHostCommand.class);
+        commands.put("throttled", () -> ListRulesCommand.class);
+        commands.put("serve", () -> ServeCommand.class);
+        commands.put("config", () -> ConfigCommand.class);
+        commands.put("access", () -> AccessCommand.class);
+        commands.put("group", () -> GroupCommand.class);
+        commands.put("health", () -> HealthCommand.class);
+        commands.put("schema", () -> SchemaCommand.class);
+        commands.put("compare", () -> CompareCommand.class);
+        commands.put("import-rules", () -> ImportRulesCommand.class);
         commands.put("demo", () -> ExtraCommand.findByName("demo"));
         commands.put("bench", () -> ExtraCommand.findByName("bench"));
-        commands.put("version", () -> new LocalCommands.VersionCommand());
-        commands.put("completion", () -> new LocalCommands.ShellCompletionCommand());
-        commands.put("man", () -> new LocalCommands.ManPageCommand());
-        commands.put("train", () -> new JvmWarmupCommand());
-        commands.put("rehearse", () -> new JvmWarmupCommand.ClientWarmupCommand());
-        commands.put(STORES, () -> new QueryCommands.StatusCommand());
-        commands.put(HELP, () -> new CommandLine.HelpCommand());
+        commands.put("version", () -> LocalCommands.VersionCommand.class);
+        commands.put("completion", () -> LocalCommands.ShellCompletionCommand.class);
+        commands.put("man", () -> LocalCommands.ManPageCommand.class);
+        commands.put("train", () -> JvmWarmupCommand.class);
+        commands.put("rehearse", () -> JvmWarmupCommand.ClientWarmupCommand.class);
+        commands.put(STORES, () -> QueryCommands.StatusCommand.class);
+        commands.put(HELP, () -> CommandLine.HelpCommand.class);
         return commands;
     }
 
@@ -147,7 +150,10 @@ public final class Freno extends FrenoCommand {
      * Builds the picocli parser for these arguments. If they begin with a subcommand, only that subcommand is loaded.
      */
     public static CommandLine commandLine(String... arguments) {
-        Map<String, Supplier<Object>> commands = subcommandFactories();
+        if (arguments.length == 1 && HELP_WORDS.contains(arguments[0])) {
+            return helpOnlyCommandLine();
+        }
+        Map<String, Supplier<Class<?>>> commands = subcommandClasses();
         boolean isNamed = arguments.length > 0 && !arguments[0].equals(HELP) && commands.containsKey(arguments[0]);
         CommandLine line = new CommandLine(isNamed ? CommandSpec.create().name("freno") : new Freno());
         if (isNamed) {
@@ -156,7 +162,7 @@ public final class Freno extends FrenoCommand {
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
         if (!isNamed) {
             usage(line, STORES).hidden(true);
-            usage(line, HELP).description("Show this help, or that of a command.");
+            usage(line, HELP).description(summarizeCommand(HELP));
             groupHelpByTopic(line);
         }
         line.setPosixClusteredShortOptionsAllowed(false);
@@ -188,6 +194,35 @@ public final class Freno extends FrenoCommand {
         return line;
     }
 
+    /**
+     * Builds a command line that only prints {@code freno --help}. Reading the options of all commands would take six
+     * times the CPU of {@code freno version}, and this help shows none of them.
+     */
+    private static CommandLine helpOnlyCommandLine() {
+        CommandSpec freno = CommandSpec.create().name("freno");
+        freno.usageMessage()
+                .description(DESCRIPTION)
+                .customSynopsis(SYNOPSIS)
+                .footer(FOOTER)
+                .autoWidth(true);
+        CommandLine line = new CommandLine(freno).setUnmatchedArgumentsAllowed(true);
+        groupHelpByTopic(line);
+        return line.setExecutionStrategy(parsed -> {
+            line.usage(line.getOut());
+            return EXIT_OK;
+        });
+    }
+
+    /** Returns the first line of a subcommand's description. */
+    private static String summarizeCommand(String name) {
+        return name.equals(HELP)
+                ? "Show this help, or that of a command."
+                : Objects.requireNonNull(subcommandClasses().get(name))
+                        .get()
+                        .getAnnotation(Command.class)
+                        .description()[0];
+    }
+
     private static UsageMessageSpec usage(CommandLine line, String command) {
         return Objects.requireNonNull(line.getSubcommands().get(command))
                 .getCommandSpec()
@@ -196,7 +231,10 @@ public final class Freno extends FrenoCommand {
 
     /** Groups the commands by topic in the help, and omits the flags, which {@code freno serve --help} lists. */
     private static void groupHelpByTopic(CommandLine line) {
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpTopic::renderCommandList);
+        line.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        help -> HelpTopic.renderCommandList(help, Freno::summarizeCommand));
         List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
         sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);

@@ -1,7 +1,7 @@
 package dev.freno.cli;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Help;
 
 /** The headings under which {@code freno --help} and the manual list the commands, in order. */
@@ -29,20 +29,16 @@ enum HelpTopic {
     }
 
     /** Renders the command list of {@code freno --help}, with the first line of each command's description. */
-    static String renderCommandList(Help help) {
+    static String renderCommandList(Help help, UnaryOperator<String> summarizeCommand) {
         StringBuilder list = new StringBuilder();
         for (HelpTopic topic : values()) {
             list.append(String.format("%n%s:%n", topic.title));
             for (String name : topic.commands()) {
                 String padding = " ".repeat(Math.max(1, 14 - name.length()));
-                String[] description = Objects.requireNonNull(help.subcommands().get(name))
-                        .commandSpec()
-                        .usageMessage()
-                        .description();
                 list.append("  ")
                         .append(help.colorScheme().commandText(name))
                         .append(padding)
-                        .append(description[0].replaceFirst("\\.$", ""))
+                        .append(summarizeCommand.apply(name).replaceFirst("\\.$", ""))
                         .append(System.lineSeparator());
             }
         }

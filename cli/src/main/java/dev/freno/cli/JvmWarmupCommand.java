@@ -149,6 +149,7 @@ final class JvmWarmupCommand implements Callable<Integer> {
                 }
             }
             runSilently("version");
+            runSilently("--help");
         }
     }
 }

@@ -85,6 +85,12 @@ class FlagWordsTest {
     }
 
     @Test
+    void quickHelpEqualsTheHelpOfTheWholeCommandLine() {
+        assertThat(Freno.commandLine("--help").getUsageMessage())
+                .isEqualTo(Freno.commandLine().getUsageMessage());
+    }
+
+    @Test
     void help_ofServe_listsTheFlagsOfTheOriginal() {
         assertThat(run("serve", "--help")).isZero();
 

@@ -98,6 +98,10 @@ public final class ChangeJob implements AutoCloseable {
     /** Executes the job's chunks; null until this run has found its start position. */
     private @Nullable ChunkExecutor chunks;
 
+    /** Whether a transaction has failed since the checkpoint was last read. */
+    private boolean isCheckpointStale;
+
+    private boolean canRollBack = true;
     private boolean needsCleanup;
     private @Nullable CheckpointCleanup cleanup;
     private String serverIdentity = "";
@@ -128,19 +132,32 @@ public final class ChangeJob implements AutoCloseable {
             if (storage == null) {
                 return prepare();
             }
-            if (!transactions.hasOpenConnection()) {
-                reconnect();
+            if (!transactions.hasOpenConnection() || isCheckpointStale) {
+                rereadCheckpoint();
             }
             return chunks == null ? startChunkExecution() : runNextChunkOrCleanup(chunks);
+        } catch (RepeatChunkException repeated) {
+            rollBackOrDisconnect();
+            return new StepResult.HousekeepingDone();
         } catch (SQLException failed) {
             size.halveAfterFailure();
             SqlFailure failure = classifyFailure(failed);
-            close();
+            // Keep a connection that works, because a new login fails once the password or token has expired.
+            if (storage != null && (failure.kind() == SqlFailure.Kind.BUSY || failure.kind() == SqlFailure.Kind.SLOW)) {
+                rollBackOrDisconnect();
+            } else {
+                close();
+            }
             return new StepResult.Failed(failure);
         } catch (RuntimeException refused) {
             close();
             throw refused;
         }
+    }
+
+    private void rollBackOrDisconnect() {
+        isCheckpointStale = true;
+        transactions.rollBackOrDisconnect();
     }
 
     private StepResult.JobReady prepare() throws SQLException {
@@ -205,6 +222,7 @@ public final class ChangeJob implements AutoCloseable {
             for (String table : planned.tables()) {
                 String engine = transactions.dialect().findNonTransactionalEngine(transactions.connection(), table);
                 if (engine != null) {
+                    canRollBack = false;
                     notices.accept(table.replace("`", "") + " has the engine " + engine
                             + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
                 }
@@ -241,12 +259,15 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Reconnects after a failure, and rereads the checkpoint: the failed transaction may have been committed after all,
+     * Rereads the checkpoint after a failure, on a new connection if necessary: the failed transaction may have been committed after all,
      * or a concurrent run may have completed more chunks.
      */
-    private void reconnect() throws SQLException {
-        transactions.connect();
-        String currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
+    private void rereadCheckpoint() throws SQLException {
+        String currentServerIdentity = serverIdentity;
+        if (!transactions.hasOpenConnection()) {
+            transactions.connect();
+            currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
+        }
         ChunkExecutor started = chunks;
         if (!checkpointStorage().store().isDurable()) {
             if (started != null && !serverIdentity.equals(currentServerIdentity)) {
@@ -270,12 +291,13 @@ public final class ChangeJob implements AutoCloseable {
             readCheckpoint(checkpointStorage());
         }
         serverIdentity = currentServerIdentity;
+        isCheckpointStale = false;
     }
 
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
-        ChunkExecutor started =
-                ChunkExecutor.start(transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint);
+        ChunkExecutor started = ChunkExecutor.start(
+                transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint, canRollBack);
         chunks = started;
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());

@@ -41,7 +41,7 @@ final class ChunkExecutor {
     private final TransactionRunner transactions;
     private final CheckpointStore store;
     private final Chunker chunker;
-    private final ChunkWriter writer;
+    private final ChunkTransaction writer;
     private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
 
@@ -57,7 +57,7 @@ final class ChunkExecutor {
             TransactionRunner transactions,
             CheckpointStore store,
             Chunker chunker,
-            ChunkWriter writer,
+            ChunkTransaction writer,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
             long networkNanos,
@@ -86,7 +86,8 @@ final class ChunkExecutor {
             CheckpointSetup storage,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
-            @Nullable Checkpoint earlierCheckpoint)
+            @Nullable Checkpoint earlierCheckpoint,
+            boolean canRollBack)
             throws SQLException {
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         CheckpointStore store = storage.store();
@@ -106,7 +107,8 @@ final class ChunkExecutor {
         Chunker chunker = list == null
                 ? strategy.chunker(size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows);
-        ChunkWriter writer = strategy.writer(list != null, storage.refusalIfStillMatching());
+        ChunkTransaction writer = new ChunkTransaction(
+                transactions, plan, strategy.writer(list != null, storage.refusalIfStillMatching()), canRollBack);
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
@@ -187,10 +189,18 @@ final class ChunkExecutor {
     void executeNextChunk() throws SQLException {
         Checkpoint before = checkpoint;
         Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rowsPerChunk());
-        ChunkRows rows = chunk.rows();
+        ChunkRows candidates = chunk.rows();
+        long searchStartNanos = System.nanoTime();
+        ChunkRows rows = candidates == null || before.list() != null ? candidates : writer.narrow(candidates);
+        long searchNanos = System.nanoTime() - searchStartNanos;
         if (rows == null) {
-            Checkpoint next = before.withProgress(chunk.after(), before.list(), before.sample());
+            JobPosition position =
+                    candidates == null ? chunk.after() : chunk.after().addChunkRowCounts(0, List.of(), 0);
+            Checkpoint next = before.withProgress(position, before.list(), before.sample());
             checkpoint = transactions.runAndCommit(false, connection -> saveCheckpoint(connection, next));
+            if (candidates != null) {
+                size.adaptToLastChunk(Duration.ofNanos(searchNanos - networkNanos), 0);
+            }
             return;
         }
         TableReloadDetector sampler = detector;
@@ -204,8 +214,7 @@ final class ChunkExecutor {
         ChunkWriter.Request request = new ChunkWriter.Request(
                 rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
 
-        CommittedChunk committed = transactions.runAndCommit(writer.needsRepeatableRead(), connection -> {
-            ChunkWriter.Result result = writer.writeChunk(connection, request);
+        CommittedChunk committed = writer.run(request, (connection, result) -> {
             List<RowKey> doubtful = result.unverifiedKeys();
             JobPosition position = (result.isComplete() ? chunk.after() : before.position())
                     .addChunkRowCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
@@ -229,7 +238,7 @@ final class ChunkExecutor {
                 .mapToLong(TableRowCount::rows)
                 .max()
                 .orElse(0);
-        size.adaptToLastChunk(Duration.ofNanos(committed.result().nanos() - networkNanos), (int) changed);
+        size.adaptToLastChunk(Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
     }
 
     private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}

@@ -146,7 +146,7 @@ final class DryRun {
         Chunker.Chunk chunk = chunker.nextChunk(before, size);
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
-            transactions.begin(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
+            transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
             ChunkWriter.Result result = writer.writeChunk(
                     transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), size, null));
             transactions.rollback();

@@ -55,7 +55,7 @@ public sealed interface StepResult {
     record MatchingRowsFound(long rows, String reason) implements StepResult {}
 
     /**
-     * The step has written a part of the job's key list to {@code freno_jobs}, or removed an obsolete row from there.
+     * The step has written a part of the job's key list to {@code freno_jobs}, removed an obsolete row from there, or rolled back a chunk that the next step repeats.
      */
     record HousekeepingDone() implements StepResult {}
 
@@ -85,7 +85,7 @@ public sealed interface StepResult {
             implements StepResult {}
 
     /**
-     * The step failed with a database error. Unless the failure is final, the next step retries on a new connection.
+     * The step failed with a database error. Unless the failure is final, the next step retries.
      */
     record Failed(SqlFailure failure) implements StepResult {}
 }

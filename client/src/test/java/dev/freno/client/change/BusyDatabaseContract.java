@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests jobs on tables that an application changes between the jobs' chunks. */
-abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract, ChildRowsContract {
+abstract class BusyDatabaseContract extends CheckpointContract
+        implements KeylessTableContract, ChildRowsContract, OpenTransactionContract {
     @Override
     public ConcurrentWritesFixture database() {
         return this;
@@ -86,7 +87,7 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
             Sql.execute(shop, "INSERT INTO orders VALUES (1, 950)");
             new Thread(() -> {
                         try {
-                            done.complete(runToEnd(job));
+                            done.complete(runToEndWithRetries(job));
                         } catch (SQLException | RuntimeException failed) {
                             done.completeExceptionally(failed);
                         }

@@ -127,21 +127,20 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 .withMessageContaining("the trigger gone");
     }
 
-    /** Any subquery meant a key list and REPEATABLE READ, which lost against each writer of the counter. */
+    /** The trigger fails like one that updates a counter which the application updates all the time. */
     @Test
-    void delete_withASubqueryAndACountingTrigger_needsNoKeyListAndNoSnapshot() throws SQLException {
-        createCounters();
+    void deleteThatKeepsFailingInRepeatableReadLocksItsRowsInstead() throws Exception {
+        createUsers("id INT PRIMARY KEY", "CASCADE");
         executeSql(
-                "CREATE TABLE totals (level TEXT)",
-                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
-                        + " INSERT INTO totals VALUES (current_setting('transaction_isolation')); RETURN NULL; END $$",
-                "CREATE TRIGGER note AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION note()");
-        ChangeJob job = createJob(new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null));
+                "CREATE FUNCTION conflict() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+                        + " IF current_setting('transaction_isolation') <> 'read committed' THEN RAISE serialization_failure; END IF; RETURN NULL; END $$",
+                "CREATE TRIGGER conflict AFTER DELETE ON users FOR EACH ROW EXECUTE FUNCTION conflict()");
 
-        runOneChunk(job);
+        runAgainst(createJob(new ChangeTask.Delete("users", WITHOUT_ACTIVE_SUB, null)), REACTIVATE);
 
-        assertThat(countRows("freno_jobs")).isOne();
-        assertThat(countRows("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
+        assertThat(countRows("freno_jobs")).as("it needs no key list").isOne();
+        assertThat(countRows("users")).isOne();
+        assertThat(countRows("subs WHERE active = 1")).isOne();
     }
 
     /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */

@@ -3,6 +3,7 @@ package dev.freno.client.change;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.PostgresServer;
@@ -97,8 +98,12 @@ abstract class ConcurrentWritesFixture {
     }
 
     ChangeJob createJob(ChangeTask task, JobConnectionFactory sessions) {
-        ChangeJob.Options options =
-                new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS);
+        return createJob(task, sessions, false);
+    }
+
+    ChangeJob createJob(ChangeTask task, JobConnectionFactory sessions, boolean childrenFirst) {
+        ChangeJob.Options options = new ChangeJob.Options(
+                "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS, childrenFirst);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
         jobs.add(job);
         return job;
@@ -124,5 +129,18 @@ abstract class ConcurrentWritesFixture {
         }
         job.markResultShownToUser();
         return done;
+    }
+
+    /** Runs a job to its end, and repeats a few chunks that have met a lock or a concurrent change. */
+    static StepResult.ChunkDone runToEndWithRetries(ChangeJob job) throws SQLException {
+        for (int conflicts = 0; ; conflicts++) {
+            try {
+                return runToEnd(job);
+            } catch (SQLException failed) {
+                if (SqlFailure.of(failed).kind() != SqlFailure.Kind.BUSY || conflicts == 5) {
+                    throw failed;
+                }
+            }
+        }
     }
 }

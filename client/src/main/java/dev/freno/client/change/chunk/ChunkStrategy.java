@@ -147,7 +147,9 @@ public final class ChunkStrategy {
                 || matching.move() != null
                 || matching.childTables() != null
                 || !refusalIfStillMatching.isEmpty()
-                || (matching.hasChildren() && analysis.readsOtherRows())
+                // A stored function takes no locks on InnoDB, so it sees a new child row only if it runs after the
+                // wait.
+                || (matching.hasChildren() && analysis.readsOtherRows() && !(dialect instanceof PostgreSqlDialect))
                 // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).
                 || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
                 || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));

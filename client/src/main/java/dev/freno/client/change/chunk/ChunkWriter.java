@@ -58,8 +58,9 @@ public interface ChunkWriter {
     }
 
     /**
-     * Returns whether all statements of a chunk must see the same snapshot ({@code REPEATABLE READ}) and the same
-     * {@code NOW()}.
+     * Returns whether a chunk needs {@code REPEATABLE READ}, because it has several statements, or because it reads
+     * other rows than those that it changes. At that level, InnoDB locks the rows that a changing statement reads, and
+     * PostgreSQL fails instead of changing a row, even by a cascade, that another session has written meanwhile.
      */
     boolean needsRepeatableRead();
 

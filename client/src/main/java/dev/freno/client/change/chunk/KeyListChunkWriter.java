@@ -2,13 +2,19 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.ConditionAnalysis;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.RowKey;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,9 +27,21 @@ import java.util.Set;
  * another row" becomes false because another session deleted the other row, and the row must stay. So such a row is
  * changed only if a {@link WhereClauseDataChecksum} proves that no other session has written to the data that the condition reads.
  * Otherwise the row is skipped and reported.
+ *
+ * <p>The condition and the checksum can scan whole tables, so they are evaluated in the transaction's snapshot before any
+ * row is locked. The rows that are chosen in this way are then locked and confirmed.
  */
 public final class KeyListChunkWriter implements ChunkWriter {
+    /** A test of the condition is repeated with locks if it has read at most this many rows per listed row. */
+    private static final int MAX_LOCKED_READS_PER_ROW = 20;
+
+    /** A test that has read no more rows than this is repeated with locks, however small the chunk is. */
+    private static final int FEW_READS = 10_000;
+
+    private static final long SLOW_TEST_NANOS = Duration.ofMillis(500).toNanos();
+
     private final TransactionRunner transactions;
+    private final TableKey key;
     private final ChangeWithWhereClause matching;
     private final RowSelector selector;
     private final LockingChunkWriter writer;
@@ -36,42 +54,42 @@ public final class KeyListChunkWriter implements ChunkWriter {
             RowSelector selector,
             LockingChunkWriter writer) {
         this.transactions = transactions;
+        this.key = plan.key();
         this.matching = matching;
         this.selector = selector;
         this.writer = writer;
         this.checksums = new WhereClauseDataChecksum(transactions.dialect(), plan.key(), matching);
     }
 
-    /**
-     * Returns whether a chunk needs {@code REPEATABLE READ}. Besides the cases of the underlying writer, that applies
-     * if whole tables are checksummed before and after the chunk: the two checksums must differ only by the job's own
-     * changes.
-     */
+    /** The condition, the checksums and the changes must all refer to the same snapshot. */
     @Override
     public boolean needsRepeatableRead() {
-        return writer.needsRepeatableRead()
-                || (matching.analysis().hasSideEffects()
-                        && !matching.analysis().checksummedTables().isEmpty());
+        return true;
     }
 
     @Override
     public Result writeChunk(Connection connection, Request request) throws SQLException {
-        List<RowKey> locked = selector.lockRows(connection, "TRUE", request.rows());
         // Use the longer timeout of a search, because the condition and the checksum can scan whole tables.
         transactions.applyTimeouts(TransactionPurpose.SEARCH);
-        List<RowKey> chosen = selector.selectMatchingLockedRows(connection, matching.where(), locked);
+        List<RowKey> listed = selector.selectMatchingRows(connection, "TRUE", request.rows());
+        long readsBefore = transactions.dialect().rowsReadBySession(connection);
+        long began = System.nanoTime();
+        List<RowKey> stillMatching = selector.selectMatchingKeys(connection, matching.where(), listed);
+        boolean isTestCheap = System.nanoTime() - began < SLOW_TEST_NANOS
+                && transactions.dialect().rowsReadBySession(connection) - readsBefore
+                        <= Math.max(FEW_READS, (long) MAX_LOCKED_READS_PER_ROW * listed.size());
+        List<RowKey> chosen = stillMatching;
         Set<RowKey> matches = new HashSet<>(chosen);
         List<RowKey> others =
-                locked.stream().filter(key -> !matches.contains(key)).toList();
+                listed.stream().filter(key -> !matches.contains(key)).toList();
         List<RowKey> unverifiedKeys = matching.analysis().isUnaffectedByOwnWrites()
                 ? List.of()
-                : selector.selectMatchingLockedRows(
-                        connection, matching.analysis().stableCondition(), others);
+                : selector.selectMatchingKeys(connection, matching.analysis().stableCondition(), others);
         BigInteger checksum = request.checksum();
         if (checksum != null && !unverifiedKeys.isEmpty()) {
             if (checksum.equals(checksums.computeForAllRows(connection))) {
                 matches.addAll(unverifiedKeys);
-                chosen = locked.stream().filter(matches::contains).toList();
+                chosen = listed.stream().filter(matches::contains).toList();
                 unverifiedKeys = List.of();
             } else {
                 checksum = null;
@@ -85,6 +103,12 @@ public final class KeyListChunkWriter implements ChunkWriter {
             checksum = checksum.subtract(checksums.computeForAffectedRows(connection, rows));
         }
         transactions.applyTimeouts(TransactionPurpose.CHANGE);
+        if (transactions.dialect() instanceof PostgreSqlDialect) {
+            // In REPEATABLE READ, this fails if another session has changed one of the rows since the snapshot.
+            selector.lockRows(connection, "TRUE", rows);
+        } else {
+            lockAndConfirm(connection, chosen, stillMatching, isTestCheap);
+        }
         Result result = writer.changeLockedRows(connection, chosen, request.size());
         if (checksum != null) {
             transactions.applyTimeouts(TransactionPurpose.SEARCH);
@@ -101,5 +125,45 @@ public final class KeyListChunkWriter implements ChunkWriter {
                 reported,
                 checksum,
                 result.isComplete());
+    }
+
+    /**
+     * Locks the chosen rows on InnoDB, and confirms that no other session has changed the reasons for choosing them.
+     * The whole condition is tested again with locks if that is cheap, or if a cascade can delete rows that the condition
+     * reads. A condition that scans a table, as an average does, would block all writers of that table. For such a
+     * condition, it suffices that the chosen rows are unchanged, and that its other {@code AND} terms still hold.
+     */
+    private void lockAndConfirm(
+            Connection connection, List<RowKey> chosen, List<RowKey> stillMatching, boolean isTestCheap)
+            throws SQLException {
+        ConditionAnalysis analysis = matching.analysis();
+        boolean isUnchanged = selector.lockRows(connection, "TRUE", new ChunkRows.ByKeys(chosen))
+                                .size()
+                        == chosen.size()
+                && (analysis.checksummedTables().isEmpty()
+                        || hashRows(connection, chosen, "").equals(hashRows(connection, chosen, " FOR UPDATE")));
+        if (!isUnchanged) {
+            throw RowSelector.concurrentChangeException();
+        }
+        selector.confirmWithLocks(connection, analysis.stableCondition(), chosen);
+        boolean mustTestAgain =
+                analysis.checksummedTables().isEmpty() || (matching.hasChildren() && analysis.hasSideEffects());
+        if (!analysis.isNondeterministic() && !analysis.isUnaffectedByOwnWrites() && (isTestCheap || mustTestAgain)) {
+            transactions.applyTimeouts(TransactionPurpose.SEARCH);
+            selector.confirmWithLocks(connection, matching.where(), stillMatching);
+            transactions.applyTimeouts(TransactionPurpose.CHANGE);
+        }
+    }
+
+    /** Hashes the columns that the condition reads: as they are in the snapshot, or with a lock, as they are now. */
+    private String hashRows(Connection connection, List<RowKey> keys, String lock) throws SQLException {
+        Condition rows = key.chunkCondition(new ChunkRows.ByKeys(keys));
+        String hash = transactions
+                .dialect()
+                .hashExpression(matching.analysis().checksummedTables().get(0).columns());
+        return Sql.queryString(
+                connection,
+                "SELECT SUM(" + hash + ") FROM " + key.table() + " WHERE " + rows.sql() + lock,
+                rows.values().toArray());
     }
 }

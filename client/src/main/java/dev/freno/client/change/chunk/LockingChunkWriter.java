@@ -9,6 +9,7 @@ import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
@@ -20,6 +21,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +69,13 @@ public final class LockingChunkWriter implements ChunkWriter {
     @Override
     public boolean needsRepeatableRead() {
         ChildTableTree family = matching.childTables();
-        return !selector.canLockRows() || (family != null && !family.canLockAllTables());
+        ArchiveMoveForeignKeys move = matching.move();
+        // InnoDB has gap locks only at this level, and only a gap lock keeps a child row from being inserted.
+        boolean needsGapLocks = move != null && !move.cascades().isEmpty() && !(dialect instanceof PostgreSqlDialect);
+        return StatementChunkWriter.readsOtherRows(plan)
+                || needsGapLocks
+                || !selector.canLockRows()
+                || (family != null && !family.canLockAllTables());
     }
 
     @Override
@@ -123,7 +132,7 @@ public final class LockingChunkWriter implements ChunkWriter {
             verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
-                && !selector.selectMatchingLockedRows(connection, IdempotencyGuardFinder.findGuardCondition(plan), keys)
+                && !selector.selectMatchingKeys(connection, IdempotencyGuardFinder.findGuardCondition(plan), keys)
                         .isEmpty()) {
             throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusalIfStillMatching);
         }
@@ -145,16 +154,22 @@ public final class LockingChunkWriter implements ChunkWriter {
     }
 
     /**
-     * Fails if moving these rows would delete child rows through {@code ON DELETE CASCADE}. The parent rows are locked,
-     * so no child row can be inserted after this check.
+     * Fails if moving these rows would delete child rows through {@code ON DELETE CASCADE}. On PostgreSQL, the lock on
+     * a parent row keeps children from being inserted after this check. On InnoDB it does not if the foreign key refers
+     * to a secondary index, so the check itself locks the gaps in the child's index.
      */
     private void requireNoCascadingChildren(Connection connection, ArchiveMoveForeignKeys move, ChunkRows rows)
             throws SQLException {
-        Condition parents = plan.key().chunkCondition(rows);
+        Condition parents = plan.key().of("parent.").chunkCondition(rows);
+        boolean isPostgres = dialect instanceof PostgreSqlDialect;
         for (ForeignKey key : move.cascades()) {
-            String select = "SELECT 1 FROM " + key.child() + " WHERE (" + String.join(", ", key.columns())
-                    + ") IN (SELECT " + String.join(", ", key.parentColumns()) + " FROM "
-                    + plan.key().table() + " WHERE " + parents.sql() + ") LIMIT 1";
+            String join = IntStream.range(0, key.columns().size())
+                    .mapToObj(i -> "child." + key.columns().get(i) + " = parent."
+                            + key.parentColumns().get(i))
+                    .collect(Collectors.joining(" AND "));
+            String select = "SELECT 1 FROM " + plan.key().table()
+                    + (isPostgres ? " parent JOIN " : " parent STRAIGHT_JOIN ") + key.child() + " child ON " + join
+                    + " WHERE " + parents.sql() + " LIMIT 1" + (isPostgres ? "" : " LOCK IN SHARE MODE");
             if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
                 throw new IllegalStateException("rolled back, because the foreign key " + key.name()
                         + " would delete rows of " + key.child().replace("`", "")

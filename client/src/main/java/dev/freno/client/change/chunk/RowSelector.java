@@ -6,20 +6,23 @@ import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Locks the candidate rows of a chunk, and tests the job's condition on the locked rows.
+ * Locks the matching rows of a chunk, for jobs that then change these rows by their keys.
  *
- * <p>Locking must come first if the condition reads other tables. Suppose that a job deletes carts without orders,
- * while an order for a cart is being inserted. A statement that waits for the cart's lock continues with its snapshot
- * from before the wait, misses the new order, and deletes the cart. So one statement locks the rows, and a second
- * statement tests the condition.
+ * <p>A lock on a row is enough if the condition reads only that row. Suppose instead that a job deletes users without
+ * an active subscription, while an open transaction reactivates one. A {@code SELECT} does not see that change, and the
+ * cascade of the {@code DELETE} would wait for the commit, and then delete the active subscription. PostgreSQL prevents
+ * that in {@code REPEATABLE READ}, with a serialization failure. On InnoDB, the test must lock the rows that it reads,
+ * as the plain {@code DELETE} does.
  *
  * <p>Immutable.
  */
@@ -47,16 +50,61 @@ public final class RowSelector {
 
     /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
     public List<RowKey> lockMatchingRows(Connection connection, ChunkRows candidates) throws SQLException {
-        if (!canLock || !matching.analysis().readsOtherRows()) {
+        if (!needsLockingTest()) {
             return lockRows(connection, matching.where(), candidates);
         }
-        // PostgreSQL writes each row lock to the row itself, so lock only rows that seem to match. On MySQL, lock all
-        // candidates before any plain read, because the first read fixes the snapshot of the whole transaction.
-        boolean isPostgres = plan.statements().get(0).syntax.isPostgres;
-        List<RowKey> locked = isPostgres && !(candidates instanceof ChunkRows.ByKeys)
-                ? lockRows(connection, matching.where(), candidates)
-                : lockRows(connection, "TRUE", candidates);
-        return selectMatchingLockedRows(connection, matching.where(), locked);
+        // Lock before any plain read, because the first one fixes the snapshot that stored functions read.
+        List<RowKey> locked = lockRows(connection, "TRUE", candidates);
+        if (doAllRowsMatch(connection, matching.where(), locked)) {
+            return locked;
+        }
+        List<RowKey> matches = selectMatchingKeys(connection, matching.where(), locked);
+        confirmWithLocks(connection, matching.where(), matches);
+        return matches;
+    }
+
+    private boolean needsLockingTest() {
+        return matching.analysis().readsOtherRows() && !plan.statements().get(0).isPostgres();
+    }
+
+    /**
+     * Tests a condition again for locked rows that have matched it in the transaction's snapshot. InnoDB only.
+     *
+     * @throws SQLTransientException if another session has made the condition false for one of the rows
+     */
+    public void confirmWithLocks(Connection connection, String condition, List<RowKey> locked) throws SQLException {
+        if (!doAllRowsMatch(connection, condition, locked)) {
+            throw concurrentChangeException();
+        }
+    }
+
+    static SQLTransientException concurrentChangeException() {
+        return new SQLTransientException(
+                "another session has changed rows that the condition reads", SqlFailure.SERIALIZATION_FAILURE);
+    }
+
+    /**
+     * Tests a condition on the latest committed rows, and keeps shared locks on all rows and gaps that the test reads.
+     * {@code SELECT … FOR SHARE} would not lock the rows of subqueries. But in {@code REPEATABLE READ}, InnoDB locks
+     * everything that a statement other than {@code SELECT} reads, so the query is wrapped in a {@code SET}.
+     */
+    private boolean doAllRowsMatch(Connection connection, String condition, List<RowKey> locked) throws SQLException {
+        if (locked.isEmpty()) {
+            return true;
+        }
+        Condition rows = plan.key().of(matching.alias()).chunkCondition(new ChunkRows.ByKeys(locked));
+        Sql.execute(
+                connection,
+                "SET @freno_matches = (SELECT COUNT(*) FROM " + matching.from() + " WHERE (" + condition + ") AND "
+                        + rows.sql() + ")",
+                rows.values().toArray());
+        return Long.parseLong(Sql.queryString(connection, "SELECT @freno_matches")) == locked.size();
+    }
+
+    /** Returns the keys of the candidate rows that match a condition in the transaction's snapshot. Takes no lock. */
+    public List<RowKey> selectMatchingRows(Connection connection, String condition, ChunkRows candidates)
+            throws SQLException {
+        return selectKeys(connection, condition, candidates, "");
     }
 
     /** Locks the candidate rows that match a condition, and returns their keys. */
@@ -64,10 +112,10 @@ public final class RowSelector {
         return selectKeys(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
     }
 
-    /** Returns the keys of those already locked rows that match a condition. */
-    public List<RowKey> selectMatchingLockedRows(Connection connection, String condition, List<RowKey> locked)
+    /** Returns those of the given keys whose rows match a condition in the transaction's snapshot. */
+    public List<RowKey> selectMatchingKeys(Connection connection, String condition, List<RowKey> keys)
             throws SQLException {
-        return locked.isEmpty() ? locked : selectKeys(connection, condition, new ChunkRows.ByKeys(locked), "");
+        return keys.isEmpty() ? keys : selectMatchingRows(connection, condition, new ChunkRows.ByKeys(keys));
     }
 
     private List<RowKey> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)

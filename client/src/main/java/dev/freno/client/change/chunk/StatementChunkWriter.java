@@ -1,6 +1,7 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.plan.SingleTableChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.ParsedQuery;
@@ -43,13 +44,27 @@ public final class StatementChunkWriter implements ChunkWriter {
     }
 
     /**
-     * Requires one snapshot if a chunk has several statements. Otherwise a row that is inserted, or reaches an age
-     * limit, between an {@code INSERT … SELECT} and a {@code DELETE} would be deleted without a copy.
+     * Several statements need one snapshot. Otherwise a row that is inserted, or reaches an age limit, between an
+     * {@code INSERT … SELECT} and a {@code DELETE} would be deleted without a copy.
      */
     @Override
     public boolean needsRepeatableRead() {
-        return statements.stream()
-                        .filter(statement -> !statement.tokenEquals(0, "SET"))
+        long changes = statements.stream()
+                .filter(statement -> !statement.tokenEquals(0, "SET"))
+                .count();
+        return changes > 1 || readsOtherRows(plan);
+    }
+
+    /** Returns whether a job's condition or new values depend on other rows than the row that is changed or copied. */
+    public static boolean readsOtherRows(ChangePlan plan) {
+        ChangeWithWhereClause matching = plan.matching();
+        return (matching != null && matching.analysis().readsOtherRows())
+                || plan.statements().stream().anyMatch(StatementChunkWriter::readsSeveralTables);
+    }
+
+    private static boolean readsSeveralTables(SqlTemplate statement) {
+        return statement.tableReferences().stream()
+                        .filter(use -> use.enclosingQueryStart() >= 0 && !statement.tokenEquals(use.at() - 1, "INTO"))
                         .count()
                 > 1;
     }

@@ -43,8 +43,6 @@ public final class ChildrenFirstDeleter {
      */
     private static final int MAX_CONSECUTIVE_CONFLICTS = 5;
 
-    private static final String FOREIGN_KEY_VIOLATION = "23503";
-
     private final Dialect dialect;
     private final ChildTableTree root;
     private final TableKey key;
@@ -128,21 +126,9 @@ public final class ChildrenFirstDeleter {
     public DeletedRows delete(Connection connection, List<RowKey> parents, int chunkSize) throws SQLException {
         Map<String, Long> counts = new LinkedHashMap<>();
         root.tables().forEach(table -> counts.put(table.name(), 0L));
-        try {
-            DeletedRows deleted = new Transaction(connection, Math.max(MIN_ROW_BUDGET, chunkSize), counts).run(parents);
-            conflicts = 0;
-            return deleted;
-        } catch (SQLException failed) {
-            // If the account cannot lock parent rows, another session can insert a child just before its parent is
-            // deleted.
-            if (FOREIGN_KEY_VIOLATION.equals(failed.getSQLState())
-                    && !root.canLockAllTables()
-                    && ++conflicts < MAX_CONSECUTIVE_CONFLICTS) {
-                throw new SQLTransientException(
-                        "another session has added a child row", SqlFailure.SERIALIZATION_FAILURE, failed);
-            }
-            throw failed;
-        }
+        DeletedRows deleted = new Transaction(connection, Math.max(MIN_ROW_BUDGET, chunkSize), counts).run(parents);
+        conflicts = 0;
+        return deleted;
     }
 
     private SQLTransientException countConflictForRetry(String reason) {

@@ -29,14 +29,9 @@ final class KeylessChunkWriter implements ChunkWriter {
         this.statements = new StatementChunkWriter(plan, plan.statements());
     }
 
-    /**
-     * Requires {@code REPEATABLE READ} for a move, whose {@code INSERT} and {@code DELETE} must see the same rows. Also
-     * requires it if a cascade could delete a child row that was added after the condition was tested.
-     */
     @Override
     public boolean needsRepeatableRead() {
-        return matching.move() != null
-                || (matching.hasChildren() && matching.analysis().readsOtherRows());
+        return statements.needsRepeatableRead();
     }
 
     @Override

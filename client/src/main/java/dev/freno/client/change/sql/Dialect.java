@@ -86,6 +86,21 @@ public interface Dialect {
         return true;
     }
 
+    /**
+     * Lets the next transaction lock only the rows that it changes. InnoDB does that in {@code READ COMMITTED}, whereas
+     * its default level also locks the rows that it has only examined. PostgreSQL never locks those.
+     *
+     * @return the statement that sets the isolation level; empty if none is needed, or if the server allows none
+     */
+    default String readCommittedSql(Connection connection) throws SQLException {
+        return "";
+    }
+
+    /** Returns how many rows and index entries the session has read so far; 0 if the server has no such counter. */
+    default long rowsReadBySession(Connection connection) throws SQLException {
+        return 0;
+    }
+
     /** Returns whether row-level security is active on this table for the session's role. */
     default boolean hasRowLevelSecurity(Connection connection, String table) throws SQLException {
         return false;

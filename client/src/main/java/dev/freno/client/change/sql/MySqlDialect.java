@@ -157,6 +157,22 @@ final class MySqlDialect implements Dialect {
         return "'" + account.substring(0, at) + "'@'" + account.substring(at + 1) + "'";
     }
 
+    /** InnoDB refuses to write in {@code READ COMMITTED} if the binary log contains statements instead of rows. */
+    @Override
+    public String readCommittedSql(Connection connection) throws SQLException {
+        String logsStatements = "SELECT @@log_bin AND @@sql_log_bin AND @@binlog_format = 'STATEMENT'";
+        return Sql.queryString(connection, logsStatements).equals("0")
+                ? "SET TRANSACTION ISOLATION LEVEL READ COMMITTED"
+                : "";
+    }
+
+    @Override
+    public long rowsReadBySession(Connection connection) throws SQLException {
+        return Sql.queryRows(connection, "SHOW SESSION STATUS LIKE 'Handler_read%'").stream()
+                .mapToLong(counter -> Long.parseLong(counter.getOrDefault("value", "0")))
+                .sum();
+    }
+
     @Override
     public long rowsDeletedBySession(Connection connection) throws SQLException {
         List<Map<String, String>> status = Sql.queryRows(connection, "SHOW SESSION STATUS LIKE 'Handler_delete'");

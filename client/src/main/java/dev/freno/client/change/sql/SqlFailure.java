@@ -55,6 +55,11 @@ public record SqlFailure(Kind kind, SQLException cause) {
 
     private static final int SLOW_IN_MYSQL = 3024;
 
+    /** PostgreSQL's {@code foreign_key_violation}, and its {@code restrict_violation} since version 18. */
+    private static final Set<String> FOREIGN_KEY_STATES = Set.of("23503", "23001");
+
+    private static final Set<Integer> ROW_IS_REFERENCED_IN_MYSQL = Set.of(1217, 1451);
+
     /** Classifies an exception by its SQLSTATE, its vendor error code and its Java class. */
     public static SqlFailure of(SQLException cause) {
         return new SqlFailure(kind(cause, String.valueOf(cause.getSQLState()), cause.getErrorCode()), cause);
@@ -78,5 +83,11 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */
     public String message() {
         return String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
+    }
+
+    /** Returns whether a statement has tried to delete or change a row that a child row refers to, or the reverse. */
+    public boolean isForeignKeyViolation() {
+        return FOREIGN_KEY_STATES.contains(String.valueOf(cause.getSQLState()))
+                || ROW_IS_REFERENCED_IN_MYSQL.contains(cause.getErrorCode());
     }
 }

@@ -18,6 +18,9 @@ public final class TransactionRunner {
     private final JobConnectionFactory sessions;
     private @Nullable Connection connection;
     private @Nullable Dialect dialect;
+    /** The open connection's {@link Dialect#readCommittedSql}; null until the first chunk needs it. */
+    private @Nullable String readCommittedSql;
+
     private boolean isClockStopped;
     private boolean isCommitInDoubt;
 
@@ -39,6 +42,7 @@ public final class TransactionRunner {
     public void connect() throws SQLException {
         Connection opened = sessions.open();
         connection = opened;
+        readCommittedSql = null;
         isCommitInDoubt = false;
         dialect = Dialect.of(opened);
         opened.setAutoCommit(true);
@@ -71,6 +75,12 @@ public final class TransactionRunner {
             throws SQLException {
         begin(JobConnectionFactory.TransactionPurpose.CHANGE, needsOneSnapshot);
         T result = work.run(connection());
+        commit();
+        return result;
+    }
+
+    /** Commits the open transaction. After an exception, the caller must roll back or close the connection. */
+    public void commit() throws SQLException {
         try {
             connection().commit();
         } catch (SQLException failed) {
@@ -78,7 +88,33 @@ public final class TransactionRunner {
             throw failed;
         }
         unfreezeSessionTime();
-        return result;
+    }
+
+    /**
+     * Begins the transaction of a chunk, which the caller must end with {@link #commit} or {@link #rollback}.
+     *
+     * @param needsRepeatableRead false to use {@code READ COMMITTED} on InnoDB, if the server allows that level
+     */
+    public void beginChunk(JobConnectionFactory.TransactionPurpose purpose, boolean needsRepeatableRead)
+            throws SQLException {
+        if (!needsRepeatableRead && !readCommittedSql().isEmpty()) {
+            connection().setAutoCommit(false);
+            Sql.execute(connection(), readCommittedSql());
+        }
+        begin(purpose, needsRepeatableRead);
+    }
+
+    /** Returns whether a chunk at this isolation level keeps its locks on rows that it has examined, but not changed. */
+    public boolean locksExaminedRows(boolean needsRepeatableRead) throws SQLException {
+        return !(dialect() instanceof PostgreSqlDialect)
+                && (needsRepeatableRead || readCommittedSql().isEmpty());
+    }
+
+    private String readCommittedSql() throws SQLException {
+        if (readCommittedSql == null) {
+            readCommittedSql = dialect().readCommittedSql(connection());
+        }
+        return readCommittedSql;
     }
 
     /** Begins a transaction, which the caller must end with {@link #rollback}. */
@@ -102,6 +138,19 @@ public final class TransactionRunner {
     public void rollback() throws SQLException {
         connection().rollback();
         unfreezeSessionTime();
+    }
+
+    /** Rolls back after a failed statement, and keeps the connection unless the rollback fails, too. */
+    public void rollBackOrDisconnect() {
+        if (connection == null) {
+            return;
+        }
+        try {
+            rollback();
+            isCommitInDoubt = false;
+        } catch (SQLException lost) {
+            disconnect();
+        }
     }
 
     private void unfreezeSessionTime() throws SQLException {

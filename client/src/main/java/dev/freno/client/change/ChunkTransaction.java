@@ -1,0 +1,112 @@
+package dev.freno.client.change;
+
+import dev.freno.client.change.chunk.CandidateFilter;
+import dev.freno.client.change.chunk.ChunkWriter;
+import dev.freno.client.change.chunk.LockFirstChunkWriter;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the transaction of one chunk: narrows the candidates down, changes the rows, and lets the caller save the
+ * checkpoint before the commit.
+ *
+ * <p>Not thread-safe.
+ */
+final class ChunkTransaction {
+    /** A foreign key violation is final if it occurs this often in a row. */
+    private static final int MAX_FOREIGN_KEY_VIOLATIONS = 4;
+
+    /** After this many serialization failures in a row, the next chunks use a {@link LockFirstChunkWriter}. */
+    private static final int MAX_SERIALIZATION_FAILURES = 4;
+
+    private static final int CHUNKS_THAT_LOCK_FIRST = 1_000;
+
+    /** Writes what has to be committed together with a chunk's changes. */
+    interface BeforeCommit<T> {
+        T run(Connection connection, ChunkWriter.Result result) throws SQLException;
+    }
+
+    private final TransactionRunner transactions;
+    private final ChangePlan plan;
+    private final ChunkWriter writer;
+    private final CandidateFilter filter;
+    private final boolean needsRepeatableRead;
+    private final boolean retriesForeignKeyViolations;
+    private int foreignKeyViolations;
+    private int serializationFailures;
+    private @Nullable ChunkWriter lockFirstWriter;
+    private int chunksToLockFirst;
+
+    /**
+     * Prepares the transactions of a job without accessing the database.
+     *
+     * @param canRollBack whether all tables that the job changes are transactional
+     */
+    ChunkTransaction(TransactionRunner transactions, ChangePlan plan, ChunkWriter writer, boolean canRollBack) {
+        this.transactions = transactions;
+        this.plan = plan;
+        this.writer = writer;
+        this.filter = new CandidateFilter(transactions, plan);
+        this.needsRepeatableRead = writer.needsRepeatableRead();
+        ChangeWithWhereClause matching = plan.matching();
+        // Such a job keeps a parent that has a child row, or deletes the child first, once it can see that row.
+        this.retriesForeignKeyViolations =
+                canRollBack && (needsRepeatableRead || (matching != null && matching.childTables() != null));
+    }
+
+    /** Returns the rows that the transaction has to examine; null if none of the candidates matches. */
+    @Nullable ChunkRows narrow(ChunkRows candidates) throws SQLException {
+        return filter.narrow(candidates, needsRepeatableRead);
+    }
+
+    /**
+     * Changes the rows of a chunk, and commits. After an exception, the caller must roll back.
+     *
+     * @throws RepeatChunkException if the same chunk should be tried again at once
+     */
+    <T> T run(ChunkWriter.Request request, BeforeCommit<T> beforeCommit) throws SQLException {
+        try {
+            ChunkWriter chosen = chooseWriter();
+            transactions.beginChunk(TransactionPurpose.CHANGE, chosen.needsRepeatableRead());
+            ChunkWriter.Result result = chosen.writeChunk(transactions.connection(), request);
+            T saved = beforeCommit.run(transactions.connection(), result);
+            transactions.commit();
+            foreignKeyViolations = 0;
+            serializationFailures = 0;
+            chunksToLockFirst = Math.max(0, chunksToLockFirst - 1);
+            return saved;
+        } catch (SQLException failed) {
+            SqlFailure failure = SqlFailure.of(failed);
+            if (failure.kind() == SqlFailure.Kind.BUSY) {
+                filter.recordLockConflict();
+            }
+            if (needsRepeatableRead && SqlFailure.SERIALIZATION_FAILURE.equals(failed.getSQLState())) {
+                serializationFailures++;
+            }
+            if (failure.isForeignKeyViolation()
+                    && retriesForeignKeyViolations
+                    && ++foreignKeyViolations < MAX_FOREIGN_KEY_VIOLATIONS) {
+                throw new RepeatChunkException("another session may have added a child row", failed);
+            }
+            throw failed;
+        }
+    }
+
+    private ChunkWriter chooseWriter() throws SQLException {
+        if (serializationFailures >= MAX_SERIALIZATION_FAILURES) {
+            lockFirstWriter = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE,
+                    connection -> LockFirstChunkWriter.wrap(connection, transactions.dialect(), plan, writer));
+            serializationFailures = 0;
+            chunksToLockFirst = CHUNKS_THAT_LOCK_FIRST;
+        }
+        return lockFirstWriter != null && chunksToLockFirst > 0 ? lockFirstWriter : writer;
+    }
+}

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -195,10 +196,8 @@ final class ChunkedStatementRewriter {
         }
         List<ChangeTask> tasks = new ArrayList<>();
         ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
-        if (single != null
-                && (query.sources.size() == 1
-                        || query.startsWithKeyword("DELETE")
-                        || isSetClauseIndependentOfJoin(single))) {
+        boolean isUpdateWithJoin = query.sources.size() > 1 && query.startsWithKeyword("UPDATE");
+        if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin(single))) {
             ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
                     ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
                     : single;
@@ -206,7 +205,12 @@ final class ChunkedStatementRewriter {
                     .withCheckpointOf(SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(simple))));
         }
         if (query.sources.size() > 1) {
-            tasks.addAll(chunkingCandidatesPerTable(query, targets));
+            // Release 1.3.0 ran a MySQL UPDATE with several assignments only as a join. That form stays the first
+            // choice, so that such jobs keep their checkpoints.
+            boolean prefersJoin = isUpdateWithJoin
+                    && !query.sql.isPostgres()
+                    && query.splitAtCommas(query.assignments()).size() > 1;
+            tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
         }
         return tasks;
     }
@@ -270,13 +274,34 @@ final class ChunkedStatementRewriter {
     /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
     private boolean isSetClauseIndependentOfJoin(ParsedQuery withoutJoin) throws SQLException {
         SqlTemplate sql = withoutJoin.sql;
-        if (!sql.isPostgres()
-                && withoutJoin.splitAtCommas(withoutJoin.assignments()).size() > 1) {
-            // In a single-table UPDATE, MySQL lets each assignment see the results of earlier assignments, so removing
-            // the join could change the result.
-            return false;
+        return (sql.isPostgres() || areAssignmentsIndependentOfEachOther(withoutJoin))
+                && isValid(sql.of(sql.replaceTokens(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+    }
+
+    /**
+     * Returns whether no new value reads a column that an earlier assignment can change, directly or as a generated
+     * column. In a single-table {@code UPDATE}, MySQL lets each assignment see the results of the earlier ones.
+     */
+    private boolean areAssignmentsIndependentOfEachOther(ParsedQuery update) throws SQLException {
+        SqlTemplate sql = update.sql;
+        List<TokenRange> assignments = update.splitAtCommas(update.assignments());
+        if (assignments.size() == 1) {
+            return true;
         }
-        return isValid(sql.of(sql.replaceTokens(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+        String table = dialect.quotedTableName(connection, update.sources.get(0).table());
+        Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        Sql.queryRows(connection, "SHOW COLUMNS FROM " + table)
+                .forEach(column -> changed.add(column.getOrDefault("field", "")));
+        dialect.writableColumns(connection, table).forEach(column -> changed.remove(sql.unquoteIdentifier(column)));
+        for (TokenRange assignment : assignments) {
+            List<String> column = sql.qualifiedNameAt(assignment.start());
+            if (IntStream.range(assignment.start() + 2 * column.size(), assignment.end())
+                    .anyMatch(i -> sql.qualifiedNameAt(i).stream().anyMatch(changed::contains))) {
+                return false;
+            }
+            changed.add(column.get(column.size() - 1));
+        }
+        return true;
     }
 
     private boolean isValid(SqlTemplate statement) throws SQLException {

@@ -61,6 +61,8 @@ class ScriptIT extends ScriptContract {
                 "UPDATE items i JOIN orders o ON o.id = i.order_id SET price = price + o.total WHERE o.customer > 3",
                 "UPDATE orders o LEFT JOIN items i ON i.order_id = o.id SET o.total = o.total + 1 WHERE i.id IS NULL",
                 "UPDATE orders o JOIN orders p ON p.id = o.customer SET o.note = CONCAT(o.note, p.total) WHERE true",
+                "UPDATE orders o JOIN (SELECT customer, MIN(id) AS oldest FROM orders WHERE note = 'new' GROUP BY customer) d"
+                        + " ON d.customer = o.customer SET o.note = 'twice', o.total = 0 WHERE o.id <> d.oldest",
                 "UPDATE orders o JOIN items i ON i.order_id = o.id SET o.note = 'x', i.price = i.price + 1 WHERE true",
                 "UPDATE orders o LEFT JOIN (SELECT order_id, COUNT(*) n FROM items GROUP BY order_id) c"
                         + " ON c.order_id = o.id SET o.total = c.n WHERE true",

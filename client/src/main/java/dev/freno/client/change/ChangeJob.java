@@ -180,9 +180,7 @@ public final class ChangeJob implements AutoCloseable {
             detector = new TableReloadDetector(connection, transactions.dialect(), plan());
         }
         SavedCheckpoint saved = readCheckpoint(opened);
-        if (earlierCheckpoint != null && ResumeCheck.shouldRestartFromFirstRow(earlierCheckpoint, plan())) {
-            earlierCheckpoint = null;
-        }
+
         boolean isDone = earlierCheckpoint != null && isNothingLeftToDo(earlierCheckpoint, opened);
         storage = opened;
         List<TableRowCount> tables = planned.initialTableRowCounts();
@@ -253,7 +251,14 @@ public final class ChangeJob implements AutoCloseable {
         return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
             SavedCheckpoint saved = from.store().read(connection);
             earlierCheckpoint = ResumeCheck.checkpointToResume(
-                    connection, transactions.dialect(), plan(), detector, from.store(), saved, options.typedNanos());
+                    connection,
+                    transactions.dialect(),
+                    plan(),
+                    detector,
+                    from.store(),
+                    saved,
+                    options.typedNanos(),
+                    notices);
             return saved;
         });
     }

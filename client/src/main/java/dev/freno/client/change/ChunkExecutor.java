@@ -220,7 +220,8 @@ final class ChunkExecutor {
                     .addChunkRowCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
             TableSample sample = sampler == null
                             || sampled.isEmpty()
-                            || result.tables().stream().allMatch(count -> count.rows() == 0)
+                            || (!sampler.samplesUnchangedRows()
+                                    && result.tables().stream().allMatch(count -> count.rows() == 0))
                     ? before.sample()
                     : sampler.addChangedRowsToSample(connection, before.sample(), sampled);
             KeyListMetadata nextList =

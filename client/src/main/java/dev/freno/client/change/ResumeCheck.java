@@ -8,6 +8,7 @@ import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.chunk.KeyListChunker;
 import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
@@ -16,6 +17,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a run resumes from a saved checkpoint, starts a new job, or must be refused. */
@@ -43,7 +45,8 @@ final class ResumeCheck {
             @Nullable TableReloadDetector detector,
             CheckpointStore store,
             @Nullable SavedCheckpoint saved,
-            @Nullable Long typedNanos)
+            @Nullable Long typedNanos,
+            Consumer<String> notices)
             throws SQLException {
         if (saved == null) {
             return null;
@@ -72,11 +75,13 @@ final class ResumeCheck {
             // saved no such key list, so a job from that release restarts from the beginning.
             boolean needsList =
                     !plan.reasonToCollectKeysFirst().isEmpty() && plan.isDelete() && checkpoint.list() == null;
-            return needsList ? null : checkpoint;
+            return needsList || shouldRestartFromFirstRow(connection, dialect, plan, checkpoint) ? null : checkpoint;
         }
         // The checkpoint is unusable, so restart from the first row if that is safe. It is safe for an idempotent job,
         // and for a DELETE whose saved key list has expired, such as a nightly purge.
         if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
+            notices.accept("The job that was stopped on " + saved.savedAt() + " starts again at the first row: "
+                    + problem + ".");
             return null;
         }
         String at = checkpoint.position().doneTo();
@@ -117,7 +122,7 @@ final class ResumeCheck {
         if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
-        if (detector == null || hasChangedNoRows(checkpoint)) {
+        if (detector == null || hasProvablyChangedNothing(connection, dialect, plan, checkpoint)) {
             return "";
         }
         // Checkpoints of release 1.2 contain no sample of rows, only the table's OID and relfilenode.
@@ -145,19 +150,32 @@ final class ResumeCheck {
      * Returns whether a stopped job has changed no row yet, and should therefore start again at the first row. Its key
      * list can be days old, and without changed rows, a {@link TableReloadDetector} cannot notice a new load.
      */
-    static boolean shouldRestartFromFirstRow(Checkpoint checkpoint, ChangePlan plan) {
-        if (checkpoint.state() != Checkpoint.State.RUNNING || !hasChangedNoRows(checkpoint)) {
-            return false;
-        }
-        // Releases 1.1 and 1.2 counted only the rows of the first statement, so other statements may have changed rows.
-        return checkpoint.list() != null
-                || (!plan.canRestartFromFirstRow()
-                        && plan.statements().size() == 1
-                        && checkpoint.position().seen() <= MAX_ROWS_TO_READ_AGAIN);
+    private static boolean shouldRestartFromFirstRow(
+            Connection connection, Dialect dialect, ChangePlan plan, Checkpoint checkpoint) throws SQLException {
+        boolean isWorthIt = checkpoint.list() != null
+                || (!plan.canRestartFromFirstRow() && checkpoint.position().seen() <= MAX_ROWS_TO_READ_AGAIN);
+        return isWorthIt && hasProvablyChangedNothing(connection, dialect, plan, checkpoint);
     }
 
-    private static boolean hasChangedNoRows(Checkpoint checkpoint) {
-        return checkpoint.position().tables().stream().allMatch(count -> count.rows() == 0);
+    /**
+     * Returns whether a stopped job is known to have written nothing. A row count of 0 shows that only for a plain
+     * {@code DELETE} or {@code UPDATE} without triggers. The server also reports 0 for an {@code INSERT} whose trigger
+     * routes the rows to another table, and it does not count the writes of a {@code WITH} query.
+     */
+    private static boolean hasProvablyChangedNothing(
+            Connection connection, Dialect dialect, ChangePlan plan, Checkpoint checkpoint) throws SQLException {
+        JobPosition position = checkpoint.position();
+        if (position.chunks() == 0 && position.seen() == 0) {
+            return true;
+        }
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
+        if (matching == null || position.tables().stream().anyMatch(count -> count.rows() > 0)) {
+            return false;
+        }
+        Catalog.TriggerEvent event = matching.deletesRows() ? Catalog.TriggerEvent.DELETE : Catalog.TriggerEvent.UPDATE;
+        return Catalog.of(connection, dialect)
+                .triggers(plan.key().table(), event)
+                .isEmpty();
     }
 
     static String keyColumns(ChangePlan plan) {

@@ -279,4 +279,21 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("events", "true", "old_events"))))
                 .withMessageContaining("payments.amount");
     }
+
+    @Test
+    void copyForWhichTheServerReportsNoRowsResumesAtItsCheckpoint() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE history (LIKE counters)",
+                "CREATE TABLE history_part () INHERITS (history)",
+                "CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO history_part VALUES (NEW.*); RETURN NULL; END'",
+                "CREATE TRIGGER route BEFORE INSERT ON history FOR EACH ROW EXECUTE FUNCTION route()");
+        ChangeTask task = new ChangeTask.Statements(
+                "counters", List.of("INSERT INTO history SELECT * FROM counters WHERE {chunk}"));
+        assertThat(runOneChunk(createJob(task)).changed()).isZero();
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("history")).isEqualTo(1_000);
+    }
 }

@@ -316,4 +316,17 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
                 .isThrownBy(() -> runToEnd(createJob(task)))
                 .withMessageContaining("loaded again");
     }
+
+    @Test
+    void resumedUpdateKeepsTheNewerValuesOfTheApplication() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = 5", "true");
+        runOneChunk(createJob(task));
+        executeSql("UPDATE counters SET n = 9 WHERE n = 5");
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("counters WHERE n = 9")).isEqualTo(CHUNK_ROWS);
+        assertThat(countRows("counters WHERE n = 5")).isEqualTo(1_000 - CHUNK_ROWS);
+    }
 }

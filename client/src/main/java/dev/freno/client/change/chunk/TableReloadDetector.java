@@ -103,15 +103,22 @@ public final class TableReloadDetector {
                 (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
         });
-        // An INSERT … SELECT does not change its source rows, so sample unchanged rows. If the table is later reloaded
-        // with different data, the hashes of those rows differ.
-        boolean isCopy = !plan.isDelete() && !plan.tables().contains(plan.key().table());
+
         List<TableSample.Row> rows = new ArrayList<>(sample.rows());
-        (isCopy ? unchanged : changed).stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
+        (samplesUnchangedRows() ? unchanged : changed)
+                .stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
         while (rows.size() > SAMPLE_SIZE) {
             rows.remove(ROWS_PER_CHUNK);
         }
         return new TableSample(sample.identity(), List.copyOf(rows));
+    }
+
+    /**
+     * Returns whether the job is an {@code INSERT … SELECT}, which does not change its source rows. If the table is later
+     * reloaded with different data, the hashes of those rows differ.
+     */
+    public boolean samplesUnchangedRows() {
+        return !plan.isDelete() && !plan.tables().contains(plan.key().table());
     }
 
     /** Returns whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
@@ -124,14 +131,18 @@ public final class TableReloadDetector {
                 sample.rows().stream().map(row -> RowKey.decode(row.key())).toList());
         int intact = 0;
         int reverted = 0;
+        int updatedAgain = 0;
         for (TableSample.Row row : sample.rows()) {
             String value = now.getOrDefault(RowKey.decode(row.key()), DELETED);
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
+            updatedAgain += List.of(row.before(), row.after(), DELETED).contains(value) ? 0 : 1;
         }
-        // Assume that the table was reloaded if no sampled row still has the job's change, or if more rows are back at
-        // their old values than have the change. Other differences may come from the application.
-        return !sample.rows().isEmpty() && (intact == 0 || reverted > intact);
+        // A third value in an updated column is the application's normal work, and so is no sign of a reload. A job
+        // that
+        // started again because of such values would overwrite them.
+        int withoutSignOfReload = intact + (samplesUnchangedRows() ? 0 : updatedAgain);
+        return !sample.rows().isEmpty() && (withoutSignOfReload == 0 || reverted > withoutSignOfReload);
     }
 
     /**

@@ -7,7 +7,6 @@ import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.plan.TenantScope;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
@@ -79,7 +78,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
         return new CheckpointSetup(
                 new InMemoryCheckpointStore(),
                 "",
-                plan.isIdempotent() ? RestartBehavior.REPEATS_SAFELY : RestartBehavior.STARTS_OVER,
+                plan.repeatSafety().givesSameResult() ? RestartBehavior.REPEATS_SAFELY : RestartBehavior.STARTS_OVER,
                 "");
     }
 
@@ -92,8 +91,8 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
         String[] lines = problem.split("\n", 2);
         String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
                 + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
-        boolean isSafe = plan.isDelete() || plan.isIdempotent();
-        if (!isSafe && IdempotencyGuardFinder.findGuardCondition(plan).isEmpty()) {
+        boolean isSafe = plan.repeatSafety().processesNoRowTwice();
+        if (!isSafe && plan.repeatSafety().guardCondition().isEmpty()) {
             throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusal);
         }
         notices.accept(

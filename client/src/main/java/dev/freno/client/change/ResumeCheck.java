@@ -192,7 +192,7 @@ final class ResumeCheck {
             return plan;
         }
         TableKey key = plan.key().findKeyWithColumns(connection, keyColumns(saved.checkpoint(), plan));
-        return new ChangePlan(key, plan.statements(), plan.tables(), plan.matching());
+        return plan.withKey(key);
     }
 
     private static String keyColumns(Checkpoint checkpoint, ChangePlan plan) {

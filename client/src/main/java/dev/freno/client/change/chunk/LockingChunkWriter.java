@@ -5,7 +5,6 @@ import dev.freno.client.change.family.ChildrenFirstDeleter;
 import dev.freno.client.change.plan.ArchiveMoveForeignKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
@@ -132,7 +131,7 @@ public final class LockingChunkWriter implements ChunkWriter {
             verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
-                && !selector.selectMatchingKeys(connection, IdempotencyGuardFinder.findGuardCondition(plan), keys)
+                && !selector.selectMatchingKeys(connection, plan.repeatSafety().guardCondition(), keys)
                         .isEmpty()) {
             throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusalIfStillMatching);
         }

@@ -278,6 +278,36 @@ public record ChangePlan(
         return matching == null ? "" : matching.analysis().keyListReason();
     }
 
+    public JobKind kind() {
+        if (matching == null) {
+            return new JobKind.Statements(List.of());
+        }
+        if (matching.move() != null) {
+            return new JobKind.Move(matching, matching.move());
+        }
+        if (matching.childTables() != null) {
+            return new JobKind.ChildrenFirstDelete(matching, matching.childTables());
+        }
+        return matching.deletesRows() ? new JobKind.Delete(matching) : new JobKind.Update(matching);
+    }
+
+    /** Returns this plan for another unique key of the same table. */
+    public ChangePlan withKey(TableKey otherKey) {
+        return new ChangePlan(otherKey, statements, tables, matching);
+    }
+
+    public RepeatSafety repeatSafety() {
+        if (isIdempotent()) {
+            return new RepeatSafety(RepeatSafety.Level.SAME_RESULT, "");
+        }
+        if (isDelete()) {
+            return new RepeatSafety(RepeatSafety.Level.PROCESSED_ROWS_ARE_GONE, "");
+        }
+        String guard = IdempotencyGuardFinder.findGuardCondition(this);
+        return new RepeatSafety(
+                guard.isEmpty() ? RepeatSafety.Level.UNSAFE : RepeatSafety.Level.IF_CHANGED_ROWS_STOP_MATCHING, guard);
+    }
+
     /** Whether running the job twice has the same result as running it once. */
     public boolean isIdempotent() {
         return matching == null

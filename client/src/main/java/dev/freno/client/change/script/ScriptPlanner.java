@@ -3,7 +3,6 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.plan.IdempotencyGuardFinder;
 import dev.freno.client.change.plan.UncopiedChildRowsException;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Catalog;
@@ -315,8 +314,8 @@ final class ScriptPlanner {
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
         // An UPDATE such as SET state = 'new' WHERE state = 'old' can run without a checkpoint, because the updated
         // rows no longer match its condition.
-        boolean mayBeAccepted = !IdempotencyGuardFinder.findGuardCondition(plan).isEmpty();
-        if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
+        boolean mayBeAccepted = !plan.repeatSafety().guardCondition().isEmpty();
+        if (plan.repeatSafety().processesNoRowTwice() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
         }
         String obstacle = JobsTable.findAccessProblem(

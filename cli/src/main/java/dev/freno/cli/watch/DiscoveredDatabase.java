@@ -130,20 +130,12 @@ public final class DiscoveredDatabase implements AutoCloseable {
      */
     public StoreConfig storeConfig() {
         StoreHosts hosts = served;
-        if (hosts.lonePrimary() != null) {
-            // If the primary has no replicas, the store reports a constant lag of 0, because clients interpret the
-            // field Value of a check's answer as seconds of lag.
-            return defineStoreWithoutReplicas(hosts.lonePrimary())
-                    .withMetric("lag", "MetricQuery", "select 0")
-                    .withLoadMetric()
-                    .toStore();
-        }
         List<InstanceKey> addresses = addresses(hosts.found());
         StoreDefinition definition = defineStoreWithReplicas(hosts.found());
-        return (isMySql() ? definition.withMetric("lag") : definition)
+        return (isMySql() ? definition.withMetric("lag").withLoadMetricWhileNoReplicaCounts() : definition)
                 .toStore()
                 .withHostDiscovery(new HostDiscoverySettings.StaticList(
-                        addresses, hosts.found().unwatchable()));
+                        addresses, hosts.found().unwatchable(), true));
     }
 
     /** Returns whether the store is a MySQL primary without watched replicas, so that there is no lag to measure. */
@@ -176,10 +168,8 @@ public final class DiscoveredDatabase implements AutoCloseable {
                     ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
                     : definition;
         }
-        // If possible, let the node detect the primary, so that it follows a failover. That needs a replica to probe.
-        return replicas.isPrimaryRecognizable() && !replicas.replicas().isEmpty()
-                ? definition
-                : definition.withFixedPrimary();
+        // If possible, let the node detect the primary, so that it follows a failover.
+        return replicas.isPrimaryRecognizable() ? definition : definition.withFixedPrimary();
     }
 
     private List<InstanceKey> addresses(DiscoveredReplicas replicas) {

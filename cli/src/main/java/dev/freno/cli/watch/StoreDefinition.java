@@ -77,7 +77,16 @@ public final class StoreDefinition {
      * {@code --ignore load}, the metric is recorded but never refuses writes.
      */
     public StoreDefinition withLoadMetric() {
-        return withMetric("load", "MetricQuery", "threads-running")
+        return withLoadMetric("threads-running");
+    }
+
+    /** Adds the metric {@code load} for as long as the store has no replica that counts. */
+    StoreDefinition withLoadMetricWhileNoReplicaCounts() {
+        return withLoadMetric("threads-running-without-replicas");
+    }
+
+    private StoreDefinition withLoadMetric(String query) {
+        return withMetric("load", "MetricQuery", query)
                 .withMetric("load", "ThrottleThreshold", MAX_THREADS_RUNNING)
                 .withMetric("load", "Watch", options.ignored().contains("load"));
     }

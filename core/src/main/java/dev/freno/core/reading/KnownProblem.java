@@ -124,6 +124,14 @@ public enum KnownProblem {
             "The server is starting or shutting down.",
             "Wait until the server is running again. If jobs can do without it, leave it out with"
                     + " `freno skip-host`."),
+    AURORA_READER(
+            "The address leads to an Aurora reader, through which freno cannot measure the other readers.",
+            "Give freno the cluster endpoint, which always leads to the writer. During a failover, wait until that"
+                    + " endpoint has moved."),
+    AURORA_READER_STALE(
+            "An Aurora reader does not report its lag. It may be restarting, or may have been renamed or deleted.",
+            "Wait: freno forgets a reader that has not reported for five minutes. Until then, jobs can continue"
+                    + " without this reader: `freno skip-host`."),
     SLOT_UNREAD(
             "A replication slot retains WAL that no consumer reads.",
             "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"

@@ -22,6 +22,14 @@ public sealed interface HostDiscoverySettings {
     }
 
     /**
+     * Returns whether the hosts are found by asking the primary for its replicas. A single server in such a store is a
+     * primary without replicas. In any other store, a single server may be a replica that has lost its channel.
+     */
+    default boolean findsAllReplicas() {
+        return false;
+    }
+
+    /**
      * Reads the host discovery of a cluster. If several kinds are configured, all are validated, and the first in the
      * order of precedence is used. A section whose keys are all empty counts as absent.
      *
@@ -88,15 +96,17 @@ public sealed interface HostDiscoverySettings {
      * @param unwatchable the hosts that are placeholders for replicas which the primary lists, but which freno cannot
      *     log in to, each with the reason. freno does not connect to such a host, and reports it as failed until an
      *     operator skips it. Only {@code freno serve --database} has such hosts
+     * @param findsAllReplicas whether a command has built the list from the replicas that the primary reports
      */
-    record StaticList(List<InstanceKey> hosts, Map<InstanceKey, String> unwatchable) implements HostDiscoverySettings {
+    record StaticList(List<InstanceKey> hosts, Map<InstanceKey, String> unwatchable, boolean findsAllReplicas)
+            implements HostDiscoverySettings {
         public StaticList {
             hosts = List.copyOf(hosts);
             unwatchable = Map.copyOf(unwatchable);
         }
 
         public StaticList(List<InstanceKey> hosts) {
-            this(hosts, Map.of());
+            this(hosts, Map.of(), false);
         }
     }
 

@@ -96,7 +96,7 @@ public class SqlConnection implements AutoCloseable {
     }
 
     /** Copies up to {@code maxRows} rows of a result set into a table, and counts all rows. */
-    protected static QueryResult readResultSet(ResultSet answer, int maxRows) throws SQLException {
+    public static QueryResult readResultSet(ResultSet answer, int maxRows) throws SQLException {
         ResultSetMetaData metadata = answer.getMetaData();
         List<String> columns = new ArrayList<>();
         for (int i = 1; i <= metadata.getColumnCount(); i++) {

@@ -181,7 +181,13 @@ final class MetricHostSelector {
             return byName.isEmpty() ? List.of(externalMetric.serverAddress()) : byName;
         }
         Set<InstanceKey> primaries = roles.get().primaries().keySet();
-        if (!metric.probeTarget().isReadFromPrimary() || primaries.isEmpty()) {
+        if (!metric.probeTarget().isReadFromPrimary()) {
+            // Besides the listed servers, a lag metric has the readers that an Aurora writer reports.
+            return byName.isEmpty()
+                    ? listed
+                    : Stream.concat(listed.stream(), byName.stream()).toList();
+        }
+        if (primaries.isEmpty()) {
             return listed;
         }
         Set<InstanceKey> all = new HashSet<>(primaries);

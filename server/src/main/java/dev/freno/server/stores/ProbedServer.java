@@ -204,6 +204,11 @@ final class ProbedServer implements ObservedServer {
         return isReadOnlyOutdated && isKnownReadOnly() && isMySqlWithoutGaleraOrGroup() && !hasConnectedChannel();
     }
 
+    /** Returns whether freno has not probed {@code read_only} yet since it connected to the server. */
+    boolean isReadOnlyProbePending() {
+        return isReadOnlyOutdated || (isReadOnly == null && missingPositionReason == null);
+    }
+
     /** Returns whether a replica has a running channel to this server. */
     boolean isStreamingToReplica(ServerStatus replica) {
         return hasUniqueServerId()

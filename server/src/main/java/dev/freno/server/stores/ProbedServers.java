@@ -135,7 +135,13 @@ final class ProbedServers {
     }
 
     ClusterServers clusterServers() {
-        return new ClusterServers(probedServers, hosts, listed, skipped, settings.primary());
+        return new ClusterServers(
+                probedServers,
+                hosts,
+                listed,
+                skipped,
+                settings.primary(),
+                config.source().findsAllReplicas());
     }
 
     /** Returns the replication situation, such as a failover; null if no metric depends on the servers' roles. */
@@ -224,12 +230,12 @@ final class ProbedServers {
     }
 
     /**
-     * Returns whether a server is a MySQL primary whose replicas have all been excluded with {@code skip-host}. Such a
-     * primary counts with a lag of 0. Otherwise, excluding the only replica would leave the store without hosts, and
-     * checks would be refused.
+     * Returns whether a MySQL primary counts in a lag metric, with a lag of 0. It does if none of its replicas counts:
+     * otherwise, skipping the only replica would leave the store without hosts, and checks would be refused.
      */
-    boolean isPrimaryWithAllReplicasSkipped(InstanceKey server, int metric) {
-        ProbedServer primary = skipped.isEmpty() ? null : probedServers.get(server);
+    boolean countsPrimaryInLagMetric(InstanceKey server, int metric) {
+        boolean findsAllReplicas = config.source().findsAllReplicas();
+        ProbedServer primary = skipped.isEmpty() && !findsAllReplicas ? null : probedServers.get(server);
         return primary != null
                 && primary.isMySqlWithoutGaleraOrGroup()
                 && ServerSettings.measuresLagByPosition(config, metric)
@@ -237,9 +243,22 @@ final class ProbedServers {
                         || (roles().primaries().isEmpty()
                                 && primary.replicationChannels().isEmpty()
                                 && primary.acceptsWrites()))
-                && !skipped.contains(server)
-                && !Collections.disjoint(skipped, listed)
-                && listed.stream().allMatch(host -> host.equals(server) || skipped.contains(host));
+                && (findsAllReplicas || !Collections.disjoint(skipped, listed))
+                && (clusterServers().isOnlyCountedServer(primary) || reportsAuroraReaders(primary));
+    }
+
+    /** Returns whether the lag metric includes the readers that an Aurora MySQL writer reports. */
+    boolean reportsAuroraReaders(ProbedServer server) {
+        ServerStatus state = server.replicationStatus();
+        return config.source().findsAllReplicas()
+                && state != null
+                && state.replicas().isAuroraMySql()
+                && roles().isPrimaryWithoutLag(server.key);
+    }
+
+    /** Returns whether at least two of the store's hosts are neither ignored nor skipped. */
+    boolean hasCountedReplicas() {
+        return listed.stream().filter(host -> !skipped.contains(host)).count() > 1;
     }
 
     /** Returns whether a server replicates, directly or through relays, from a primary that the store lists. */
@@ -259,7 +278,7 @@ final class ProbedServers {
             case ALL -> listed.contains(server);
             case REPLICAS ->
                 listed.contains(server)
-                        && (!roles().isPrimaryWithoutLag(server) || isPrimaryWithAllReplicasSkipped(server, metric));
+                        && (!roles().isPrimaryWithoutLag(server) || countsPrimaryInLagMetric(server, metric));
             case PRIMARY -> roles().isPrimary(server) || isStandaloneServer(server);
             case FOLLOWERS -> roles().isPrimary(server);
             case ELSEWHERE -> false;

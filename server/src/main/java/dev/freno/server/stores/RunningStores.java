@@ -62,6 +62,9 @@ public final class RunningStores implements AutoCloseable {
     private final Map<StoreKey, StartedStore> pending = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService thread;
+    private final ApplicableMetrics applicableMetrics = new ApplicableMetrics();
+
+    /** The configuration of each store, with the metrics that apply at present. */
     private Map<StoreKey, StoreConfig> configured = Map.of();
 
     /**
@@ -119,6 +122,7 @@ public final class RunningStores implements AutoCloseable {
      * @throws IllegalArgumentException if a store's settings are invalid; the message names the store and the reason
      */
     public synchronized void start(List<StoreConfig> stores) {
+        applicableMetrics.setConfiguredStores(stores);
         configured = indexByKey(stores);
         serving.putAll(startStores(buildStores(stores), List.of()));
         updateStoreRegistry();
@@ -139,6 +143,27 @@ public final class RunningStores implements AutoCloseable {
                 }
             }
         }
+        try {
+            rebuildStoresWhoseMetricsChange();
+        } catch (RuntimeException e) {
+            LOG.error("a store could not be rebuilt", e);
+        }
+    }
+
+    /** Rebuilds a store, as a reload does, when its first replica appears or its last one is skipped or forgotten. */
+    private void rebuildStoresWhoseMetricsChange() {
+        for (StoreKey key : applicableMetrics.storesDependentOnReplicas()) {
+            rebuildStoreIfMetricsChange(key);
+        }
+    }
+
+    private synchronized void rebuildStoreIfMetricsChange(StoreKey key) {
+        StartedStore running = serving.get(key);
+        if (running != null
+                && !thread.isShutdown()
+                && applicableMetrics.recordReplicas(key, running.store().hasCountedReplicas())) {
+            var _ = reloadStores(applicableMetrics.configuredStores());
+        }
     }
 
     /**
@@ -147,10 +172,13 @@ public final class RunningStores implements AutoCloseable {
      *
      * @throws IllegalArgumentException if a store's settings are invalid; nothing has changed in that case
      */
-    public synchronized Event.ConfigurationReloaded reloadStores(List<StoreConfig> stores) {
+    public synchronized Event.ConfigurationReloaded reloadStores(List<StoreConfig> latest) {
+        List<StoreConfig> stores =
+                latest.stream().map(applicableMetrics::withApplicableMetrics).toList();
         List<RunningStore> newStores = buildStores(stores.stream()
                 .filter(store -> !isRunningWithConfig(store, serving) && !isRunningWithConfig(store, pending))
                 .toList());
+        applicableMetrics.setConfiguredStores(latest);
         Map<StoreKey, StoreConfig> before = configured;
         configured = indexByKey(stores);
         List<StartedStore> removedStores = new ArrayList<>();

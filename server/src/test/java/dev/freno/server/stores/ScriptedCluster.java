@@ -297,6 +297,12 @@ final class ScriptedCluster implements AutoCloseable {
         expectAllowed();
     }
 
+    /** Starts freno as {@code --database} does after it has found these hosts, and expects that it allows writes. */
+    void startWatchingDiscovered(ScriptedDatabase... hosts) {
+        setup.findsAllReplicas = true;
+        startWatching(hosts);
+    }
+
     private void startFreno() {
         close();
         // Twice, so that a transaction passes through a relay.

@@ -8,6 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.topology.ReportedReplicas;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.ClusterView;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
@@ -161,7 +162,7 @@ class ScriptedServer {
                                 null,
                                 view)
                         .withHostName(machine)
-                        .withStandbyCount(standbys);
+                        .withReplicas(new ReportedReplicas(standbys, false));
                 afterAnswer();
                 return answer;
             }

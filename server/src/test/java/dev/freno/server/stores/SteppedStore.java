@@ -142,6 +142,9 @@ final class SteppedStore implements AutoCloseable {
 
         @Nullable InstanceKey primary;
 
+        /** Whether the hosts come from asking the primary for its replicas, as with {@code --database}. */
+        boolean findsAllReplicas;
+
         List<String> ignored = List.of();
         /** How many hosts may fail. */
         int ignoredHosts;
@@ -183,7 +186,7 @@ final class SteppedStore implements AutoCloseable {
                 spec,
                 new ScriptedSettings(setup.lag, setup.primary),
                 setup.sleeps ? withDormantInterval(setup.probe) : setup.probe,
-                new HostDiscoverySettings.StaticList(List.of()),
+                new HostDiscoverySettings.StaticList(List.of(), Map.of(), setup.findsAllReplicas),
                 setup.ignored,
                 null,
                 setup.signals,

@@ -49,6 +49,8 @@ public sealed interface MetricQuery {
         PERFORMANCE_SCHEMA_LAG("performance-schema-lag"),
         /** The status variable {@code Threads_running}, which includes the probe's own thread. */
         THREADS_RUNNING("threads-running"),
+        /** {@code Threads_running}, as a metric that the store has only while none of its replicas counts. */
+        THREADS_RUNNING_WITHOUT_REPLICAS("threads-running-without-replicas"),
         /**
          * The average number of executing sessions on the primary: see
          * {@link dev.freno.server.stores.probe.ActiveSessionAverage}.
@@ -73,7 +75,8 @@ public sealed interface MetricQuery {
             return switch (this) {
                 case LAG, USUAL_LAG -> MetricUnitKind.AGE;
                 case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> MetricUnitKind.SECONDS;
-                case THREADS_RUNNING, BUSY, HISTORY_LIST_LENGTH -> MetricUnitKind.NUMBER;
+                case THREADS_RUNNING, THREADS_RUNNING_WITHOUT_REPLICAS, BUSY, HISTORY_LIST_LENGTH ->
+                    MetricUnitKind.NUMBER;
             };
         }
 

@@ -80,7 +80,8 @@ final class MySqlMetricReader {
                     case COARSE_LAG ->
                         withImpreciseLagWarning(dialect.readReplicationStatus().secondsBehindSource(at));
                     case PERFORMANCE_SCHEMA_LAG -> PerformanceSchemaLag.queryLag(connection, at);
-                    case THREADS_RUNNING -> QueryResultReader.readShowResult(connection.query(THREADS), at);
+                    case THREADS_RUNNING, THREADS_RUNNING_WITHOUT_REPLICAS ->
+                        QueryResultReader.readShowResult(connection.query(THREADS), at);
                     case BUSY -> busy.addSample(connection.query(BUSY), at);
                     case HISTORY_LIST_LENGTH -> {
                         QueryResult shown = hasHistoryStatusVariable ? connection.query(HISTORY) : QueryResult.EMPTY;

@@ -7,6 +7,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
 import dev.freno.server.stores.topology.ServerStatus;
@@ -36,6 +37,7 @@ final class MySqlSession extends SqlSession {
     private final ServerDialect dialect;
     private final ReplicationReader replication;
     private final MySqlMetricReader metrics;
+    private final AuroraReaders auroraReaders = new AuroraReaders(AuroraReaders.Engine.MYSQL);
     private final TimeSource moments;
     private final AtomicLong reconnectDelayNanos;
     private long deniedSinceNanos = NEVER;
@@ -81,6 +83,15 @@ final class MySqlSession extends SqlSession {
                 () -> Optional.ofNullable(metrics.readMetric(queries.get(metric), askedNanos)),
                 failure -> Optional.of(failure.toFailedReading(askedNanos)));
         return answer.orElse(null);
+    }
+
+    /** Reads the lag of an Aurora writer's readers, the only consumers that a MySQL primary reports. */
+    @Override
+    public Map<InstanceKey, StandbyOrSlotReading> readStandbyOrSlotMetrics(int metric, long askedNanos)
+            throws ServerException {
+        return runMetricQuery(
+                () -> auroraReaders.queryLags(connection, askedNanos),
+                failure -> AuroraReaders.failAllReaders(failure.toFailedReading(askedNanos)));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,18 @@ public record MySqlSettings(
                 Duration.ZERO,
                 MetricDefaults.MetricBlockingPolicy.ALWAYS,
                 query == MetricQuery.BuiltInQuery.COARSE_LAG ? LOW_THRESHOLD_WARNING : null);
+    }
+
+    @Override
+    public boolean appliesOnlyWithoutReplicas(int metric) {
+        return queries.get(metric) == MetricQuery.BuiltInQuery.THREADS_RUNNING_WITHOUT_REPLICAS;
+    }
+
+    @Override
+    public MySqlSettings withoutMetric(int metric) {
+        List<MetricQuery> remaining = new ArrayList<>(queries);
+        remaining.remove(metric);
+        return new MySqlSettings(user, password, collation, tls, primary, remaining, logins);
     }
 
     @Override

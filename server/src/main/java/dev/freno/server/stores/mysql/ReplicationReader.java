@@ -8,6 +8,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.stores.probe.SqlSession.Query;
+import dev.freno.server.stores.topology.ReportedReplicas;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.sql.SQLException;
@@ -110,7 +111,7 @@ final class ReplicationReader {
             }
         }
         positionOnlyQuery = null;
-        ServerStatus latest = readFullStatus();
+        ServerStatus latest = readFullStatus().withReplicas(new ReportedReplicas(0, cluster == ClusterKind.AURORA));
         state = latest;
         fullStatusNanos = now;
         return latest;
@@ -141,11 +142,12 @@ final class ReplicationReader {
         } catch (SQLException refused) {
             // freno's account may not run SHOW REPLICA STATUS. If Primary is configured, the GTID position is enough,
             // and reading that needs no privilege.
-            ReplicationPosition applied =
-                    isPrimaryConfigured && MySqlFailure.of(refused).kind() == ProbeFailureKind.AUTH
-                            ? readGtidPosition()
-                            : null;
-            if (applied == null) {
+            if (!isPrimaryConfigured || MySqlFailure.of(refused).kind() != ProbeFailureKind.AUTH) {
+                throw refused;
+            }
+            ReplicationPosition applied = readGtidPosition();
+            // The lag of Aurora's readers does not depend on any position.
+            if (clusterKind() != ClusterKind.AURORA && applied == null) {
                 throw refused;
             }
             return new ServerStatus(id, List.of(), applied, false, null);
@@ -316,7 +318,7 @@ final class ReplicationReader {
                                 : "select @@global.read_only, @@log_bin, @@global.gtid_executed, @@global.gtid_mode")
                 .rows()
                 .getFirst();
-        boolean isReadOnly = !ServerDialect.isVariableOff(variables[0]);
+        boolean isReadOnly = !ServerDialect.isVariableOff(variables[0]) || isAuroraReader();
         String gtids = String.valueOf(variables[2]);
         if (ServerDialect.isVariableOff(variables[1])) {
             return new WritePosition(null, isReadOnly);
@@ -335,5 +337,12 @@ final class ReplicationReader {
                 gaps.needsBinlogCoordinates(dialect.serverId(), moments.now().nanos());
         return new WritePosition(
                 isFollowedByFile ? executed.withBinlogCoordinates(readBinlogEnd()) : executed, isReadOnly);
+    }
+
+    /** Returns whether the server is an Aurora reader, which can have {@code read_only} off but accepts no writes. */
+    private boolean isAuroraReader() throws SQLException {
+        return cluster == ClusterKind.AURORA
+                && !ServerDialect.isVariableOff(
+                        connection.query("select @@innodb_read_only").firstRowText(0));
     }
 }

@@ -8,17 +8,21 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
+import dev.freno.server.stores.postgresql.StandbyLagReader.DisconnectPolicy;
 import dev.freno.server.stores.probe.ActiveSessionAverage;
+import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.probe.QueryResultReader;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session with a PostgreSQL server. Each probe reads the server's role again, because a connection survives a
@@ -51,6 +55,10 @@ final class PostgresSession extends SqlSession {
     private final WalStatusReader walStatus;
     private final RoleWalStatsReader roles = new RoleWalStatsReader();
     private final ActiveSessionAverage busy = new ActiveSessionAverage();
+    private final AuroraReaders auroraReaders = new AuroraReaders(AuroraReaders.Engine.POSTGRESQL);
+
+    /** Whether the server has Aurora's list of readers; null until the lag of standbys is first read. */
+    private @Nullable Boolean listsAuroraReaders;
 
     /**
      * @param consumersOfCluster returns the state of the slots and standbys of the cluster with a given system identifier.
@@ -110,8 +118,8 @@ final class PostgresSession extends SqlSession {
         if (!(queries.get(metric) instanceof BuiltInMetric named)) {
             return Map.of(); // The only configured host is a standby, so no other standby is measured.
         }
-        if (walStatus.isAurora() && (named == BuiltInMetric.ARCHIVER || named.isStandbyLag())) {
-            // On Aurora, the storage layer handles WAL archiving and replication, so there is nothing to measure.
+        if (walStatus.isAurora() && named == BuiltInMetric.ARCHIVER) {
+            // On Aurora, the storage layer handles WAL archiving, so there is nothing to measure.
             return Map.of();
         }
         WalConsumerMonitor followers = consumersOfCluster.apply(walStatus.systemIdentifier());
@@ -120,20 +128,32 @@ final class PostgresSession extends SqlSession {
                     case SLOTS -> followers.readReplicationSlots(connection, askedNanos);
                     case ARCHIVER -> followers.readArchiveBacklog(connection, askedNanos);
                     case SNAPSHOT -> followers.readOldestSnapshot(connection, askedNanos);
-                    case STANDBYS ->
-                        followers
-                                .standbyLagReader()
-                                .queryLags(connection, askedNanos, StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE);
+                    case STANDBYS -> readStandbyLags(followers, DisconnectPolicy.HOLDS_FOR_A_WHILE, askedNanos);
                     case STANDBYS_UNTIL_SKIPPED ->
-                        followers
-                                .standbyLagReader()
-                                .queryLags(
-                                        connection, askedNanos, StandbyLagReader.DisconnectPolicy.HOLDS_UNTIL_SKIPPED);
+                        readStandbyLags(followers, DisconnectPolicy.HOLDS_UNTIL_SKIPPED, askedNanos);
                     case LAG, UNREPLAYED, BUSY -> throw new IllegalArgumentException(named + " is one of servers");
                 },
                 failure -> Map.of(
                         new InstanceKey(named.configName(), InstanceKey.NO_PORT),
                         new StandbyOrSlotReading(failure.toFailedReading(askedNanos), false)));
+    }
+
+    /**
+     * Reads the lag of the primary's standbys, and of its readers if it is an Aurora writer. A writer with logical
+     * replication accepts the WAL functions, so their errors are not enough to recognise Aurora.
+     */
+    private Map<InstanceKey, StandbyOrSlotReading> readStandbyLags(
+            WalConsumerMonitor consumers, DisconnectPolicy disconnectPolicy, long askedNanos) throws SQLException {
+        if (walStatus.isAurora()) {
+            return auroraReaders.queryLags(connection, askedNanos);
+        }
+        if (listsAuroraReaders == null) {
+            listsAuroraReaders = AuroraReaders.Engine.POSTGRESQL.isAurora(connection);
+        }
+        Map<InstanceKey, StandbyOrSlotReading> lags =
+                new HashMap<>(listsAuroraReaders ? auroraReaders.queryLags(connection, askedNanos) : Map.of());
+        lags.putAll(consumers.standbyLagReader().queryLags(connection, askedNanos, disconnectPolicy));
+        return lags;
     }
 
     @Override

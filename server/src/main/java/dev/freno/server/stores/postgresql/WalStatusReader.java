@@ -5,6 +5,7 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.topology.ReportedReplicas;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
 import dev.freno.server.stores.topology.ServerStatus.Timeline;
@@ -174,7 +175,7 @@ final class WalStatusReader {
         Timeline term = new Timeline(true, position.timeline(), cluster);
         return new ServerStatus(
                         id, List.of(), position, false, readOnlyState.toExplanation(), null, term, written, null)
-                .withStandbyCount((int) parseLong(primarySettings[2]));
+                .withReplicas(new ReportedReplicas((int) parseLong(primarySettings[2]), false));
     }
 
     private @Nullable Object @Nullable [] queryFirstRow(String sql) throws SQLException {

@@ -7,7 +7,9 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreKind.DatabaseSettings;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.sources.KnownStandbys;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a store that are specific to its kind of database, and define how its servers are probed. */
@@ -38,6 +40,16 @@ public interface ServerSettings extends DatabaseSettings {
     /** Returns the configured address of the primary; null if the primary is found from the replication status. */
     default @Nullable InstanceKey primary() {
         return null;
+    }
+
+    /** Returns whether the metric at this index applies only while none of the store's replicas counts. */
+    default boolean appliesOnlyWithoutReplicas(int metric) {
+        return false;
+    }
+
+    /** Returns a copy of these settings without a metric for which {@link #appliesOnlyWithoutReplicas} is true. */
+    default ServerSettings withoutMetric(int metric) {
+        throw new UnsupportedOperationException("all metrics of this kind of store always apply");
     }
 
     /** Returns how the metric at this index is measured. */
@@ -81,6 +93,12 @@ public interface ServerSettings extends DatabaseSettings {
          * before the first connection. The old connector may still be in use.
          */
         default void inheritStateOnReload(DatabaseConnector before) {}
+
+        /**
+         * Keeps the names of a PostgreSQL primary's standbys in the given reference, from which host discovery saves
+         * them and removes forgotten ones. Must be called before the first connection.
+         */
+        default void useKnownStandbys(AtomicReference<KnownStandbys> standbys) {}
 
         /**
          * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a

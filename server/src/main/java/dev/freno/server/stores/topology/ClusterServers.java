@@ -19,13 +19,35 @@ import org.jspecify.annotations.Nullable;
  * @param listed the same hosts without those in {@code IgnoreHosts}
  * @param skipped the servers that an operator has left out with {@code skip-host}, whether listed or not
  * @param configuredPrimary the value of {@code Primary}; null if it is not set
+ * @param findsAllReplicas whether host discovery asks the primary for its replicas, so that the hosts are complete
  */
 public record ClusterServers(
         Map<InstanceKey, ? extends ObservedServer> servers,
         Set<InstanceKey> hosts,
         Set<InstanceKey> listed,
         Set<InstanceKey> skipped,
-        @Nullable InstanceKey configuredPrimary) {
+        @Nullable InstanceKey configuredPrimary,
+        boolean findsAllReplicas) {
+    /** Returns the store's hosts that are neither in {@code IgnoreHosts} nor excluded with {@code skip-host}. */
+    List<ObservedServer> countedServers() {
+        return servers.values().stream()
+                .map(ObservedServer.class::cast)
+                .filter(server -> listed.contains(server.address()) && !skipped.contains(server.address()))
+                .toList();
+    }
+
+    /** Returns whether the store lists a server, and all of its other hosts are skipped or lead to the same server. */
+    public boolean isOnlyCountedServer(ObservedServer server) {
+        return listed.contains(server.address())
+                && !skipped.contains(server.address())
+                && listed.stream().allMatch(host -> {
+                    ObservedServer other = servers.get(host);
+                    return host.equals(server.address())
+                            || skipped.contains(host)
+                            || (other != null && other.isSameServerAs(server));
+                });
+    }
+
     @Nullable ObservedServer findByAddress(InstanceKey address) {
         return servers.get(address);
     }

@@ -389,6 +389,19 @@ public record ReplicationRoles(
         return new ReplicationRoles(primariesOf, primaries, Set.copyOf(all), movedAddresses, readOnly, origins);
     }
 
+    /** Returns a copy of these roles with one more primary, which freno probes at the given addresses. */
+    ReplicationRoles withPrimaryAt(List<ObservedServer> addresses) {
+        Map<InstanceKey, String> all = new HashMap<>(primaries);
+        addresses.forEach(server -> all.put(server.address(), server.serverId()));
+        InstanceKey readOnlyPrimary = addresses.stream()
+                .filter(ObservedServer::isKnownReadOnly)
+                .map(ObservedServer::address)
+                .min(Comparator.naturalOrder())
+                .orElse(readOnly);
+        return new ReplicationRoles(
+                primariesOf, Map.copyOf(all), upstreamServers, movedAddresses, readOnlyPrimary, origins);
+    }
+
     /** Returns whether one of two servers replicates from the other, or both replicate from the same primary. */
     public boolean shareUpstreamPrimary(InstanceKey one, InstanceKey other) {
         return !Collections.disjoint(origins.getOrDefault(one, Set.of()), origins.getOrDefault(other, Set.of()));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeline the timeline and role of a PostgreSQL server; null for MySQL and MariaDB
  * @param written a primary's position, if the same query returns it; null if that needs a position probe
  * @param view the server's view of its Galera cluster or replication group; null if it belongs to none
- * @param standbyCount the number of standbys that a PostgreSQL primary reports; 0 for all other servers
+ * @param replicas what the server reports about its own replicas
  */
 public record ServerStatus(
         String id,
@@ -35,7 +35,7 @@ public record ServerStatus(
         @Nullable Timeline timeline,
         @Nullable WritePosition written,
         @Nullable ClusterView view,
-        int standbyCount) {
+        ReportedReplicas replicas) {
     /** Creates the replication status of a server whose id is unique without its machine's host name. */
     public ServerStatus(
             String id,
@@ -47,7 +47,18 @@ public record ServerStatus(
             @Nullable Timeline timeline,
             @Nullable WritePosition written,
             @Nullable ClusterView view) {
-        this(id, "", sources, applied, prefersReportedLag, note, refusal, timeline, written, view, 0);
+        this(
+                id,
+                "",
+                sources,
+                applied,
+                prefersReportedLag,
+                note,
+                refusal,
+                timeline,
+                written,
+                view,
+                ReportedReplicas.NONE);
     }
 
     /** Creates the status of a MySQL or MariaDB server that belongs to no cluster. */
@@ -81,7 +92,7 @@ public record ServerStatus(
     /** Returns a copy of this replication status with a newer applied position. */
     public ServerStatus withAppliedPosition(ReplicationPosition latest) {
         return new ServerStatus(
-                id, machine, sources, latest, prefersReportedLag, note, refusal, timeline, written, view, standbyCount);
+                id, machine, sources, latest, prefersReportedLag, note, refusal, timeline, written, view, replicas);
     }
 
     /** Returns a copy of this replication status with the server's view of its Galera cluster or replication group. */
@@ -97,7 +108,7 @@ public record ServerStatus(
                 timeline,
                 written,
                 clusterView,
-                standbyCount);
+                replicas);
     }
 
     /** Returns a copy of this replication status with the host name of the server's machine. */
@@ -113,11 +124,11 @@ public record ServerStatus(
                 timeline,
                 written,
                 view,
-                standbyCount);
+                replicas);
     }
 
-    /** Returns a copy of this replication status with the number of standbys that the primary reports. */
-    public ServerStatus withStandbyCount(int others) {
+    /** Returns a copy of this replication status with what the server reports about its replicas. */
+    public ServerStatus withReplicas(ReportedReplicas others) {
         return new ServerStatus(
                 id, machine, sources, applied, prefersReportedLag, note, refusal, timeline, written, view, others);
     }
@@ -160,28 +171,19 @@ public record ServerStatus(
     /** Returns this replication status without its channels, as it would be after {@code RESET REPLICA ALL}. */
     ServerStatus withoutReplicationChannels() {
         return new ServerStatus(
-                id, machine, List.of(), null, prefersReportedLag, null, refusal, timeline, written, view, standbyCount);
+                id, machine, List.of(), null, prefersReportedLag, null, refusal, timeline, written, view, replicas);
     }
 
     /** Returns this replication status with other replication channels. */
     ServerStatus withReplicationChannels(List<SourceChannel> channels) {
         return new ServerStatus(
-                id,
-                machine,
-                channels,
-                applied,
-                prefersReportedLag,
-                note,
-                refusal,
-                timeline,
-                written,
-                view,
-                standbyCount);
+                id, machine, channels, applied, prefersReportedLag, note, refusal, timeline, written, view, replicas);
     }
 
     /** Returns the server's identity and replication channels, without the fields that change all the time. */
     ServerStatus withoutPosition() {
-        return new ServerStatus(id, machine, sources, null, false, null, refusal, timeline, null, view, 0);
+        return new ServerStatus(
+                id, machine, sources, null, false, null, refusal, timeline, null, view, ReportedReplicas.NONE);
     }
 
     /**

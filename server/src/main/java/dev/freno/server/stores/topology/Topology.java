@@ -130,7 +130,7 @@ public final class Topology {
                             reported, store.listed(), notWriting, replacedBy, store.configuredPrimary(), timelines)
                     .withExtraProbedServers(extraServers);
         } while (removeUnrelatedServers(reported, store.listed(), found.upstreamServers()));
-        this.roles = found;
+        this.roles = withPrimaryWithoutReplicas(store, found, promoted);
         this.states = Map.copyOf(reported);
 
         Set<InstanceKey> sources = store.servers().values().stream()
@@ -156,6 +156,33 @@ public final class Topology {
      */
     public Topology copyForConfigReload() {
         return new Topology(timelines, promotion);
+    }
+
+    /**
+     * Gives the role of the primary to a MySQL server without replicas, to which no replication channel leads. No
+     * other server that counts may have answered. Unless the server is known to have been promoted, the store's hosts
+     * must be complete.
+     *
+     * @param promoted the servers whose replication channels are left over from before their promotion
+     */
+    private static ReplicationRoles withPrimaryWithoutReplicas(
+            ClusterServers store, ReplicationRoles roles, Set<InstanceKey> promoted) {
+        if (!store.findsAllReplicas() && promoted.isEmpty()) {
+            return roles;
+        }
+        List<ObservedServer> answered = store.countedServers().stream()
+                .filter(server -> server.replicationStatus() != null)
+                .toList();
+        boolean isOneServerWithoutSource = answered.stream()
+                .allMatch(server -> server.isMySqlWithoutGaleraOrGroup()
+                        && (promoted.contains(server.address())
+                                || (store.findsAllReplicas()
+                                        && Objects.requireNonNull(server.replicationStatus())
+                                                .isStandalone()))
+                        && !roles.primariesOf().containsKey(server.address())
+                        && (server.address().equals(answered.getFirst().address())
+                                || server.isSameServerAs(answered.getFirst())));
+        return isOneServerWithoutSource ? roles.withPrimaryAt(answered) : roles;
     }
 
     private static Map<InstanceKey, ServerStatus> collectStatuses(ClusterServers store) {

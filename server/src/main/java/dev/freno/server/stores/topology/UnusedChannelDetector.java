@@ -33,9 +33,28 @@ record UnusedChannelDetector(ClusterServers store) {
             return false;
         }
         List<ObservedServer> replicas = store.directReplicasOf(server);
-        return !replicas.isEmpty()
-                && server.replicationChannels().stream()
+        return replicas.isEmpty()
+                ? isPromotedServerOfPair(server)
+                : server.replicationChannels().stream()
                         .allMatch(channel -> isChannelAbandoned(channel, server, replicas));
+    }
+
+    /**
+     * Returns whether a server is all that is left of a pair: it has been written to, and its source is down and
+     * skipped. No replica can confirm such a promotion, and none can be behind.
+     */
+    private boolean isPromotedServerOfPair(ObservedServer server) {
+        return !store.skipped().isEmpty()
+                && !server.hasConnectedChannel()
+                && server.hasNonErrantLocalWrites()
+                && store.isOnlyCountedServer(server)
+                && server.replicationChannels().stream().allMatch(channel -> {
+                    ObservedServer source = store.findByAddress(channel.address());
+                    return source != null
+                            && source.isUnreachable()
+                            && store.isSkipped(source)
+                            && hasNoUpstreamSource(source, server);
+                });
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.EmbeddedNode;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.stores.report.StoreReport;
@@ -18,7 +19,9 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -58,15 +61,18 @@ final class WatchedDatabase implements AutoCloseable {
                           --ignore-replicas   watches none""");
             }
             requireReplicationStatusPrivilege(database, replicas.addresses());
+            AuroraWriter aurora = AuroraWriter.find(database, connection, guard);
+            List<String> names = new ArrayList<>(replicas.names());
+            names.addAll(aurora == null ? List.of() : aurora.readerNames());
             print.accept(database.describeServer(connection));
             print.accept(
-                    replicas.names().isEmpty()
+                    names.isEmpty()
                             ? guard.ignoresReplicas() || !guard.ignored().isEmpty()
                                     ? "Watching no replicas"
                                     : "No replicas"
-                            : "Watching " + Replicas.formatNames(replicas.names()) + ", limit "
+                            : "Watching " + Replicas.formatNames(names) + ", limit "
                                     + DisplayFormat.formatNumber(guard.maxLagSeconds()) + " s of lag");
-            return new WatchedDatabase(database, guard, replicas, print);
+            return new WatchedDatabase(database, guard, replicas, aurora != null, print);
         }
     }
 
@@ -100,21 +106,27 @@ final class WatchedDatabase implements AutoCloseable {
      *     would then wait forever
      */
     WatchedDatabase(
-            Database database, ChangeSettings.ThrottleOptions guard, Replicas replicas, Consumer<String> warnings) {
+            Database database,
+            ChangeSettings.ThrottleOptions guard,
+            Replicas replicas,
+            boolean isAurora,
+            Consumer<String> warnings) {
         this.database = database;
         this.guard = guard;
         this.replicas = replicas;
         DatabaseUrl url = database.url();
         this.store = url.kind().storeType() + "/" + NAME;
         CompletableFuture<String> refusal = new CompletableFuture<>();
-        this.node = EmbeddedNode.start(List.of(buildStoreConfig(database, guard, replicas.addresses())), event -> {
-            if (event instanceof Event.HostProbeFailed fails && fails.failure().isLoginRefused()) {
-                refusal.complete(fails.host()
-                        + " refuses the login of the watcher in this process, but not that of the job: "
-                        + fails.detail());
-            }
-            warnAboutMonitoringEvent(event, warnings);
-        });
+        this.node = EmbeddedNode.start(
+                List.of(buildStoreConfig(database, guard, replicas.addresses(), isAurora)), event -> {
+                    if (event instanceof Event.HostProbeFailed fails
+                            && fails.failure().isLoginRefused()) {
+                        refusal.complete(fails.host()
+                                + " refuses the login of the watcher in this process, but not that of the job: "
+                                + fails.detail());
+                    }
+                    warnAboutMonitoringEvent(event, warnings);
+                });
         String refused = awaitFirstProbe(refusal, guard.app());
         if (!refused.isEmpty()) {
             node.close();
@@ -153,21 +165,23 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     private static StoreConfig buildStoreConfig(
-            Database database, ChangeSettings.ThrottleOptions guard, List<InstanceKey> replicas) {
+            Database database, ChangeSettings.ThrottleOptions guard, List<InstanceKey> replicas, boolean isAurora) {
         boolean isMySql = database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
         // On MySQL, configure the primary with the key Primary, and do not list it among the probed hosts. The primary
-        // may itself replicate from another server, and that lag must not throttle the job.
-        List<InstanceKey> hosts = isMySql && !replicas.isEmpty()
+        // may itself replicate from another server, and that lag must not throttle the job. An Aurora writer is
+        // listed, because it reports the lag of its readers.
+        List<InstanceKey> hosts = isMySql && !replicas.isEmpty() && !isAurora
                 ? replicas
                 : Stream.concat(Stream.of(database.url().server()), replicas.stream())
                         .toList();
         StoreDefinition store = new StoreDefinition(database, NAME, hosts, guard);
         if (isMySql) {
             store.withFixedPrimary();
+            if (isAurora || !replicas.isEmpty()) {
+                store.withMetric("lag");
+            }
             if (replicas.isEmpty()) {
                 store.withLoadMetric();
-            } else {
-                store.withMetric("lag");
             }
         } else if (guard.ignoresReplicas()) {
             // With --ignore-replicas, record the lag but never throttle on it. A store without any metric would get the
@@ -180,7 +194,9 @@ final class WatchedDatabase implements AutoCloseable {
         if (maxBusy != null) {
             store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
         }
-        return store.toStore();
+        return isAurora
+                ? store.toStore().withHostDiscovery(new HostDiscoverySettings.StaticList(hosts, Map.of(), true))
+                : store.toStore();
     }
 
     /**

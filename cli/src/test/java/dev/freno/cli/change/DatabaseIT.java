@@ -240,7 +240,12 @@ class DatabaseIT {
                         + lab.certificates().orElseThrow().authority());
         database.connect().close();
         List<String> warnings = new CopyOnWriteArrayList<>();
-        new WatchedDatabase(database, watching(), Replicas.ofMonitorableReplicas(List.of(), List.of()), warnings::add)
+        new WatchedDatabase(
+                        database,
+                        watching(),
+                        Replicas.ofMonitorableReplicas(List.of(), List.of()),
+                        false,
+                        warnings::add)
                 .close();
         assertThat(warnings).isEmpty();
     }

@@ -178,7 +178,7 @@ class PageIT {
             node.awaitCheckStatus("main1", 200);
             node.awaitCheckStatus("billing", 200);
             open(node, "");
-            browser.awaitText("h1", "Both stores take writes");
+            browser.awaitText("h1", "Both stores accept writes");
             // The curves of few stores were 225 px wide on an empty screen.
             assertThat(browser.evalJavaScript("[...document.querySelectorAll('.cell canvas')]"
                                     + ".reduce((sum, one) => sum + one.clientWidth, 0)"
@@ -213,7 +213,7 @@ class PageIT {
             tryThreshold();
             browser.click("header a", "Stores");
             lab.repairReplica(0);
-            browser.awaitText("h1", "Both stores take writes");
+            browser.awaitText("h1", "Both stores accept writes");
 
             throttle("archiver", "the index is built");
             browser.awaitText("#result", "archiver is throttled");
@@ -314,7 +314,7 @@ class PageIT {
 
     /** One app for a time, while the others wait. */
     private void letGoOn(LocalNode node, String check) throws IOException {
-        browser.click("li.trouble button", "Let one go on");
+        browser.click("li.trouble button", "Exempt an app");
         browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
         browser.typeText("archiver");
         browser.evalJavaScript("document.querySelector('dialog [name=reason]').focus()");
@@ -333,7 +333,7 @@ class PageIT {
         browser.awaitText(".rules", "archiver may write although main1 is behind");
         inspect("exempt-store", ".lane", "Who asks");
         browser.click(".rules button", "End");
-        browser.click("dialog button", "Have it wait");
+        browser.click("dialog button", "End the exemption");
         browser.awaitText("#result", "archiver is no longer exempt on main1");
         assertThat(node.get(check).status()).isEqualTo(429);
         browser.click("header a", "Stores");
@@ -367,7 +367,7 @@ class PageIT {
             awaitLeader(group, "");
             browser.awaitText("ol.events", "leads");
             browser.click("header a", "Stores");
-            browser.awaitText("h1", "Both stores take writes");
+            browser.awaitText("h1", "Both stores accept writes");
             throttle("archiver", "the leader has changed");
             browser.awaitText("#result", "archiver is throttled");
             follower.awaitStatus("/check/archiver/mysql/main1", 417);

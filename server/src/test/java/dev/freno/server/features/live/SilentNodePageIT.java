@@ -69,10 +69,10 @@ class SilentNodePageIT {
             node.createContext("/events/stream", exchange -> stream(exchange, sendsEmptyLines));
             node.start();
             browser.open("http://127.0.0.1:" + node.getAddress().getPort() + "/");
-            browser.awaitText("h1", "main1 takes writes");
+            browser.awaitText("h1", "main1 accepts writes");
             isSendingPictures = false;
             browser.awaitText("#banner", "No news from n1 for ");
-            browser.awaitText("h1", "main1 took writes");
+            browser.awaitText("h1", "main1 accepted writes");
             browser.saveScreenshot("silent-node-" + sendsEmptyLines);
             assertThat(browser.visibleText("#self")).doesNotContain("leads");
             browser.openBlankPage();

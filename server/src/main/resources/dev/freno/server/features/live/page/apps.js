@@ -38,7 +38,7 @@ export default function apps(state, { name }) {
   function letGo(state, row) {
     const [store, more] = waits(row).map(one => state.stores.find(known => known.name === one.store))
     return !more && isBehind(store) && h('button.change', { 'data-let-go': row.app, 'data-store': store.short,
-      'aria-label': `Let it go on although ${store.short} is behind` }, 'Let it go on')
+      'aria-label': `Exempt ${row.app} although ${store.short} is behind` }, 'Exempt')
   }
 
   // The past of an app is asked for when its row is seen; all stores of one app come with one answer.

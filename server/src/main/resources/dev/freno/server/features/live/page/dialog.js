@@ -38,7 +38,7 @@ function ask({ title, verb, fields = [], effect, act, undo }) {
   }
   const form = h('form', { onsubmit: submit, oninput: () => say(sentence, effect(values())) },
     h('h2', { id: 'asked' }, title), fields, sentence, wrong,
-    h('div.buttons', null, h('button', { type: 'button', onclick: () => dialog.close() }, 'Leave it'), button))
+    h('div.buttons', null, h('button', { type: 'button', onclick: () => dialog.close() }, 'Cancel'), button))
   const dialog = h('dialog', { 'aria-labelledby': 'asked', onclose: () => dialog.remove() }, form)
   say(sentence, effect(values()))
   document.body.append(dialog)
@@ -95,7 +95,7 @@ export const isBehind = store => /^THRESHOLD|^RECOVERING/.test(store?.reason) &&
 export function exempt(state, { app, store }) {
   let old = null
   ask({
-    title: `Let an app go on although ${store} is behind`, verb: 'Let it go on',
+    title: `Exempt an app although ${store} is behind`, verb: 'Exempt',
     fields: [appField(state, app), h('input', { type: 'hidden', name: 'store', value: words.short(store) }),
       choice('minutes', 'For', times.slice(0, 3), 30), reason()],
     effect: values => words.exemptEffect(state, state.stores.find(one => one.short === store), values),
@@ -106,7 +106,7 @@ export function exempt(state, { app, store }) {
 
 export function unexempt(state, which) {
   const rule = ruleOf(state, which, state.exempt)
-  if (rule) ask({ title: `Have ${rule.app} wait again?`, verb: 'Have it wait', effect: () => words.unexemptEffect(rule),
+  if (rule) ask({ title: `End the exemption of ${rule.app}?`, verb: 'End the exemption', effect: () => words.unexemptEffect(rule),
     act: () => change.unexempt(rule), undo: () => exemptAgain(state, rule) })
 }
 
@@ -128,6 +128,6 @@ export function skip(state, store, host) {
 
 export function recover(state, store, host) {
   const old = state.skipped.find(skip => words.isHost(host.name, skip.host, store))
-  if (old) ask({ title: `Let ${old.host} count again?`, verb: 'Let it count', effect: () => words.recoverEffect(store, host),
+  if (old) ask({ title: `Recover ${old.host}?`, verb: 'Recover the host', effect: () => words.recoverEffect(store, host),
     act: () => change.recover(old), undo: () => change.skip({ ...old, minutes: minutesLeft(old, state.now) }) })
 }

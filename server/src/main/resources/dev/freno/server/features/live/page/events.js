@@ -3,7 +3,7 @@ import { h, icon, list, say } from './dom.js'
 import { pastEvents } from './server.js'
 import * as words from './words.js'
 
-const kinds = [['', 'All'], ['HAND', 'By hand'], ['BEHIND FAILING OK', 'Stores'], ['HOSTS', 'Hosts'], ['GROUP CONFIG', 'freno']]
+const kinds = [['', 'All'], ['HAND', 'Rules'], ['BEHIND FAILING OK', 'Stores'], ['HOSTS', 'Hosts'], ['GROUP CONFIG', 'freno']]
 const signs = { HOSTS: 'out', CONFIG: 'group' }
 export const sign = ({ type }) => signs[type] ?? type.toLowerCase()
 const around = ({ store, at }) => words.toStore(storeOf(store).name, at - 15 * 60_000, at + 10 * 60_000)

@@ -12,7 +12,7 @@ export default function overview(state) {
   const hand = h('ul'), nothing = h('p.quiet'), caption = h('h2'), cells = h('div.cells'), latest = h('ol.events')
   const element = h('div', null,
     h('section.band', null, h('div.trouble', null, title, axis), troubles, more),
-    h('section.byhand', null, h('h2', null, 'Changed by hand', throttleButton(state)), nothing, hand),
+    h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state)), nothing, hand),
     h('section', null, caption, cells), h('section.latest', null, h('h2', null, 'Latest'), latest))
 
   // Of 500 stores only those are drawn that somebody can see.
@@ -77,7 +77,7 @@ const makeTrouble = (state, { name, short: store }) => h('li.trouble', null,
 
 /** Of several that wait, somebody has to say which one. */
 function letGo(store) {
-  const { waiting, short } = store, text = `Let ${waiting.length === 1 ? 'it' : 'one'} go on`
+  const { waiting, short } = store, text = waiting.length === 1 ? `Exempt ${waiting[0]}` : 'Exempt an app'
   return isBehind(store) && waiting.length > 0 && h('button.change', {
     'data-let-go': waiting.length === 1 ? waiting[0] : '', 'aria-label': `${text} although ${short} is behind` }, text)
 }

@@ -27,7 +27,7 @@ export default function view(state, { name, query, go }) {
   const type = () => { const [from, to] = words.typedRange(...inputs.map(input => input.value), range(), state.now); if (from) open(from, to) }
   const inputs = ['From', 'To'].map(label => h('input', { 'aria-label': label, onchange: type }))
 
-  const letGo = h('button.change', { onclick: () => exempt(state, { store: current().short }) }, 'Let an app go on')
+  const letGo = h('button.change', { onclick: () => exempt(state, { store: current().short }) }, 'Exempt an app')
   const rules = h('ul.rules', { onclick: ({ target }) => endRule(state, target) })
   const verdict = h('p'), told = h('p.told'), missing = h('p.quiet'), box = h('div.lag', { 'aria-hidden': 'true' }), events = h('ol.events')
   const asks = h('h2.lane'), marks = h('div.marks', { role: 'group', 'aria-label': 'Events' }), metrics = h('nav', { 'aria-label': 'Metric' })
@@ -119,7 +119,7 @@ export default function view(state, { name, query, go }) {
     const sign = words.sign(store), since = store.since ? `Has refused writes for ${words.span(state.now - store.since)}. ` : 'Refuses writes. '
     verdict.className = `verdict ${sign}`
     const stopped = state.connected && !state.leader && 'No app may write while nobody leads. '
-    say(verdict, icon(sign), stopped || (sign === 'ok' ? 'Takes writes. ' : since), words.cause(store), silent(store), store.hint && ` ${words.sentence(store.hint)}`)
+    say(verdict, icon(sign), stopped || (sign === 'ok' ? 'Accepts writes. ' : since), words.cause(store), silent(store), store.hint && ` ${words.sentence(store.hint)}`)
     letGo.hidden = !isBehind(store)
     const held = words.heldApps(state.rules, [store]), exempt = state.exempt.filter(rule => words.isFor(rule, store.name))
     list(rules, [...held.keys(), ...exempt], rule => `${rule.app}/${rule.store}/${rule.ratio == null}`, () => h('li'),

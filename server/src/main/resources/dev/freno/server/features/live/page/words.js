@@ -87,10 +87,10 @@ export function cause(store) {
 export function headline({ stores, leader, connected }) {
   if (connected && !leader) return 'No app may write just now'
   const held = stores.filter(refuses).length, one = held === 1 || stores.length === 1
-  const does = verb => connected ? `${verb}${one ? 's' : ''}` : { refuse: 'refused', take: 'took' }[verb]
-  if (stores.length === 1) return `${stores[0].short} ${does(held ? 'refuse' : 'take')} writes`
+  const does = verb => connected ? `${verb}${one ? 's' : ''}` : { refuse: 'refused', accept: 'accepted' }[verb]
+  if (stores.length === 1) return `${stores[0].short} ${does(held ? 'refuse' : 'accept')} writes`
   if (held) return `${held} of ${stores.length} stores ${does('refuse')} writes`
-  return `${stores.length === 2 ? 'Both' : `All ${stores.length}`} stores ${does('take')} writes`
+  return `${stores.length === 2 ? 'Both' : `All ${stores.length}`} stores ${does('accept')} writes`
 }
 
 /** A node that does not run what is on its disk. */
@@ -174,7 +174,7 @@ function would(store, hosts) {
   if (refuses(store) && worst(store.hosts.filter(host => !host.why))?.name !== store.host) return ''
   const next = worst(hosts)
   if (!next) return `No host is left, so ${store.short} refuses writes.`
-  return `${store.short} then ${next.failure || next.value > store.threshold ? 'refuses' : 'takes'} writes: ${next.name} ${how(next, store)}.`
+  return `${store.short} then ${next.failure || next.value > store.threshold ? 'refuses' : 'accepts'} writes: ${next.name} ${how(next, store)}.`
 }
 export const skipEffect = (store, host, minutes, now) => `Leaves ${host.name} out of ${store.short} until ${clock(now + minutes * minute)}. ${
   would(store, store.hosts.filter(other => other !== host && !other.why))}`

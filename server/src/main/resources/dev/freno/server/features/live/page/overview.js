@@ -1,4 +1,4 @@
-import { spark, sparkSteps } from './chart.js'
+import { spark, sparkSteps, sparkTop } from './chart.js'
 import { exempt, isBehind, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { showEvents } from './events.js'
@@ -19,7 +19,7 @@ export default function overview(state) {
   const visible = new Set()
   const watcher = new IntersectionObserver(entries => entries.forEach(({ target, isIntersecting }) => {
     visible[isIntersecting ? 'add' : 'delete'](target)
-    if (isIntersecting) drawCell(target, sparkSteps(state.stores))
+    if (isIntersecting) drawCell(target, sparkSteps(state.stores), sparkTop(state.stores))
   }), { rootMargin: '100px' })
   const makeCell = store => {
     const cell = h('a.cell', { href: words.toStore(store.name), 'data-move': true },
@@ -32,10 +32,10 @@ export default function overview(state) {
   function update(state, find) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
-    const steps = sparkSteps(state.stores)
+    const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
     say(title, words.headline(state))
     say(axis, held.length > 0 && [state.now - steps * stepMillis, state.now].map((t, i) => h('span', null, i && state.connected ? 'now' : words.clock(t))))
-    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state.now, steps))
+    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state, steps, top))
     say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
@@ -47,10 +47,10 @@ export default function overview(state) {
 
     const found = find ? stores.filter(store => isAbout(store, find, state.apps)) : stores
     say(caption, find ? `${found.length} of ${stores.length} stores match “${find}”` : 'All stores, worst first',
-      h('span.quiet', null, `${known(state)}, the line is the threshold`))
+      h('span.quiet', null, `${known(state)}, the line is the threshold, the upper edge ${top} times that`))
     list(cells, found, store => store.name, makeCell, (cell, store) => { cell.store = store })
     cells.classList.toggle('few', found.length <= fewStores)
-    visible.forEach(cell => drawCell(cell, steps))
+    visible.forEach(cell => drawCell(cell, steps, top))
     showEvents(latest, mostImportant(state.events))
   }
   return { element, update, close: () => watcher.disconnect() }
@@ -82,22 +82,22 @@ function letGo(store) {
     'data-let-go': waiting.length === 1 ? waiting[0] : '', 'aria-label': `${text} although ${short} is behind` }, text)
 }
 
-function drawTrouble({ firstChild: text, lastChild: chart }, store, now, steps) {
+function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, connected }, steps, top) {
   const sign = words.sign(store)
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name) }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
     h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
-  spark(chart.firstChild, [...store.past, store.load], steps)
+  spark(chart.firstChild, [...store.past, store.load], steps, top)
 }
 
-function drawCell(cell, steps) {
+function drawCell(cell, steps, top) {
   const { store, firstChild: text, lastChild: chart } = cell, sign = words.sign(store)
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
     h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
-  spark(chart, [...store.past, store.load], steps, 14)
+  spark(chart, [...store.past, store.load], steps, top, 14)
 }
 
 /** Names the time that the curves span, which is shorter after a start. */

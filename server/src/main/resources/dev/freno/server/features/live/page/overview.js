@@ -8,10 +8,10 @@ import { silent } from './writers.js'
 const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
 
 export default function overview(state) {
-  const title = h('h1'), axis = h('div.axis', { 'aria-hidden': 'true' }), troubles = h('ul'), more = h('p.quiet')
+  const title = h('h1'), troubles = h('ul'), more = h('p.quiet')
   const hand = h('ul'), nothing = h('p.quiet'), caption = h('h2'), cells = h('div.cells'), latest = h('ol.events')
   const element = h('div', null,
-    h('section.band', null, h('div.trouble', null, title, axis), troubles, more),
+    h('section.band', null, title, troubles, more),
     h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state)), nothing, hand),
     h('section', null, caption, cells), h('section.latest', null, h('h2', null, 'Latest'), latest))
 
@@ -34,7 +34,6 @@ export default function overview(state) {
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
     say(title, words.headline(state))
-    say(axis, held.length > 0 && [state.now - steps * stepMillis, state.now].map((t, i) => h('span', null, i && state.connected ? 'now' : words.clock(t))))
     list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state, steps, top))
     say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
@@ -73,7 +72,7 @@ const badness = store => !words.refuses(store) ? Math.max(...store.past.slice(-1
 
 const makeTrouble = (state, { name, short: store }) => h('li.trouble', null,
   h('div', { onclick: ({ target: { dataset } }) => 'letGo' in dataset && exempt(state, { app: dataset.letGo, store }) }),
-  h('a', { href: words.toStore(name), tabindex: -1, 'aria-hidden': 'true' }, h('canvas')))
+  h('a', { href: words.toStore(name), tabindex: -1, 'aria-hidden': 'true' }, h('canvas'), h('div.axis')))
 
 /** Of several that wait, somebody has to say which one. */
 function letGo(store) {
@@ -89,6 +88,7 @@ function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, conne
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
     h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
+  say(chart.lastChild, h('span', null, words.clock(now - steps * stepMillis)), h('span', null, connected ? 'now' : words.clock(now)))
   spark(chart.firstChild, [...store.past, store.load], steps, top)
 }
 

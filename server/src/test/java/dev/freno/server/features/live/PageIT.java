@@ -192,6 +192,10 @@ class PageIT {
             browser.awaitText("h1", "1 of 2 stores refuses writes");
             browser.awaitText("li.trouble", lab.replica(0).address() + " is");
             browser.awaitText("li.trouble", "1 app waits: archiver");
+            assertThat(browser.visibleText(".cell"))
+                    .as("the stores with a second chart")
+                    .contains("billing")
+                    .doesNotContain("main1");
             // An app whose check waits was shown when the check was answered, which may take a minute.
             CompletableFuture<?> waits = waiter.sendAsync(
                     HttpRequest.newBuilder(URI.create(
@@ -329,7 +333,7 @@ class PageIT {
         browser.awaitText(".byhand", "archiver may write although main1 is behind");
         browser.awaitText(".byhand", "invoices are due");
         inspect("exempt");
-        browser.click(".cell", "main1");
+        browser.click("li.trouble a", "main1");
         browser.awaitText(".rules", "archiver may write although main1 is behind");
         inspect("exempt-store", ".lane", "Who asks");
         browser.click(".rules button", "End");

@@ -10,10 +10,11 @@ const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
 export default function overview(state) {
   const title = h('h1'), troubles = h('ul'), more = h('p.quiet')
   const hand = h('ul'), nothing = h('p.quiet'), caption = h('h2'), cells = h('div.cells'), latest = h('ol.events')
+  const all = h('section', null, caption, cells)
   const element = h('div', null,
     h('section.band', null, title, troubles, more),
     h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state)), nothing, hand),
-    h('section', null, caption, cells), h('section.latest', null, h('h2', null, 'Latest'), latest))
+    all, h('section.latest', null, h('h2', null, 'Latest'), latest))
 
   // Of 500 stores only those are drawn that somebody can see.
   const visible = new Set()
@@ -44,8 +45,11 @@ export default function overview(state) {
       h('p', null, h('a', { href: one.to }, one.name), ` ${one.what}`),
       h('p', null, [words.capital(words.left(one.until, state.now)), one.held && words.capital(words.waits(one.held, one)), words.origin(one)].filter(Boolean).join('. '))))
 
-    const found = find ? stores.filter(store => isAbout(store, find, state.apps)) : stores
-    say(caption, find ? `${found.length} of ${stores.length} stores match “${find}”` : 'All stores, worst first',
+    // The charts of a few stores are large, so a store that has one above gets no second one.
+    const found = find ? stores.filter(store => isAbout(store, find, state.apps))
+      : stores.length > fewStores ? stores : stores.filter(store => !held.includes(store))
+    all.hidden = !find && !found.length
+    say(caption, find ? `${found.length} of ${stores.length} stores match “${find}”` : found.length < stores.length ? 'Other stores' : 'All stores, worst first',
       h('span.quiet', null, `${known(state)}, the line is the threshold, the upper edge ${top} times that`))
     list(cells, found, store => store.name, makeCell, (cell, store) => { cell.store = store })
     cells.classList.toggle('few', found.length <= fewStores)
@@ -84,7 +88,7 @@ function letGo(store) {
 function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, connected }, steps, top) {
   const sign = words.sign(store)
   say(text,
-    h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name) }, store.short),
+    h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name), 'data-move': true }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
     h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))

@@ -249,6 +249,29 @@ class PageIT {
         }
     }
 
+    @Test
+    void buttonStaysUnderThePointerWhenAStoreBeginsToRefuseWrites() {
+        String position = "document.querySelector('.byhand button').getBoundingClientRect().top";
+        try (LocalNode node = configured().start()) {
+            open(node, "");
+            browser.awaitText("h1", "Both stores accept writes");
+            double before = browser.evalJavaScript("""
+                window.aiming = setInterval(window.aim = () => document.querySelector('.byhand button')
+                  .dispatchEvent(new PointerEvent('pointermove', { bubbles: true })), 100); aim();""" + position).asDouble();
+
+            lab.stopReplicaSqlThread(0);
+            eventually(
+                    "the page has the news",
+                    () -> browser.evalJavaScript("document.title").asString().contains("1 held"));
+            assertThat(browser.evalJavaScript(position).asDouble()).isEqualTo(before);
+
+            browser.evalJavaScript(
+                    "clearInterval(aiming); document.body.dispatchEvent(new PointerEvent('pointermove', { bubbles: true }))");
+            browser.awaitText("h1", "1 of 2 stores refuses writes");
+            assertThat(browser.evalJavaScript(position).asDouble()).isGreaterThan(before);
+        }
+    }
+
     /** It restored the rule of an alert that held the same app, and the operator's own was gone. */
     @Test
     void undo_whileAnAlertHoldsTheApp_restoresTheRuleOfTheOperator() throws Exception {

@@ -30,6 +30,7 @@ function address() {
 function show() {
   const { kind, ...what } = address()
   view?.close?.()
+  pointedUntil = 0
   made = choose(kind)
   view = made(state, { ...what, go })
   main.replaceChildren(view.element)
@@ -58,8 +59,16 @@ function draw() {
   say(self, icon(state.connected && state.leader ? 'group' : 'failing'), wellness(state).map(text => h('span', null, text)))
   say(banner, notice())
   say(rights, foot())
-  view.update(state, search.value.trim().toLowerCase())
+  if (Date.now() > pointedUntil) view.update(state, search.value.trim().toLowerCase())
 }
+
+// An update could move a button away from under the pointer, so the view stands still while somebody aims at one.
+// The title and the banner go on, and so does the view when the pointer has rested for ten seconds.
+let pointedUntil = 0
+for (const type of ['pointermove', 'pointerdown']) {
+  addEventListener(type, ({ target }) => { pointedUntil = target.closest?.('main button') ? Date.now() + 10_000 : 0 })
+}
+for (const type of ['click', 'keydown', 'pointercancel']) addEventListener(type, () => { pointedUntil = 0 }, true)
 
 /** What the visitor may do, and who else may. */
 function foot() {

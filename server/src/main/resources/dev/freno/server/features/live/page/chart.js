@@ -41,17 +41,17 @@ const runs = (values, there) => values.reduce((runs, value, i) => {
 /** Sparks have a point for every 5 s. They show the last 15 minutes, or as much as is known after a start. */
 export const sparkSteps = stores => Math.max(1, ...stores.map(store => store.past.length))
 
-/** The load at the upper edge of all sparks: a power of two that no store has exceeded, so that no curve is cut off. */
+/** The load at the upper edge of the sparks of these stores: a power of two that none has exceeded, so that no curve is cut off. */
 export const sparkTop = stores => 2 ** Math.ceil(Math.log2(Math.max(8, ...stores.map(store => Math.max(store.load ?? 0, ...store.past)))))
 
 /**
- * Load over the last `steps` points. All sparks share one scale: the threshold is at the same height everywhere, linear below it;
- * above it each doubling is one step, up to `top`. A spark that is high enough has the scale written into it.
+ * Load over the last `steps` points, from 0 to the threshold below the line, and from there to `top` above it. Cells share one scale, on
+ * which each doubling above the threshold is one step. A spark that stands `alone` is linear there, so that steady growth looks steady.
  */
-export function spark(canvas, loads, steps, top, gap = 0) {
-  const { ctx, width, height } = prepare(canvas), line = Math.round(height * .42)
+export function spark(canvas, loads, steps, top, alone) {
+  const { ctx, width, height } = prepare(canvas), line = Math.round(height * (alone ? .75 : .42)), gap = alone ? 0 : 14
   const x = i => (width - gap) * (i + steps + 1 - loads.length) / steps // The past of a new store ends now, too.
-  const y = load => load <= 1 ? height - 1 - load * (height - 1 - line) : line - Math.log2(load) / Math.log2(top) * (line - 2)
+  const y = load => load <= 1 ? height - 1 - load * (height - 1 - line) : line - (alone ? (load - 1) / (top - 1) : Math.log2(load) / Math.log2(top)) * (line - 2)
   ctx.lineWidth = 1.4
   for (const [from, to] of runs(loads, true)) {
     ctx.beginPath()
@@ -63,7 +63,7 @@ export function spark(canvas, loads, steps, top, gap = 0) {
   for (const [from, to] of runs(loads, false)) hatch(ctx, x(from), 0, x(to) - x(from), line, 'held-bar', 6)
   ctx.fillStyle = colour('threshold'); ctx.fillRect(0, line, width, 1)
   if (height < 80) return
-  ctx.font = '12px Atkinson, system-ui'; ctx.fillStyle = colour('quiet'); ctx.strokeStyle = colour(gap ? 'ground' : 'raised'); ctx.lineWidth = 3
+  ctx.font = '12px Atkinson, system-ui'; ctx.fillStyle = colour('quiet'); ctx.strokeStyle = colour(alone ? 'raised' : 'ground'); ctx.lineWidth = 3
   for (const [text, baseline] of [[`${top} × the threshold`, 11], ['threshold', line + 14]]) { ctx.strokeText(text, 0, baseline); ctx.fillText(text, 0, baseline) }
 }
 

@@ -35,7 +35,7 @@ export default function overview(state) {
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
     say(title, words.headline(state))
-    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state, steps, top))
+    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state, steps))
     say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
@@ -85,7 +85,7 @@ function letGo(store) {
     'data-let-go': waiting.length === 1 ? waiting[0] : '', 'aria-label': `${text} although ${short} is behind` }, text)
 }
 
-function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, connected }, steps, top) {
+function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, connected }, steps) {
   const sign = words.sign(store)
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name), 'data-move': true }, store.short),
@@ -93,7 +93,7 @@ function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, conne
     h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
   say(chart.lastChild, h('span', null, words.clock(now - steps * stepMillis)), h('span', null, connected ? 'now' : words.clock(now)))
-  spark(chart.firstChild, [...store.past, store.load], steps, top)
+  spark(chart.firstChild, [...store.past, store.load], steps, sparkTop([store]), true)
 }
 
 function drawCell(cell, steps, top) {
@@ -101,7 +101,7 @@ function drawCell(cell, steps, top) {
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
     h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
-  spark(chart, [...store.past, store.load], steps, top, 14)
+  spark(chart, [...store.past, store.load], steps, top)
 }
 
 /** Names the time that the curves span, which is shorter after a start. */

@@ -6,7 +6,7 @@ package Freno;
 #   PERL5LIB=/directory/of/this/file pt-archiver --source h=…,D=…,t=…,m=Freno …
 #
 # FRENO_URL            where freno answers, by default http://localhost:9777; separate the nodes of a group with commas
-# FRENO_STORE          the store that is written to; if there are several, separated with commas, all must take writes
+# FRENO_STORE          the store that is written to; if there are several, separated with commas, all must accept writes
 # FRENO_APP            the name to ask with, by default pt-archiver
 # FRENO_TOKEN          the token, if freno wants a login
 # FRENO_LONGEST_WAIT   ends pt-archiver when a wait takes longer, in seconds
@@ -132,7 +132,7 @@ sub _before_row {
     return;
 }
 
-# Returns when all stores take writes: whether that took long.
+# Returns when all stores accept writes: whether that took long.
 sub wait_for_permission {
     my ($self) = @_;
     my $most   = $ENV{FRENO_LONGEST_WAIT} // '';

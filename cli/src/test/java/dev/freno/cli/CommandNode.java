@@ -75,7 +75,7 @@ public final class CommandNode {
         try {
             CommandNode started = new CommandNode(anonymous);
             Eventually.eventually(
-                    "main1 takes writes",
+                    "main1 accepts writes",
                     NodeFixture.SOON,
                     () -> started.runAsOperator("check", "-a", "test", "-s", "main1")
                                     .exitCode()

@@ -75,7 +75,7 @@ class DocumentedOutputTest {
 
     private enum Shown {
         SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
-        STATUS_WITH_HOSTS("start.md", "shop takes writes.", DocumentedOutputTest::statusWithHosts),
+        STATUS_WITH_HOSTS("start.md", "shop accepts writes.", DocumentedOutputTest::statusWithHosts),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
         EXPLAIN("on-call.md", "$ freno explain --app archiver --store main1", DocumentedOutputTest::explain),
         THROTTLE(

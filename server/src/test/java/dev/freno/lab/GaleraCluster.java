@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Two MariaDB servers in a Galera cluster, where both take writes. They begin with the same data, so that neither has to get them from the
+ * Two MariaDB servers in a Galera cluster, where both accept writes. They begin with the same data, so that neither has to get them from the
  * other. Galera's own library has to be installed.
  */
 public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {

@@ -153,7 +153,7 @@ public final class Patroni implements AutoCloseable {
         return "127.0.0.1:" + members.get(member).port;
     }
 
-    /** The member that takes writes now; waits for one. */
+    /** The member that accepts writes now; waits for one. */
     public int leader() {
         return Eventually.eventually(
                 "a leader, log: " + log(),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateExpiryMonitorTest {
-    /** The certificate of a node expired unnoticed: jobs waited, and freno status said that all stores take writes. */
+    /** The certificate of a node expired unnoticed: jobs waited, and freno status said that all stores accept writes. */
     @Test
     void expiry_fromTwoWeeksBeforeTheEnd_warnsWithFileAndDate(@TempDir Path directory) throws Exception {
         Path certificate = LabCertificates.create(directory).serverCertificate();

@@ -66,10 +66,10 @@ class PatroniIT {
      */
     private record Seen(int member, long beganNanos, long doneNanos, boolean wrote, long newest) {}
 
-    /** Looks at all servers by itself, all the time: which take writes, and what the others have of them. */
+    /** Looks at all servers by itself, all the time: which accept writes, and what the others have of them. */
     private static final class Witness implements AutoCloseable {
         final Queue<Seen> seen = new ConcurrentLinkedQueue<>();
-        /** When servers were first found to take writes no more. */
+        /** When servers were first found to accept writes no more. */
         private final Map<Integer, Long> gone = new ConcurrentHashMap<>();
 
         private final List<Thread> threads;

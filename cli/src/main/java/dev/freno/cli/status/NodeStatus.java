@@ -93,10 +93,10 @@ public final class NodeStatus {
             return "There are no stores";
         }
         if (count == 1) {
-            return stores.firstEntry().getValue().name() + (refusing == 1 ? " refuses writes" : " takes writes");
+            return stores.firstEntry().getValue().name() + (refusing == 1 ? " refuses writes" : " accepts writes");
         }
         return refusing == 0
-                ? (count == 2 ? "Both" : "All " + count) + " stores take writes"
+                ? (count == 2 ? "Both" : "All " + count) + " stores accept writes"
                 : refusing + " of " + count + " stores " + (refusing == 1 ? "refuses" : "refuse") + " writes";
     }
 
@@ -290,7 +290,7 @@ public final class NodeStatus {
 
         String describeInOneSentence() {
             if (acceptsWrites()) {
-                return name() + " takes writes.";
+                return name() + " accepts writes.";
             }
             String why = status.value() != null && !isRecovering()
                     ? DisplayFormat.nullToEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "

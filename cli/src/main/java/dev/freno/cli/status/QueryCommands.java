@@ -67,7 +67,7 @@ public final class QueryCommands {
 
     @Command(
             description = {
-                "Show which stores take writes, and which apps wait.",
+                "Show which stores accept writes, and which apps wait.",
                 "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
             })
     public static final class StatusCommand extends SingleRequestCommand {

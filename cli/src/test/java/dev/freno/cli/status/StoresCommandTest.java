@@ -24,7 +24,7 @@ class StoresCommandTest {
         }
     }
 
-    /** "main1 takes writes", and nobody waited, while a rule held all jobs. */
+    /** "main1 accepts writes", and nobody waited, while a rule held all jobs. */
     @Test
     void stores_whileARuleHoldsAllApps_beginWithIt() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
@@ -34,7 +34,7 @@ class StoresCommandTest {
                              "Load": 0.1, "Waiting": ["x"], "Held": ["archiver", "mover"]}]}""")) {
             assertThat(CommandNode.runWithoutServer("stores", "--server", node.url())
                             .out())
-                    .startsWith("main1 takes writes.\nall is throttled on main1, without an end (alice: locks).\n")
+                    .startsWith("main1 accepts writes.\nall is throttled on main1, without an end (alice: locks).\n")
                     .contains("x, archiver (by a rule), mover (by a rule)");
         }
     }

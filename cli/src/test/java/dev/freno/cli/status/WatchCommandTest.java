@@ -74,7 +74,7 @@ class WatchCommandTest {
         WatchCommand.StatusDisplay view = view(80, 24);
         show(view, ALL);
         assertThat(show(view, CHANGE))
-                .anyMatch(line -> line.startsWith("b takes writes"))
+                .anyMatch(line -> line.startsWith("b accepts writes"))
                 .anyMatch(line -> line.startsWith("db3 is skipped"))
                 .noneMatch(line -> line.startsWith("a ") || line.startsWith("batch"));
     }
@@ -85,7 +85,7 @@ class WatchCommandTest {
         assertThat(lines).hasSizeLessThan(7).contains("… and 2 more stores", "… and 2 more rules");
     }
 
-    /** Stores were said to take writes while no app could write. */
+    /** Stores were said to accept writes while no app could write. */
     @Test
     void show_whileNobodyLeads_saysSoOfEachStore() {
         String nobody = ALL.replace("\"Leader\": \"n1\"", "\"Leader\": null, \"NoLeaderSince\": 1767323040000");
@@ -123,6 +123,6 @@ class WatchCommandTest {
                 .asString()
                 .endsWith("b refuses writes: db2:3306 is at 2.7 s, the threshold is 1 s. Waiting: x, y, z.");
         assertThat(show(view, ALL)).isEmpty();
-        assertThat(show(view, CHANGE)).singleElement().asString().endsWith("b takes writes.");
+        assertThat(show(view, CHANGE)).singleElement().asString().endsWith("b accepts writes.");
     }
 }

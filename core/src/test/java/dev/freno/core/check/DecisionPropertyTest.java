@@ -214,7 +214,7 @@ class DecisionPropertyTest {
                 && (collected.oldest() == null || collected.oldest().maxPossibleLag(NOW.nanos()) <= threshold);
     }
 
-    /** Whether there is a fresh value of each metric that counts, and a primary that takes writes. */
+    /** Whether there is a fresh value of each metric that counts, and a primary that accepts writes. */
     private static boolean isKnown(StoreState store) {
         for (int i = 0; i < store.aggregates().size(); i++) {
             if (!store.spec().metrics().get(i).watchOnly()

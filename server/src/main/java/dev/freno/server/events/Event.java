@@ -183,7 +183,7 @@ public sealed interface Event {
     record StoreAllowsWrites(StoreKey store, Duration refusedFor) implements StoreEvent {
         @Override
         public String text() {
-            return store + " takes writes after " + EventText.formatDuration(refusedFor);
+            return store + " accepts writes after " + EventText.formatDuration(refusedFor);
         }
     }
 

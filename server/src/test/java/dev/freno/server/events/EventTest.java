@@ -160,6 +160,6 @@ class EventTest {
     })
     void of_whenAStoreTakesWritesAgain_saysForHowLongItDidNot(Duration refused, String text) {
         assertThat(new Event.StoreAllowsWrites(MAIN, refused).text())
-                .isEqualTo("mysql/main1 takes writes after " + text);
+                .isEqualTo("mysql/main1 accepts writes after " + text);
     }
 }

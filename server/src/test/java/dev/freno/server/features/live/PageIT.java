@@ -399,7 +399,7 @@ class PageIT {
             browser.awaitText("#result", "archiver is throttled");
             follower.awaitStatus("/check/archiver/mysql/main1", 417);
 
-            // Nodes that were dead were said to follow, and stores to take writes.
+            // Nodes that were dead were said to follow, and stores to accept writes.
             LocalNode other = group.nodesOtherThan(follower).getFirst();
             String gone = name(other);
             group.stop(other);

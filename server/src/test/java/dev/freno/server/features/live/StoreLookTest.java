@@ -233,7 +233,7 @@ class StoreLookTest {
         }
     }
 
-    /** The page, {@code freno status} and the metrics showed that it takes writes, while every check was refused. */
+    /** The page, {@code freno status} and the metrics showed that it accepts writes, while every check was refused. */
     @Test
     void store_thatAnotherGroupFindsUnhealthy_refusesWrites() {
         StoreKey main = new StoreKey("mysql", "main");

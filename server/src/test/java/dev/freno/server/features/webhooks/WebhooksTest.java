@@ -198,7 +198,7 @@ class WebhooksTest {
                 new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(500)),
                 new Event.MemberReachabilityChanged("freno2:10008", true));
         assertThat(await(3).text())
-                .isEqualTo("mysql/main1 takes writes after 8 min.\nfreno2:10008 answers the leader again.");
+                .isEqualTo("mysql/main1 accepts writes after 8 min.\nfreno2:10008 answers the leader again.");
         assertThat(messages).hasSize(3);
     }
 
@@ -230,7 +230,7 @@ class WebhooksTest {
         happens(new Event.UnthrottledWriterDetected(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
         assertThat(await(2).text()).contains("the account shop").doesNotContain("etl");
         happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(900)));
-        assertThat(await(3).text()).startsWith("mysql/main1 takes writes");
+        assertThat(await(3).text()).startsWith("mysql/main1 accepts writes");
         happens(refuses(MAIN1));
         happens(etl);
         awaitLook();
@@ -389,7 +389,7 @@ class WebhooksTest {
             happens(refuses(MAIN1));
             happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(lasted)));
         }
-        assertThat(await(1).text()).isEqualTo("mysql/main1 takes writes after 5 min.");
+        assertThat(await(1).text()).isEqualTo("mysql/main1 accepts writes after 5 min.");
     }
 
     /**
@@ -445,7 +445,7 @@ class WebhooksTest {
                 "both are told",
                 SOON,
                 () -> messages.stream()
-                        .anyMatch(message -> message.text().endsWith("mysql/main1 takes writes after 3.0 s.")));
+                        .anyMatch(message -> message.text().endsWith("mysql/main1 accepts writes after 3.0 s.")));
         assertThat(messages).noneMatch(message -> message.path().contains("elsewhere"));
     }
 

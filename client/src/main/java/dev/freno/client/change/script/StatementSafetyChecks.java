@@ -144,9 +144,8 @@ final class StatementSafetyChecks {
     private static boolean hasBatchLimit(ParsedQuery query) {
         SqlTemplate sql = query.sql;
         int limit = query.findKeyword(query.tail, query.end, "LIMIT", "FETCH");
-        boolean hasOffset = query.findKeyword(query.tail, query.end, "OFFSET") < query.end
-                || (limit + 1 < query.end
-                        && sql.textOfTokenRange(limit + 1, limit + 2).contains(","));
+        boolean hasOffset =
+                query.findKeyword(query.tail, query.end, "OFFSET") < query.end || sql.tokenEquals(limit + 2, ",");
         return limit < query.end && !hasOffset && selectsRowsToChange(sql, query.verb);
     }
 

@@ -41,10 +41,44 @@ public final class SqlTemplate {
     public final List<Token> tokens;
     private final String sql;
 
+    /** The line of the script in which this text begins. */
+    private final int firstLine;
+
+    /** For each opening parenthesis, the index of the closing one. */
+    private final int[] closingParentheses;
+
+    /** For each token, the result of {@link #enclosingQueryStart}. */
+    private final int[] enclosingQueries;
+
     public SqlTemplate(SqlTokenizer syntax, String sql) {
+        this(syntax, sql, 1);
+    }
+
+    private SqlTemplate(SqlTokenizer syntax, String sql, int firstLine) {
         this.syntax = syntax;
         this.sql = sql;
+        this.firstLine = firstLine;
         this.tokens = syntax.tokenize(sql);
+        this.closingParentheses = new int[tokens.size()];
+        this.enclosingQueries = new int[tokens.size()];
+        int query = -1;
+        for (int i = 0; i < tokens.size(); i++) {
+            if (tokenEquals(i, ")")) {
+                int open = tokenEquals(i - 1, "(") ? i - 1 : tokens.get(i - 1).group();
+                closingParentheses[open] = i;
+                query = enclosingQueries[open];
+            }
+            enclosingQueries[i] = query;
+            query = beginsQuery(i) ? i : query;
+        }
+    }
+
+    /** Returns the line of the script in which a token begins. The index after the last token counts as that token. */
+    public int lineOf(int token) {
+        int offset = tokens.isEmpty()
+                ? 0
+                : tokens.get(Math.min(token, tokens.size() - 1)).start();
+        return firstLine - 1 + SqlTokenizer.lineAt(sql, offset);
     }
 
     /**
@@ -117,11 +151,14 @@ public final class SqlTemplate {
     public List<SqlTemplate> splitStatements() {
         List<SqlTemplate> parts = new ArrayList<>();
         int start = 0;
+        int line = firstLine;
         for (Token end : tokens.stream().filter(token -> token.matches(";")).toList()) {
-            parts.add(of(sql.substring(start, end.start())));
+            String part = sql.substring(start, end.start());
+            parts.add(new SqlTemplate(syntax, part, line));
+            line += SqlTokenizer.lineAt(part, part.length()) - 1;
             start = end.end();
         }
-        parts.add(of(sql.substring(start)));
+        parts.add(start == 0 ? this : new SqlTemplate(syntax, sql.substring(start), line));
         return parts.stream().filter(part -> !part.tokens.isEmpty()).toList();
     }
 
@@ -192,11 +229,7 @@ public final class SqlTemplate {
 
     /** Returns the token index of the closing parenthesis that matches an opening parenthesis. */
     public int findClosingParenthesis(int open) {
-        int close = open + 1;
-        while (tokens.get(close).group() >= open) {
-            close++;
-        }
-        return close;
+        return closingParentheses[open];
     }
 
     /** Returns the statement's text with a range of tokens replaced. Earlier tokens keep their indexes. */
@@ -214,19 +247,7 @@ public final class SqlTemplate {
 
     /** Returns this statement without comments, and with each run of whitespace collapsed to one space. */
     public SqlTemplate withoutCommentsAndIndent() {
-        StringBuilder compact = new StringBuilder();
-        for (int i = 0; i < tokens.size(); i++) {
-            Token token = tokens.get(i);
-            if (i > 0 && tokens.get(i - 1).end() < token.start()) {
-                // Keep a line break between adjacent string literals, because PostgreSQL concatenates them only across
-                // lines.
-                boolean continuesString =
-                        token.kind() == Token.Kind.TEXT && tokens.get(i - 1).kind() == Token.Kind.TEXT;
-                compact.append(continuesString ? '\n' : ' ');
-            }
-            compact.append(sql, token.start(), token.end());
-        }
-        return of(compact.toString());
+        return new SqlTemplate(syntax, syntax.compact(sql), lineOf(0));
     }
 
     /** Normalizes a range of tokens for comparison: without whitespace, and with unquoted words in upper case. */
@@ -264,6 +285,7 @@ public final class SqlTemplate {
             boolean isFunction = tokenEquals(next, "(") && !tokenEquals(i - 1, "INTO");
             boolean isAlias = tokenEquals(next, "USING") && !tokenEquals(next + 1, "(") && !syntax.isPostgres;
             if (!name.isEmpty()
+                    && !SqlTokenizer.isNumber(tokens.get(i).text())
                     && !isFunction
                     && !isAlias
                     && !isKeyword(i, Set.of("SELECT", "WITH"))
@@ -319,15 +341,7 @@ public final class SqlTemplate {
 
     /** Returns the index of the keyword that begins the innermost query around a token; -1 if there is none. */
     public int enclosingQueryStart(int word) {
-        int group = tokens.get(word).group();
-        for (int i = word - 1; i >= 0; i--) {
-            if (i == group) {
-                group = tokens.get(i).group();
-            } else if (isDirectlyInsideParentheses(i, group) && beginsQuery(i)) {
-                return i;
-            }
-        }
-        return -1;
+        return enclosingQueries[word];
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
@@ -71,7 +72,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private int doublings;
     private int successfulChunks;
 
-    private record SessionLimits(Connection connection, Duration statementTimeout) {}
+    private record SessionLimits(Connection connection, Duration statementTimeout, boolean hasLockTimeout) {}
 
     /** Prepares the job's sessions without connecting. {@code warnings} receives complete sentences, on any thread. */
     JobSessions(Database database, ChangeSettings.TimingOptions pace, Consumer<String> warnings) {
@@ -89,17 +90,19 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
         Duration statementTimeout =
                 switch (purpose) {
-                    case CHANGE -> pace.statementTimeout().multipliedBy(1L << doublings);
+                    case CHANGE, CHANGE_WITHOUT_LOCK_TIMEOUT ->
+                        pace.statementTimeout().multipliedBy(1L << doublings);
                     case SEARCH -> SEARCH_TIMEOUT;
                     case COUNT -> COUNT_TIMEOUT;
                 };
         Duration withLockWait = statementTimeout.plus(pace.lockTimeout());
-        SessionLimits limits = new SessionLimits(connection, statementTimeout);
+        boolean hasLockTimeout = purpose != TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
+        SessionLimits limits = new SessionLimits(connection, statementTimeout, hasLockTimeout);
         Map<String, String> postgresIdentity = Map.of();
         if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
-            postgresIdentity = setPostgresTimeouts(connection, withLockWait);
+            postgresIdentity = setPostgresTimeouts(connection, withLockWait, hasLockTimeout);
         } else if (!limits.equals(sessionLimits)) {
-            setMySqlTimeouts(connection, statementTimeout);
+            setMySqlTimeouts(connection, statementTimeout, hasLockTimeout);
             if (purpose != TransactionPurpose.COUNT) {
                 sessionLimits = limits;
                 killSlowStatements(connection, withLockWait);
@@ -119,24 +122,25 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
      * application afterwards. Also sets {@code extra_float_digits}, so that a role's setting cannot round
      * floating-point keys, which freno reads as text. Returns the row that identifies the backend.
      */
-    private Map<String, String> setPostgresTimeouts(Connection connection, Duration statementTimeout)
-            throws SQLException {
+    private Map<String, String> setPostgresTimeouts(
+            Connection connection, Duration statementTimeout, boolean hasLockTimeout) throws SQLException {
         return Sql.queryRows(
                         connection,
                         "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
                                 + " set_config('idle_in_transaction_session_timeout', ?, true),"
                                 + " set_config('extra_float_digits', '3', true), " + CHECK_CLIENT_CONNECTION + ", "
                                 + CancellableSession.POSTGRES_IDENTITY,
-                        Long.toString(Math.max(1, pace.lockTimeout().toMillis())),
+                        Long.toString(hasLockTimeout ? lockTimeout().toMillis() : 0),
                         Long.toString(statementTimeout.toMillis()),
                         Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()))
                 .getFirst();
     }
 
-    private void setMySqlTimeouts(Connection connection, Duration statementTimeout) throws SQLException {
-        // The lock timeouts take whole seconds. Round up, because MariaDB would take 0 for "do not wait".
-        long lockSeconds = Math.max(1, pace.lockTimeout().plusMillis(999).toSeconds());
-        String lockTimeouts = "SET innodb_lock_wait_timeout = " + lockSeconds + ", lock_wait_timeout = " + lockSeconds;
+    private void setMySqlTimeouts(Connection connection, Duration statementTimeout, boolean hasLockTimeout)
+            throws SQLException {
+        long lockSeconds = lockTimeout().toSeconds();
+        long waitSeconds = hasLockTimeout ? lockSeconds : SEARCH_TIMEOUT.toSeconds();
+        String lockTimeouts = "SET innodb_lock_wait_timeout = " + waitSeconds + ", lock_wait_timeout = " + waitSeconds;
         if (Database.isMariaDb(connection)) {
             // MariaDB before 10.3 lacks idle_transaction_timeout, so a versioned SQL comment sets it.
             Sql.execute(
@@ -150,6 +154,15 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
                     lockTimeouts + ", wait_timeout = " + MYSQL_IDLE_SESSION_TIMEOUT.toSeconds()
                             + ", max_execution_time = " + statementTimeout.toMillis());
         }
+    }
+
+    /** MySQL's lock timeouts take whole seconds. Neither server gets 0, which means "never" or "do not wait". */
+    @Override
+    public Duration lockTimeout() {
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
+                ? Duration.ofMillis(Math.max(1, pace.lockTimeout().toMillis()))
+                : Duration.ofSeconds(
+                        Math.max(1, pace.lockTimeout().plusMillis(999).toSeconds()));
     }
 
     private void killSlowStatements(Connection connection, Duration timeout) throws SQLException {

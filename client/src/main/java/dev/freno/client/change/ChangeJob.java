@@ -12,9 +12,12 @@ import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
@@ -88,6 +91,10 @@ public final class ChangeJob implements AutoCloseable {
     // The job's plan and checkpoint storage are null until the first step has prepared the job.
     private @Nullable ChangePlan plan;
     private @Nullable CheckpointSetup storage;
+    private @Nullable SchemaGuard schema;
+
+    /** Whether a chunk has found that the tables no longer match the plan. */
+    private boolean isPlanOutdated;
 
     /** Detects that the table was truncated and reloaded between two runs; null if the job needs no such check. */
     private @Nullable TableReloadDetector detector;
@@ -135,7 +142,14 @@ public final class ChangeJob implements AutoCloseable {
             if (!transactions.hasOpenConnection() || isCheckpointStale) {
                 rereadCheckpoint();
             }
+            if (isPlanOutdated) {
+                planAgain();
+            }
             return chunks == null ? startChunkExecution() : runNextChunkOrCleanup(chunks);
+        } catch (SchemaGuard.SchemaChangedException changed) {
+            isPlanOutdated = true;
+            rollBackOrDisconnect();
+            return new StepResult.HousekeepingDone();
         } catch (RepeatChunkException repeated) {
             rollBackOrDisconnect();
             return new StepResult.HousekeepingDone();
@@ -164,6 +178,7 @@ public final class ChangeJob implements AutoCloseable {
         ChangePlan planned = connectAndPlan();
         Connection connection = transactions.connection();
         serverIdentity = transactions.dialect().serverIdentity(connection);
+        transactions.requireWritableServer();
         CheckpointSetup opened = CheckpointSetup.open(transactions, task, planned, options, notices);
         if (!planned.isIdempotent()) {
             plan = transactions.runReadOnly(
@@ -213,10 +228,7 @@ public final class ChangeJob implements AutoCloseable {
     private ChangePlan connectAndPlan() throws SQLException {
         transactions.connect();
         if (plan == null) {
-            ChangePlan planned = ChangePlan.of(transactions.connection(), transactions.dialect(), task);
-            if (options.childrenFirst()) {
-                planned = planned.withChildRowsDeletedFirst(transactions.connection(), transactions.dialect());
-            }
+            ChangePlan planned = buildPlan();
             for (String table : planned.tables()) {
                 String engine = transactions.dialect().findNonTransactionalEngine(transactions.connection(), table);
                 if (engine != null) {
@@ -229,6 +241,67 @@ public final class ChangeJob implements AutoCloseable {
             plan = planned;
         }
         return plan;
+    }
+
+    /** Plans the job, and records the definitions of its tables in {@link #schema}. */
+    private ChangePlan buildPlan() throws SQLException {
+        Connection connection = transactions.connection();
+        Dialect dialect = transactions.dialect();
+        ChangePlan planned = planTask(connection, dialect);
+        schema = new SchemaGuard(connection, dialect, planned);
+        // A migration between the plan and the guard would go unnoticed. So a move, which would lose data, plans again.
+        return SchemaGuard.copiesAndDeletes(planned) ? planTask(connection, dialect) : planned;
+    }
+
+    private ChangePlan planTask(Connection connection, Dialect dialect) throws SQLException {
+        ChangePlan planned = ChangePlan.of(connection, dialect, task);
+        return options.childrenFirst() ? planned.withChildRowsDeletedFirst(connection, dialect) : planned;
+    }
+
+    /**
+     * Plans the job again after a migration, and lets the next chunk continue at the same position.
+     *
+     * @throws IllegalStateException if the job is no longer possible, or would now have to find its rows in another way
+     */
+    private void planAgain() throws SQLException {
+        ChangePlan before = plan();
+        SchemaGuard schemaBefore = Objects.requireNonNull(schema);
+        String changed = "the columns, triggers or foreign keys of "
+                + before.key().table().replace("`", "") + " or of another table of the job have changed";
+        String stopped = changed + ", so freno has rolled back the last chunk, and cannot continue: ";
+        transactions.connection().setAutoCommit(true);
+        ChangePlan after;
+        try {
+            after = buildPlan();
+        } catch (RefusedException refusal) {
+            throw new IllegalStateException(stopped + refusal.getMessage(), refusal);
+        } catch (SQLException failed) {
+            schema = schemaBefore;
+            throw failed;
+        }
+        List<String> uncopied = Objects.requireNonNull(schema).findUncopiedNewColumns(schemaBefore, after);
+        if (!uncopied.isEmpty()) {
+            throw new IllegalStateException(stopped + "the move does not copy the new column "
+                    + String.join(", ", uncopied).replace("`", "")
+                    + ". The same command moves the remaining rows with the columns that it names");
+        }
+        TableKey key = after.key().findKeyWithColumns(transactions.connection(), ResumeCheck.keyColumns(before));
+        after = after.withKey(key);
+        if (!ResumeCheck.keyColumns(after).equals(ResumeCheck.keyColumns(before))
+                || (before.reasonToCollectKeysFirst().isEmpty()
+                        && !after.reasonToCollectKeysFirst().isEmpty())) {
+            throw new IllegalStateException(
+                    stopped + "the job now needs another key, or a key list. Run the same command again");
+        }
+        notices.accept("Planned the job again, because " + changed + ".");
+        warnAboutCascadingDeletes(after);
+        if (detector != null) {
+            detector = new TableReloadDetector(transactions.connection(), transactions.dialect(), after);
+        }
+        plan = after;
+        earlierCheckpoint = chunks == null ? earlierCheckpoint : chunks.checkpoint();
+        chunks = null;
+        isPlanOutdated = false;
     }
 
     private void warnAboutCascadingDeletes(ChangePlan planned) throws SQLException {
@@ -292,7 +365,7 @@ public final class ChangeJob implements AutoCloseable {
                 chunks = null;
             }
         }
-        if (chunks == null) {
+        if (chunks == null && checkpointStorage().store().isDurable()) {
             readCheckpoint(checkpointStorage());
         }
         serverIdentity = currentServerIdentity;
@@ -302,7 +375,14 @@ public final class ChangeJob implements AutoCloseable {
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
         ChunkExecutor started = ChunkExecutor.start(
-                transactions, plan(), checkpointStorage(), detector, size, earlierCheckpoint, canRollBack);
+                transactions,
+                plan(),
+                checkpointStorage(),
+                detector,
+                size,
+                earlierCheckpoint,
+                Objects.requireNonNull(schema),
+                canRollBack);
         chunks = started;
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());

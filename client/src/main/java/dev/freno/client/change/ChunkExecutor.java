@@ -87,6 +87,7 @@ final class ChunkExecutor {
             @Nullable TableReloadDetector detector,
             ChunkSize size,
             @Nullable Checkpoint earlierCheckpoint,
+            SchemaGuard schema,
             boolean canRollBack)
             throws SQLException {
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
@@ -108,7 +109,11 @@ final class ChunkExecutor {
                 ? strategy.chunker(size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkTransaction writer = new ChunkTransaction(
-                transactions, plan, strategy.writer(list != null, storage.refusalIfStillMatching()), canRollBack);
+                transactions,
+                plan,
+                strategy.writer(list != null, storage.refusalIfStillMatching()),
+                schema,
+                canRollBack);
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {

@@ -7,10 +7,12 @@ import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ final class ChunkTransaction {
     private final ChangePlan plan;
     private final ChunkWriter writer;
     private final CandidateFilter filter;
+    private final SchemaGuard schema;
+    private final boolean canRollBack;
     private final boolean needsRepeatableRead;
     private final boolean retriesForeignKeyViolations;
     private int foreignKeyViolations;
@@ -44,12 +48,24 @@ final class ChunkTransaction {
     private @Nullable ChunkWriter lockFirstWriter;
     private int chunksToLockFirst;
 
+    /** The result of {@link ErrorHandlers#maySwallowErrors}; null until it is needed. */
+    private @Nullable Boolean maySwallowErrors;
+
+    private boolean hasLockTimeout = true;
+
     /**
      * Prepares the transactions of a job without accessing the database.
      *
      * @param canRollBack whether all tables that the job changes are transactional
      */
-    ChunkTransaction(TransactionRunner transactions, ChangePlan plan, ChunkWriter writer, boolean canRollBack) {
+    ChunkTransaction(
+            TransactionRunner transactions,
+            ChangePlan plan,
+            ChunkWriter writer,
+            SchemaGuard schema,
+            boolean canRollBack) {
+        this.schema = schema;
+        this.canRollBack = canRollBack;
         this.transactions = transactions;
         this.plan = plan;
         this.writer = writer;
@@ -74,8 +90,18 @@ final class ChunkTransaction {
     <T> T run(ChunkWriter.Request request, BeforeCommit<T> beforeCommit) throws SQLException {
         try {
             ChunkWriter chosen = chooseWriter();
-            transactions.beginChunk(TransactionPurpose.CHANGE, chosen.needsRepeatableRead());
+            transactions.beginChunk(
+                    hasLockTimeout ? TransactionPurpose.CHANGE : TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT,
+                    chosen.needsRepeatableRead());
+            if (!canRollBack) {
+                transactions.requireWritableServer();
+                schema.confirm(transactions.connection(), false);
+            }
             ChunkWriter.Result result = chosen.writeChunk(transactions.connection(), request);
+            if (canRollBack) {
+                repeatIfLockTimeoutWasSwallowed(result);
+                schema.confirm(transactions.connection(), chosen.needsRepeatableRead());
+            }
             T saved = beforeCommit.run(transactions.connection(), result);
             transactions.commit();
             foreignKeyViolations = 0;
@@ -100,13 +126,38 @@ final class ChunkTransaction {
     }
 
     private ChunkWriter chooseWriter() throws SQLException {
-        if (serializationFailures >= MAX_SERIALIZATION_FAILURES) {
+        boolean wouldHideConflicts = maySwallowErrors == null
+                && needsRepeatableRead
+                && transactions.dialect() instanceof PostgreSqlDialect
+                && transactions.runReadOnly(TransactionPurpose.CHANGE, this::maySwallowErrors);
+        if (wouldHideConflicts || serializationFailures >= MAX_SERIALIZATION_FAILURES) {
             lockFirstWriter = transactions.runReadOnly(
                     TransactionPurpose.CHANGE,
                     connection -> LockFirstChunkWriter.wrap(connection, transactions.dialect(), plan, writer));
             serializationFailures = 0;
-            chunksToLockFirst = CHUNKS_THAT_LOCK_FIRST;
+            chunksToLockFirst = Boolean.TRUE.equals(maySwallowErrors) ? Integer.MAX_VALUE : CHUNKS_THAT_LOCK_FIRST;
         }
         return lockFirstWriter != null && chunksToLockFirst > 0 ? lockFirstWriter : writer;
+    }
+
+    private boolean maySwallowErrors(Connection connection) throws SQLException {
+        if (maySwallowErrors == null) {
+            maySwallowErrors = ErrorHandlers.maySwallowErrors(connection, transactions.dialect(), plan);
+        }
+        return maySwallowErrors;
+    }
+
+    /**
+     * A chunk that has taken as long as the lock timeout may have hit that timeout within an error handler. It is then
+     * repeated without the lock timeout, which returns after the next quick chunk.
+     */
+    private void repeatIfLockTimeoutWasSwallowed(ChunkWriter.Result result) throws SQLException {
+        Duration timeout = transactions.lockTimeout();
+        boolean isSlow = !timeout.isZero() && result.nanos() >= timeout.toNanos();
+        if (isSlow && hasLockTimeout && maySwallowErrors(transactions.connection())) {
+            hasLockTimeout = false;
+            throw new RepeatChunkException("a handler may have swallowed a lock timeout", null);
+        }
+        hasLockTimeout |= !isSlow;
     }
 }

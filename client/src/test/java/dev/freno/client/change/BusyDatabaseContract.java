@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests jobs on tables that an application changes between the jobs' chunks. */
 abstract class BusyDatabaseContract extends CheckpointContract
-        implements KeylessTableContract, ChildRowsContract, OpenTransactionContract {
+        implements KeylessTableContract, ChildRowsContract, OpenTransactionContract, MigrationContract {
     @Override
     public ConcurrentWritesFixture database() {
         return this;

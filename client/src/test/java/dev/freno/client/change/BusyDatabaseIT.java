@@ -3,9 +3,11 @@ package dev.freno.client.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.client.StandaloneServer;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import java.sql.Connection;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On MariaDB. */
 class BusyDatabaseIT extends BusyDatabaseContract {
@@ -192,5 +196,82 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         }));
 
         assertThat(countRows("old_samples")).isEqualTo(2);
+    }
+
+    @Test
+    void moveKeepsTheAutoIncrementKeyZero() throws SQLException {
+        executeSql(
+                "CREATE TABLE users (id INT PRIMARY KEY AUTO_INCREMENT)",
+                "CREATE TABLE old_users LIKE users",
+                "INSERT INTO users VALUES (5)",
+                "UPDATE users SET id = 0");
+
+        runToEnd(createJob(new ChangeTask.Delete("users", "true", "old_users")));
+
+        assertThat(countRows("old_users WHERE id = 0")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT"})
+    void moveKeepsTimesInTheHourThatOccursTwice(String key) throws SQLException {
+        executeSql(
+                "REPLACE INTO mysql.time_zone VALUES (9999, 'N')",
+                "REPLACE INTO mysql.time_zone_name VALUES ('Autumn', 9999)",
+                "REPLACE INTO mysql.time_zone_transition_type VALUES (9999, 0, 3600, 0, 'CET'), (9999, 1, 7200, 1, 'CEST')",
+                "REPLACE INTO mysql.time_zone_transition VALUES (9999, 1743296400, 1), (9999, 1761440400, 0)",
+                "CREATE TABLE events (" + key + ", at TIMESTAMP NULL)",
+                "CREATE TABLE old_events LIKE events",
+                "SET time_zone = '+00:00'",
+                "INSERT INTO events VALUES (1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'), (3, '2025-10-26 03:30')");
+        JobConnectionFactory inLocalTime = () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET time_zone = 'Autumn'");
+            return connection;
+        };
+
+        runToEnd(createJob(new ChangeTask.Delete("events", "at < '2025-10-26 04:00'", "old_events"), inLocalTime));
+
+        assertThat(countRows("old_events WHERE (id, at) IN ((1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'))"))
+                .isEqualTo(2);
+        assertThat(countRows("events WHERE id = 3"))
+                .as("the condition is in local time")
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT"})
+    void moveWithReplaceCountsAnOverwrittenRowOnce(String key) throws SQLException {
+        executeSql(
+                "CREATE TABLE events (" + key + ", n INT)",
+                "CREATE TABLE old_events (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO events SELECT n, n FROM numbers WHERE n <= 50",
+                "INSERT INTO old_events VALUES (7, 0)");
+        ChangeTask task = new ChangeTask.Statements(
+                "events",
+                List.of(
+                        "REPLACE INTO old_events SELECT * FROM events WHERE {chunk}",
+                        "DELETE FROM events WHERE {chunk}"));
+
+        assertThat(runToEnd(createJob(task)).changed()).isEqualTo(50);
+
+        assertThat(countRows("old_events WHERE n = id")).isEqualTo(50);
+    }
+
+    @Test
+    void administratorsJobWritesNothingWhileTheServerIsReadOnly() throws SQLException {
+        createCounters();
+        ChangeJob job = createJob(INCREMENT);
+        runOneChunk(job);
+        executeSql("SET GLOBAL read_only = 1");
+        try {
+            assertThatThrownBy(() -> runOneChunk(job)).hasMessageContaining("read_only");
+            assertThat(countRows("counters WHERE n = 1")).isEqualTo(CHUNK_ROWS);
+        } finally {
+            executeSql("SET GLOBAL read_only = 0");
+        }
+
+        runToEnd(job);
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
 }

@@ -296,4 +296,17 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
         assertThat(countRows("history")).isEqualTo(1_000);
     }
+
+    /** A table that is rewritten after a snapshot was taken looks empty in that snapshot. */
+    @Test
+    void deleteIsRepeatedIfATableOfItsConditionIsRewrittenWhileItWaits() throws Exception {
+        createCounters();
+        ChangeJob job = createJob(new ChangeTask.Delete(
+                "counters", "NOT EXISTS (SELECT 1 FROM numbers WHERE numbers.n = counters.id)", null));
+        runOneChunk(job);
+
+        runAgainst(job, "ALTER TABLE numbers ALTER n TYPE BIGINT");
+
+        assertThat(countRows("counters")).isEqualTo(1_000);
+    }
 }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.client.Wait;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -199,5 +201,67 @@ interface OpenTransactionContract {
         }
 
         assertThat(database().countRows("events")).isEqualTo(500);
+    }
+
+    @Test
+    default void lockTimeoutThatAHandlerSwallowsDoesNotSkipAWrite() throws Exception {
+        boolean isPostgres = database().isPostgres();
+        database()
+                .executeSql(
+                        "CREATE TABLE events (id INT PRIMARY KEY)",
+                        "CREATE TABLE totals (n INT)",
+                        "INSERT INTO events VALUES (1)",
+                        "INSERT INTO totals VALUES (0)");
+        database()
+                .executeSql(
+                        isPostgres
+                                ? "CREATE FUNCTION tally() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE totals SET n = n + 1; RETURN NULL;"
+                                        + " EXCEPTION WHEN OTHERS THEN RETURN NULL; END';"
+                                        + " CREATE TRIGGER tally AFTER DELETE ON events FOR EACH ROW EXECUTE FUNCTION tally()"
+                                : "CREATE TABLE items (event INT, n INT, FOREIGN KEY (event) REFERENCES events (id) ON DELETE CASCADE)");
+        if (!isPostgres) {
+            database().executeSql("INSERT INTO items VALUES (1, 0)");
+        }
+        String delete = (isPostgres ? "DELETE" : "DELETE IGNORE") + " FROM events WHERE {chunk}";
+        try (Connection shop = database().connect()) {
+            shop.setAutoCommit(false);
+            Sql.execute(shop, isPostgres ? "UPDATE totals SET n = 10" : "UPDATE items SET n = 10");
+            JobConnectionFactory impatient = new JobConnectionFactory() {
+                @Override
+                public Connection open() throws SQLException {
+                    Connection connection = database().connect();
+                    Sql.execute(
+                            connection, isPostgres ? "SET lock_timeout = 1000" : "SET innodb_lock_wait_timeout = 1");
+                    return connection;
+                }
+
+                @Override
+                public Duration lockTimeout() {
+                    return Duration.ofSeconds(1);
+                }
+
+                @Override
+                public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
+                    if (purpose == TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT) {
+                        shop.commit();
+                    }
+                }
+            };
+
+            ChangeJob job = database().createJob(new ChangeTask.Statements("events", List.of(delete)), impatient);
+            try {
+                ConcurrentWritesFixture.runToEnd(job);
+            } catch (SQLException timeout) {
+                assertThat(timeout.getErrorCode())
+                        .as("MySQL reports the timeout in spite of IGNORE")
+                        .isEqualTo(1205);
+                shop.commit();
+                ConcurrentWritesFixture.runToEnd(job);
+            }
+        }
+
+        assertThat(database().countRows("events")).isZero();
+        assertThat(database().countRows("totals WHERE n = " + (isPostgres ? 11 : 0)))
+                .isOne();
     }
 }

@@ -102,7 +102,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
         if (checksum != null) {
             checksum = checksum.subtract(checksums.computeForAffectedRows(connection, rows));
         }
-        transactions.applyTimeouts(TransactionPurpose.CHANGE);
+        transactions.restoreChunkTimeouts();
         if (transactions.dialect() instanceof PostgreSqlDialect) {
             // In REPEATABLE READ, this fails if another session has changed one of the rows since the snapshot.
             selector.lockRows(connection, "TRUE", rows);
@@ -113,7 +113,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
         if (checksum != null) {
             transactions.applyTimeouts(TransactionPurpose.SEARCH);
             checksum = checksum.add(checksums.computeForAffectedRows(connection, rows));
-            transactions.applyTimeouts(TransactionPurpose.CHANGE);
+            transactions.restoreChunkTimeouts();
         }
         // An incomplete chunk is repeated, so report its skipped rows only when the chunk is complete.
         List<RowKey> reported = result.isComplete() ? unverifiedKeys : List.of();
@@ -151,7 +151,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
         if (!analysis.isNondeterministic() && !analysis.isUnaffectedByOwnWrites() && (isTestCheap || mustTestAgain)) {
             transactions.applyTimeouts(TransactionPurpose.SEARCH);
             selector.confirmWithLocks(connection, matching.where(), stillMatching);
-            transactions.applyTimeouts(TransactionPurpose.CHANGE);
+            transactions.restoreChunkTimeouts();
         }
     }
 

@@ -35,6 +35,7 @@ public final class LockingChunkWriter implements ChunkWriter {
     private final ChangeWithWhereClause matching;
     private final RowSelector selector;
     private final StatementChunkWriter statements;
+    private final MoveWriter moves;
     private final String refusalIfStillMatching;
 
     /** Deletes rows together with their child rows; null unless the job runs with {@code --children-first}. */
@@ -57,6 +58,7 @@ public final class LockingChunkWriter implements ChunkWriter {
         this.matching = matching;
         this.selector = selector;
         this.statements = new StatementChunkWriter(plan, matching.statementsWithoutCondition());
+        this.moves = new MoveWriter(dialect, plan, statements);
         this.refusalIfStillMatching = refusalIfStillMatching;
         ChildTableTree family = matching.childTables();
         this.families = family == null
@@ -107,29 +109,27 @@ public final class LockingChunkWriter implements ChunkWriter {
         }
         ChunkRows rows = new ChunkRows.ByKeys(keys);
         ArchiveMoveForeignKeys move = matching.move();
-        long deletedBefore = 0;
         if (move != null) {
             requireNoCascadingChildren(connection, move, rows);
-            deletedBefore = dialect.rowsDeletedBySession(connection);
+            Condition chosen = plan.key().chunkCondition(rows);
+            return moves.move(
+                    connection,
+                    rows,
+                    new Condition(plan.key().table() + " WHERE " + chosen.sql(), chosen.values()),
+                    keys.size());
         }
         Result result = statements.writeChunk(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
         long affected = result.tables().get(result.tables().size() - 1).rows();
         // Fail if the statement changed more rows than there are keys. On PostgreSQL, a table that inherits from the
         // job's table can contain rows with the same primary key values.
-        if (affected > (move == null ? Set.copyOf(keys).size() : keys.size())) {
-            throw new IllegalStateException(
-                    "rolled back, because several rows of " + plan.key().table()
-                            + " and of the tables that inherit from it have the same key. Run a job for each of these tables");
+        if (affected > Set.copyOf(keys).size()) {
+            throw duplicateKeyException(plan);
         }
         // The DELETE can affect fewer rows than were locked: either ON DELETE CASCADE removed some of the rows first,
         // or a trigger or a row security policy kept them. Count the rows that remain.
         long kept =
                 matching.deletesRows() && affected < keys.size() ? plan.key().countRows(connection, rows) : 0;
-        if (move != null) {
-            long deleted = dialect.rowsDeletedBySession(connection) - deletedBefore;
-            // Subtract the archive rows that a REPLACE overwrote, which the server counts as deleted rows, too.
-            verifyMovedRowCount(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
-        }
+
         if (!refusalIfStillMatching.isEmpty()
                 && !selector.selectMatchingKeys(connection, plan.repeatSafety().guardCondition(), keys)
                         .isEmpty()) {
@@ -177,27 +177,9 @@ public final class LockingChunkWriter implements ChunkWriter {
         }
     }
 
-    /**
-     * Verifies that a move has deleted exactly the rows that it copied. The {@code INSERT} and the {@code DELETE} are
-     * limited to the same locked keys, so it suffices that both affect one row per key. {@link StatementChunkWriter} has
-     * already checked the count of the {@code INSERT}.
-     *
-     * @param deletedInAll the number of deleted rows including those deleted by triggers, if the server counts them
-     */
-    private void verifyMovedRowCount(Connection connection, int keys, long deleted, long deletedInAll)
-            throws SQLException {
-        String table = plan.key().table().replace("`", "");
-        if (deleted != keys) {
-            throw new IllegalStateException("rolled back: " + keys + " rows of " + table + " were copied, but "
-                    + deleted + " deleted. A trigger or row level security keeps the others in the table");
-        }
-        if (deletedInAll > deleted
-                && deletedInAll
-                        > deleted
-                                * dialect.handlerDeletesPerRow(
-                                        connection, plan.key().table())) {
-            throw new IllegalStateException("rolled back: a trigger deletes further rows when one of " + table
-                    + " is moved, and these would have no copy");
-        }
+    static IllegalStateException duplicateKeyException(ChangePlan plan) {
+        return new IllegalStateException(
+                "rolled back, because several rows of " + plan.key().table()
+                        + " and of the tables that inherit from it have the same key. Run a job for each of these tables");
     }
 }

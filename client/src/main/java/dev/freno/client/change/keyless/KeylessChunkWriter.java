@@ -1,11 +1,15 @@
 package dev.freno.client.change.keyless;
 
 import dev.freno.client.change.chunk.ChunkWriter;
+import dev.freno.client.change.chunk.MoveWriter;
 import dev.freno.client.change.chunk.StatementChunkWriter;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -20,6 +24,7 @@ final class KeylessChunkWriter implements ChunkWriter {
     private final ChangeWithWhereClause matching;
     private final RowLocator locator;
     private final StatementChunkWriter statements;
+    private final MoveWriter moves;
 
     KeylessChunkWriter(Dialect dialect, ChangePlan plan, ChangeWithWhereClause matching, RowLocator locator) {
         this.dialect = dialect;
@@ -27,6 +32,7 @@ final class KeylessChunkWriter implements ChunkWriter {
         this.matching = matching;
         this.locator = locator;
         this.statements = new StatementChunkWriter(plan, plan.statements());
+        this.moves = new MoveWriter(dialect, plan, statements);
     }
 
     @Override
@@ -45,28 +51,36 @@ final class KeylessChunkWriter implements ChunkWriter {
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
         Result result =
-                matching.move() == null ? statements.writeChunk(connection, exact) : moveRows(connection, exact);
+                matching.move() == null ? statements.writeChunk(connection, exact) : moveRows(connection, chosen);
         // Also count a range as complete if no row was deleted. Otherwise a trigger that cancels all deletes would
         // cause an endless loop. The job reports the remaining rows at its end.
         boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
     }
 
-    private Result moveRows(Connection connection, Request request) throws SQLException {
-        String table = plan.key().table();
-        long deletedBefore = dialect.rowsDeletedBySession(connection);
-        Result result = statements.writeChunk(connection, request);
-        long copied = result.changed();
-        long deleted = result.tables().get(result.tables().size() - 1).rows();
-        if (deleted != copied) {
-            throw new IllegalStateException("rolled back: " + copied + " rows of " + table.replace("`", "")
-                    + " were copied, but " + deleted + " deleted. A trigger or row level security keeps the others");
+    /**
+     * Counts the chosen rows, and moves them. On InnoDB, the count locks the rows exclusively. If the copy took shared
+     * locks first, the {@code DELETE} would deadlock with each writer that is waiting for one of the rows.
+     */
+    private Result moveRows(Connection connection, ByCondition chosen) throws SQLException {
+        Condition rows = chosen.condition().apply(matching.alias());
+        Condition query =
+                new Condition(matching.from() + " WHERE (" + matching.where() + ") AND " + rows.sql(), rows.values());
+        String select =
+                "SELECT 1 FROM " + query.sql() + " LIMIT " + (chosen.limit() > 0 ? chosen.limit() : Integer.MAX_VALUE);
+        // In a SET statement, InnoDB also locks the rows that subqueries read, so that the count remains true.
+        String count = "SELECT COUNT(*) FROM (" + select + (dialect instanceof PostgreSqlDialect ? "" : " FOR UPDATE")
+                + ") chosen";
+        String counted;
+        if (dialect instanceof PostgreSqlDialect) {
+            counted = Sql.queryString(connection, count, query.values().toArray());
+        } else {
+            Sql.execute(
+                    connection,
+                    "SET @freno_matches = (" + count + ")",
+                    query.values().toArray());
+            counted = Sql.queryString(connection, "SELECT @freno_matches");
         }
-        long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore;
-        if (deletedInAll > deleted && deletedInAll > deleted * dialect.handlerDeletesPerRow(connection, table)) {
-            throw new IllegalStateException("rolled back: a trigger deletes further rows when one of "
-                    + table.replace("`", "") + " is moved, and these would have no copy");
-        }
-        return result;
+        return moves.move(connection, chosen, query, Long.parseLong(counted));
     }
 }

@@ -2,11 +2,13 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.script.StatementSafetyChecks.RefusalReason;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -317,6 +319,11 @@ final class SessionSettings {
                     connection.close();
                     throw refused;
                 }
+            }
+
+            @Override
+            public Duration lockTimeout() {
+                return sessions.lockTimeout();
             }
 
             @Override

@@ -96,6 +96,14 @@ public interface Dialect {
         return "";
     }
 
+    /**
+     * Returns whether the server has {@code read_only} on, which does not stop an account with {@code SUPER}. PostgreSQL
+     * enforces its read-only modes for every role.
+     */
+    default boolean hasReadOnlyOn(Connection connection) throws SQLException {
+        return false;
+    }
+
     /** Returns how many rows and index entries the session has read so far; 0 if the server has no such counter. */
     default long rowsReadBySession(Connection connection) throws SQLException {
         return 0;

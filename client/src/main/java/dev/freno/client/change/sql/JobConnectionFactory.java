@@ -2,6 +2,7 @@ package dev.freno.client.change.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 
 /** Opens database connections for a job, and prepares each transaction on those connections. */
 @FunctionalInterface
@@ -10,6 +11,8 @@ public interface JobConnectionFactory {
     enum TransactionPurpose {
         /** The transaction changes the rows of one chunk, or runs a similarly short query. */
         CHANGE,
+        /** Like {@link #CHANGE}, but only the statement timeout ends a wait for a lock, because no handler can catch it. */
+        CHANGE_WITHOUT_LOCK_TIMEOUT,
         /** The transaction searches for matching rows, which the job needs in order to continue. */
         SEARCH,
         /** The transaction counts the matching rows, which is optional for the job. */
@@ -21,4 +24,9 @@ public interface JobConnectionFactory {
 
     /** Applies settings that last for one transaction, such as timeouts. Called at the start of each transaction. */
     default void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {}
+
+    /** Returns the lock timeout that {@link #prepareTransaction} sets; zero if it sets none. */
+    default Duration lockTimeout() {
+        return Duration.ZERO;
+    }
 }

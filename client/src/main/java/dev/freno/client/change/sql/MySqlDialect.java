@@ -167,6 +167,11 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean hasReadOnlyOn(Connection connection) throws SQLException {
+        return !Set.of("0", "OFF").contains(Sql.queryString(connection, "SELECT @@global.read_only"));
+    }
+
+    @Override
     public long rowsReadBySession(Connection connection) throws SQLException {
         return Sql.queryRows(connection, "SHOW SESSION STATUS LIKE 'Handler_read%'").stream()
                 .mapToLong(counter -> Long.parseLong(counter.getOrDefault("value", "0")))

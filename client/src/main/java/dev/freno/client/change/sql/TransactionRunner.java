@@ -2,6 +2,8 @@ package dev.freno.client.change.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +17,15 @@ public final class TransactionRunner {
     /** The SQLSTATE class with which a server reports that it has rolled back the transaction. */
     private static final String ROLLED_BACK = "40";
 
+    private static final String READ_ONLY_TRANSACTION = "25006";
+
     private final JobConnectionFactory sessions;
     private @Nullable Connection connection;
     private @Nullable Dialect dialect;
     /** The open connection's {@link Dialect#readCommittedSql}; null until the first chunk needs it. */
     private @Nullable String readCommittedSql;
 
+    private JobConnectionFactory.TransactionPurpose chunkPurpose = JobConnectionFactory.TransactionPurpose.CHANGE;
     private boolean isClockStopped;
     private boolean isCommitInDoubt;
 
@@ -52,6 +57,10 @@ public final class TransactionRunner {
         return Objects.requireNonNull(connection, "the job is connected during a step");
     }
 
+    public Duration lockTimeout() {
+        return sessions.lockTimeout();
+    }
+
     public Dialect dialect() {
         return Objects.requireNonNull(dialect, "the job has been connected");
     }
@@ -81,6 +90,7 @@ public final class TransactionRunner {
 
     /** Commits the open transaction. After an exception, the caller must roll back or close the connection. */
     public void commit() throws SQLException {
+        requireWritableServer();
         try {
             connection().commit();
         } catch (SQLException failed) {
@@ -91,12 +101,25 @@ public final class TransactionRunner {
     }
 
     /**
+     * Fails if the server is read-only, as the old primary is during a switchover. A write there would be an errant
+     * transaction. The job then reconnects, because its address may lead to the new primary.
+     */
+    public void requireWritableServer() throws SQLException {
+        if (dialect().hasReadOnlyOn(connection())) {
+            throw new SQLTransientException(
+                    "the server has read_only on, so freno writes nothing to it. After a switchover, run the same command against the new primary",
+                    READ_ONLY_TRANSACTION);
+        }
+    }
+
+    /**
      * Begins the transaction of a chunk, which the caller must end with {@link #commit} or {@link #rollback}.
      *
      * @param needsRepeatableRead false to use {@code READ COMMITTED} on InnoDB, if the server allows that level
      */
     public void beginChunk(JobConnectionFactory.TransactionPurpose purpose, boolean needsRepeatableRead)
             throws SQLException {
+        chunkPurpose = purpose;
         if (!needsRepeatableRead && !readCommittedSql().isEmpty()) {
             connection().setAutoCommit(false);
             Sql.execute(connection(), readCommittedSql());
@@ -133,6 +156,11 @@ public final class TransactionRunner {
     /** Applies the timeouts for the given purpose to the remaining statements of the open transaction. */
     public void applyTimeouts(JobConnectionFactory.TransactionPurpose purpose) throws SQLException {
         sessions.prepareTransaction(connection(), purpose);
+    }
+
+    /** Returns to the timeouts with which the chunk's transaction began, after a search within that transaction. */
+    public void restoreChunkTimeouts() throws SQLException {
+        applyTimeouts(chunkPurpose);
     }
 
     public void rollback() throws SQLException {

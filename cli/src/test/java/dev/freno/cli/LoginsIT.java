@@ -333,6 +333,29 @@ class LoginsIT {
         }
     }
 
+    /** The probes ignored both options, and sent the password in clear text without TLS. */
+    @ParameterizedTest
+    @CsvSource({"require_auth=scram-sha-256", "require_auth=!password", "channel_binding=require"})
+    void aProbeRefusesALoginMethodThatTheAddressForbids(String option) {
+        logins.environment.put("PGPASSWORD", "secret");
+        String address = "host=127.0.0.1 user=plain dbname=shop sslmode=disable " + option;
+        assertThat(logins.errorMessageOf(address)).isNotEmpty();
+        assertThatExceptionOfType(ServerException.class)
+                .isThrownBy(() -> openProbeSession(new Database(logins.resolveDatabaseUrl(address))))
+                .withMessageContaining("a login method that is not allowed");
+    }
+
+    @Test
+    void aProbeLogsInWithAPasswordThatWasRotatedAfterTheStart() throws IOException, SQLException, ServerException {
+        mariaDb.primary().execute("create user rotated identified by 'old'", "grant select on shop.* to rotated");
+        logins.writeMyCnf("user=rotated", "password=old");
+        Database database = logins.logIn("mysql://" + mariaDb.primary().address() + "/shop");
+        mariaDb.primary().execute("alter user rotated identified by 'new'");
+        logins.writeMyCnf("user=rotated", "password=new");
+        openProbeSession(database).close();
+        assertThat(query(database, "SELECT CURRENT_USER()")).isEqualTo("rotated@%");
+    }
+
     /** Executes each GRANT that an error prints until the statements succeed, and returns those GRANTs. */
     private List<String> followAdvice(Database administrator, String address, String... statements)
             throws SQLException {

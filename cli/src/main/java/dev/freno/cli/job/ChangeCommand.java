@@ -200,6 +200,7 @@ public final class ChangeCommand extends FrenoCommand {
         DatabaseUrl url;
         try {
             url = ReplicaFlag.addReplicaLogins(database.url(), replicas);
+            url.warnings().forEach(this::printToStderr);
             ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::printToStderr);
             change = buildChangeSettings(url);
         } catch (IllegalArgumentException wrong) {

@@ -5,7 +5,7 @@ import dev.freno.cli.login.DatabaseUrl.Transport;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -43,21 +43,34 @@ final class AddressParser {
     }
 
     private static DatabaseUrl parseKeywords(String text) {
-        Map<String, String> values = new LinkedHashMap<>();
+        List<Map.Entry<String, String>> values = new ArrayList<>();
         Matcher keyword = KEYWORD.matcher(text);
         int end = 0;
         while (keyword.find()) {
             String value = keyword.group("quoted") == null ? keyword.group("bare") : keyword.group("quoted");
-            values.put(keyword.group("name"), value.replaceAll("\\\\(.)", "$1"));
+            values.add(Map.entry(keyword.group("name"), value.replaceAll("\\\\(.)", "$1")));
             end = keyword.end();
         }
         if (values.isEmpty() || end < text.length()) {
             throw new IllegalArgumentException(NO_ADDRESS);
         }
-        Map<String, String> settings = new LinkedHashMap<>();
-        values.forEach((name, value) ->
-                DriverOptions.addOption(settings, DatabaseProduct.POSTGRESQL, name, value, name + " in the address"));
-        return DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, "").withSettings(settings);
+        return DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, "")
+                .withSettings(translateOptions(DatabaseProduct.POSTGRESQL, values));
+    }
+
+    /**
+     * Translates the options of an address. Of two values for one setting, the last counts, as in libpq. Only {@code
+     * ssl=false} never overrides an {@code sslmode}, because the JDBC driver would ignore it.
+     */
+    private static Map<String, String> translateOptions(DatabaseProduct kind, List<Map.Entry<String, String>> options) {
+        SettingsCollector collector = new SettingsCollector(kind);
+        List<Map.Entry<String, String>> byPrecedence = new ArrayList<>(options.reversed());
+        byPrecedence.sort(Comparator.comparing(
+                option -> kind == DatabaseProduct.POSTGRESQL && option.equals(Map.entry("ssl", "false"))));
+        byPrecedence.forEach(
+                option -> collector.addOption(option.getKey(), option.getValue(), option.getKey() + " in the address"));
+        collector.requireNoRefusal();
+        return collector.settings();
     }
 
     private static DatabaseUrl parseUrl(Matcher url) {
@@ -79,14 +92,13 @@ final class AddressParser {
             hosts.add(urlDecode(host.group("host")).replaceAll("[\\[\\]]", ""));
             ports.add(host.group("port") == null ? "" : host.group("port"));
         }
-        Map<String, String> settings = new LinkedHashMap<>();
+        List<Map.Entry<String, String>> values = new ArrayList<>();
         Matcher options = URL_OPTION.matcher(url.group("options") == null ? "" : url.group("options"));
         while (options.find()) {
-            String name = options.group("name");
-            DriverOptions.addOption(settings, kind, name, urlDecode(options.group("value")), name + " in the address");
+            values.add(Map.entry(urlDecode(options.group("name")), urlDecode(options.group("value"))));
         }
         // As in libpq, a URL parameter such as ?port=5433 overrides the host, port, user or database before the "?".
-        DatabaseUrl address = new DatabaseUrl(kind, settings, Transport.TCP, Map.of())
+        DatabaseUrl address = new DatabaseUrl(kind, translateOptions(kind, values), Transport.TCP, Map.of(), null)
                 .withDefaultSetting("host", String.join(",", hosts))
                 .withDefaultSetting("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
                 .withDefaultSetting("dbname", urlDecode(url.group("database")))

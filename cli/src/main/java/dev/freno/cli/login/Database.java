@@ -3,7 +3,6 @@ package dev.freno.cli.login;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ServerLogin;
@@ -15,11 +14,9 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
  * Opens JDBC connections to a database's primary and replicas, and supplies the same logins to the in-process node that
@@ -28,22 +25,12 @@ import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
  * @param url the complete address, including the account
  */
 public record Database(DatabaseUrl url) implements ServerLoginProvider {
-    /** The TLS mode that encrypts if the server offers TLS: MySQL's {@code PREFERRED}, and libpq's {@code prefer}. */
-    public static final String PREFER = "prefer";
-
     public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
     /** The query for the name of a MySQL server's replication group. It returns no name without group replication. */
     public static final String GROUP_NAME_QUERY = "SHOW VARIABLES LIKE 'group_replication_group_name'";
 
-    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
     private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
-
-    static {
-        // MariaDB's driver logs each statement at DEBUG. The property must be set before the driver's classes load.
-        System.setProperty("mariadb.logging.disable", "true");
-    }
 
     /**
      * Opens a session on the primary, with the settings that {@code psql} or {@code mysql} would get. On PostgreSQL,
@@ -57,39 +44,20 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Opens a session on the primary or a replica. On a replica, the account for replicas is used if one is configured.
      */
     public Connection connect(InstanceKey server) throws SQLException {
-        return open(url.forServer(server));
-    }
-
-    private static Connection open(DatabaseUrl server) throws SQLException {
         try {
-            // Load the TLS files before connecting, because the JDBC drivers' errors do not name an unusable file.
-            buildLogin(server);
-        } catch (IOException unusableFile) {
-            throw new SQLException(unusableFile.getMessage(), unusableFile);
+            return CommandSessions.open(url.forServer(server));
+        } catch (IllegalArgumentException unusablePasswordFile) {
+            throw new SQLException(unusablePasswordFile.getMessage(), unusablePasswordFile);
         }
-        return server.kind() == DatabaseProduct.MYSQL ? MySqlSessions.open(server) : PostgresSessions.open(server);
     }
 
     @Override
     public ServerLogin loginFor(InstanceKey server) throws IOException {
         try {
-            return buildLogin(url.forServer(server));
+            return CommandSessions.buildLogin(url.forServer(server));
         } catch (IllegalArgumentException unusablePasswordFile) {
             throw new IOException(unusablePasswordFile.getMessage(), unusablePasswordFile);
         }
-    }
-
-    private static ServerLogin buildLogin(DatabaseUrl server) throws IOException {
-        boolean isPlain = server.tlsMode() == TlsSettings.Mode.DISABLED;
-        TlsFiles files = TlsFiles.of(server);
-        return new ServerLogin(
-                server.user(),
-                new Secret(server.password()),
-                RedirectedSocket.targetAddress(server),
-                server.tlsMode(),
-                server.isTlsOptional(),
-                isPlain ? new MariaDbX509TrustingManager() : files.trustManager(),
-                isPlain ? null : files.clientKeyManager());
     }
 
     /**
@@ -111,27 +79,11 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
     /**
      * Returns the TLS settings to write into a generated configuration file. A configuration has no mode "TLS if
      * offered", so this method may connect to find out whether the primary offers TLS over TCP.
+     *
+     * @throws IOException if a configuration file cannot express a protection of this login
      */
-    public TlsSettings detectTlsSettings() {
-        DatabaseUrl byTcp = url.forServer(url.server()).withTransport(DatabaseUrl.Transport.TCP);
-        if (!byTcp.isTlsOptional()) {
-            TlsSettings.Mode mode = byTcp.tlsMode();
-            return new TlsSettings(
-                    mode, mode.verifiesCertificates() ? TlsFiles.of(byTcp).caFile() : null);
-        }
-        try {
-            open(url.kind() == DatabaseProduct.MYSQL
-                            ? byTcp.withSetting("sslMode", "trust")
-                            : byTcp.withSetting("sslmode", "require"))
-                    .close();
-            return new TlsSettings(TlsSettings.Mode.REQUIRED, null);
-        } catch (SQLException failure) {
-            // If an account may only log in by Unix socket, the server refuses it after the TLS handshake, so TLS
-            // works.
-            return url.socket() != null && isLoginRefused(failure)
-                    ? new TlsSettings(TlsSettings.Mode.REQUIRED, null)
-                    : TlsSettings.DISABLED;
-        }
+    public TlsSettings detectTlsSettings() throws IOException {
+        return ConfigTlsExport.export(url);
     }
 
     /** Returns a note for each part of this login that a configuration file cannot express, such as a Unix socket. */
@@ -142,8 +94,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
             gaps.add("A configuration cannot name the socket " + primary.socket()
                     + ": the node needs an account that logs in by TCP.");
         }
-        if (primary.tlsMode() != TlsSettings.Mode.DISABLED
-                && TlsFiles.of(primary).hasClientCertificate()) {
+        if (primary.tlsMode() != TlsSettings.Mode.DISABLED && new TlsFiles(primary).hasClientCertificate()) {
             gaps.add("A configuration cannot name a client certificate: the node needs an account with a password.");
         }
         if (!url.replicaLogins().isEmpty()) {

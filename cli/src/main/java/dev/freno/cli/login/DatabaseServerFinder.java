@@ -172,6 +172,10 @@ final class DatabaseServerFinder {
         if (postgres != mySql) {
             return postgres.compareTo(mySql) > 0 ? inPostgres : inMySql;
         }
+        DatabaseUrl refused = inPostgres.refusals().isEmpty() ? inMySql : inPostgres;
+        if (postgres == DatabaseLookup.NO_SERVER && !refused.refusals().isEmpty()) {
+            return refused;
+        }
         String name = inPostgres.database();
         String inUrl = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
         String postgresPlace = "PostgreSQL at " + describeEndpoint(inPostgres);
@@ -191,6 +195,11 @@ final class DatabaseServerFinder {
     }
 
     private static DatabaseLookup lookUpDatabase(DatabaseUrl url) {
+        if (!url.refusals().isEmpty()) {
+            // freno must not log in with these settings, so only a missing socket rules this server out.
+            Path socket = url.splitIntoSingleHostUrls().getFirst().socket();
+            return socket == null || Files.exists(socket) ? DatabaseLookup.POSSIBLE : DatabaseLookup.NO_SERVER;
+        }
         try {
             findServer(url);
             return DatabaseLookup.POSSIBLE;

@@ -6,49 +6,51 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a database and the login to it, for example {@code postgresql://job@db1/shop}. {@link LoginResolver} adds the
  * settings that the user left out. Immutable.
  *
- * @param settings freno's own settings ({@link DriverOptions#OWN}), and options of the JDBC driver under the driver's
- *     names
+ * @param settings the connection options, under the keys that {@link LoginOptions} gives them
  * @param transport whether to connect by TCP, or to the Unix socket in the setting {@code socket}
  * @param replicaLogins the settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
+ * @param origin the variables and files that have completed this address; null for an address as it was written
  */
 public record DatabaseUrl(
         DatabaseProduct kind,
         Map<String, String> settings,
         Transport transport,
-        Map<String, Map<String, String>> replicaLogins) {
+        Map<String, Map<String, String>> replicaLogins,
+        @Nullable LoginOrigin origin) {
     static final String ALL_REPLICAS = "*";
 
     /** The setting that marks an address as used only for monitoring, added by {@link #forMonitoring}. */
     static final String MONITORING = "monitoring";
 
+    /** The setting that keeps all servers of an address such as {@code db1,db2} in the address of one of them. */
+    private static final String LISTED_SERVERS = "listedServers";
+
     private static final String LOCALHOST = "localhost";
 
     /** The database product: MySQL or PostgreSQL. MariaDB counts as MySQL. */
     public enum DatabaseProduct {
-        MYSQL("mysql", "MySQL", "mariadb", 3306, "MYSQL_PWD or ~/.my.cnf"),
-        POSTGRESQL("postgresql", "PostgreSQL", "postgresql", 5432, "PGPASSWORD or ~/.pgpass");
+        MYSQL("mysql", "MySQL", 3306, "MYSQL_PWD or ~/.my.cnf"),
+        POSTGRESQL("postgresql", "PostgreSQL", 5432, "PGPASSWORD or ~/.pgpass");
 
         private final String store;
         /** The key under {@code Stores} in a configuration file: "MySQL" or "PostgreSQL". */
         public final String section;
 
-        final String driver;
         private final int port;
         private final String passwordPlaces;
 
-        DatabaseProduct(String store, String section, String driver, int port, String passwordPlaces) {
+        DatabaseProduct(String store, String section, int port, String passwordPlaces) {
             this.store = store;
             this.section = section;
-            this.driver = driver;
             this.port = port;
             this.passwordPlaces = passwordPlaces;
         }
@@ -105,7 +107,7 @@ public record DatabaseUrl(
      * TCP.
      */
     static DatabaseUrl forDatabaseName(DatabaseProduct kind, String database) {
-        return new DatabaseUrl(kind, Map.of(), Transport.SOCKET, Map.of()).withDefaultSetting("dbname", database);
+        return new DatabaseUrl(kind, Map.of(), Transport.SOCKET, Map.of(), null).withDefaultSetting("dbname", database);
     }
 
     /** Returns a copy of this address with a default for a setting. A value that the address already has is kept. */
@@ -138,11 +140,11 @@ public record DatabaseUrl(
     }
 
     DatabaseUrl withSettings(Map<String, String> replacement) {
-        return new DatabaseUrl(kind, replacement, transport, replicaLogins);
+        return new DatabaseUrl(kind, replacement, transport, replicaLogins, origin);
     }
 
     DatabaseUrl withTransport(Transport replacement) {
-        return new DatabaseUrl(kind, settings, replacement, replicaLogins);
+        return new DatabaseUrl(kind, settings, replacement, replicaLogins, origin);
     }
 
     DatabaseUrl withReplicaLogin(String replica, Map<String, String> login) {
@@ -151,7 +153,44 @@ public record DatabaseUrl(
         }
         Map<String, Map<String, String>> changed = new HashMap<>(replicaLogins);
         changed.put(replica, Map.copyOf(login));
-        return new DatabaseUrl(kind, settings, transport, changed);
+        return new DatabaseUrl(kind, settings, transport, changed, origin);
+    }
+
+    DatabaseUrl withOrigin(LoginOrigin replacement) {
+        return new DatabaseUrl(kind, settings, transport, replicaLogins, replacement);
+    }
+
+    /** Returns the ways in which freno is more lenient with this login than psql or mysql, for the user to read. */
+    public List<String> warnings() {
+        return origin == null
+                ? List.of()
+                : origin.warnings().stream()
+                        .map(text -> "Warning: " + text + ".")
+                        .toList();
+    }
+
+    /** Returns the reasons why freno must not log in with this address. */
+    List<String> refusals() {
+        return origin == null ? List.of() : origin.refusals();
+    }
+
+    /**
+     * Returns this address with the account that its files have now, so that a rotated password needs no restart. A
+     * password from the prompt stays, and so does the old password while a file is empty because it is being rewritten.
+     */
+    private DatabaseUrl withCurrentAccounts() {
+        DatabaseUrl current = origin == null ? null : origin.readFilesAgain();
+        if (origin == null || current == null) {
+            return this;
+        }
+        DatabaseUrl updated = this;
+        boolean isFromPrompt = !setting("password").equals(origin.settings().getOrDefault("password", ""));
+        if (!isFromPrompt && !current.setting("password").isEmpty()) {
+            updated = withSetting("user", current.user()).withSetting("password", current.setting("password"));
+        }
+        Map<String, String> ofReplicas = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
+        ofReplicas.putAll(current.replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
+        return updated.withReplicaLogin(ALL_REPLICAS, ofReplicas);
     }
 
     /** Returns a setting of this database address; empty if the setting is missing. */
@@ -197,10 +236,7 @@ public record DatabaseUrl(
         return index < elements.length ? elements[index].strip() : "";
     }
 
-    /**
-     * Splits an address with several hosts into one address per server, each with its socket and {@code .pgpass}
-     * password.
-     */
+    /** Splits an address with several hosts into one address per server, each with its socket. */
     List<DatabaseUrl> splitIntoSingleHostUrls() {
         List<InstanceKey> servers = servers();
         List<DatabaseUrl> addresses = new ArrayList<>();
@@ -213,7 +249,12 @@ public record DatabaseUrl(
                                 "socket", postgresSocket(host, server.port()).toString())
                         .withTransport(Transport.SOCKET);
             }
-            addresses.add(address.withPasswordFromFile());
+            addresses.add(
+                    servers.size() == 1
+                            ? address
+                            : address.withSetting(
+                                    LISTED_SERVERS,
+                                    servers.stream().map(InstanceKey::toString).collect(Collectors.joining(","))));
         }
         return addresses;
     }
@@ -226,21 +267,25 @@ public record DatabaseUrl(
         return withSetting("host", server.host()).withSetting("port", Integer.toString(server.port()));
     }
 
-    /**
-     * Returns this address with the password from {@code .pgpass}. If the file has no line for this server, the present
-     * password is kept, because a standby has the same roles and passwords as its primary.
-     */
-    private DatabaseUrl withPasswordFromFile() {
+    /** Returns the password in {@code .pgpass} for this address's first server; empty if there is none. */
+    private String findPasswordInFile() {
         String file = setting("passfile");
-        String password = file.isEmpty() ? "" : PgpassFile.findPassword(Path.of(file), this);
-        return password.isEmpty() ? this : withSetting("password", password);
+        return file.isEmpty()
+                ? ""
+                : PgpassFile.findPassword(
+                        Path.of(file), splitIntoSingleHostUrls().getFirst());
     }
 
-    /** Returns the address and login for one server. A replica gets the account for replicas, and is reached by TCP. */
+    /**
+     * Returns the address and login for one server, with the password that the files have now. A replica gets the
+     * account for replicas, and is reached by TCP.
+     */
     DatabaseUrl forServer(InstanceKey server) {
-        if (server.equals(server())) {
-            return splitIntoSingleHostUrls().getFirst();
-        }
+        DatabaseUrl primary = withCurrentAccounts().splitIntoSingleHostUrls().getFirst();
+        return server.equals(server()) ? primary : primary.forReplica(server);
+    }
+
+    private DatabaseUrl forReplica(InstanceKey server) {
         Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
         login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));
         // freno only monitors replicas. So select no database there and skip the job's init-command, for which the
@@ -252,7 +297,15 @@ public record DatabaseUrl(
         for (Map.Entry<String, String> setting : login.entrySet()) {
             replica = replica.withSetting(setting.getKey(), setting.getValue());
         }
-        return login.containsKey("password") ? replica : replica.withPasswordFromFile();
+        if (login.containsKey("password")) {
+            return replica;
+        }
+        // A standby has the roles and passwords of its primary. But like psql, send a host that the address lists no
+        // password from another host's line in .pgpass.
+        String ownLine = replica.findPasswordInFile();
+        boolean isListed = List.of(setting(LISTED_SERVERS).split(",")).contains(server.toString());
+        return replica.withSetting(
+                "password", !ownLine.isEmpty() ? ownLine : isListed ? setting("password") : password());
     }
 
     /** The Unix socket to try first; null for TCP. */
@@ -267,17 +320,13 @@ public record DatabaseUrl(
      * accepted too.
      */
     TlsSettings.Mode tlsMode() {
+        TlsModes.requireValid(kind, tlsSetting());
         TlsSettings.Mode mode =
                 switch (tlsSetting()) {
-                    case "disable" -> TlsSettings.Mode.DISABLED;
-                    case "allow", "prefer", "require", "trust" -> TlsSettings.Mode.REQUIRED;
-                    case "verify-ca" -> TlsSettings.Mode.VERIFY_CA;
-                    case "verify-full" -> TlsSettings.Mode.VERIFY_FULL;
-                    default ->
-                        throw new IllegalArgumentException("'" + tlsSetting() + "' is no TLS mode. Use "
-                                + (kind == DatabaseProduct.MYSQL
-                                        ? "DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY"
-                                        : "disable, allow, prefer, require, verify-ca or verify-full"));
+                    case TlsModes.DISABLE -> TlsSettings.Mode.DISABLED;
+                    case TlsModes.VERIFY_CA -> TlsSettings.Mode.VERIFY_CA;
+                    case TlsModes.VERIFY_FULL -> TlsSettings.Mode.VERIFY_FULL;
+                    default -> TlsSettings.Mode.REQUIRED;
                 };
         if (socket() == null || mode == TlsSettings.Mode.DISABLED) {
             return mode;
@@ -297,12 +346,28 @@ public record DatabaseUrl(
      * Returns the effective TLS mode. By default, psql and mysql prefer TLS, and mysql verifies the certificate if a CA
      * is configured.
      */
-    private String tlsSetting() {
+    String tlsSetting() {
         String mode = setting(kind == DatabaseProduct.MYSQL ? "sslMode" : "sslmode");
-        if (mode.isEmpty()) {
-            return kind == DatabaseProduct.MYSQL && TlsFiles.hasCaCertificate(settings) ? "verify-ca" : Database.PREFER;
+        if (!mode.isEmpty() || kind == DatabaseProduct.POSTGRESQL) {
+            return mode.isEmpty() ? TlsModes.PREFER : mode;
         }
-        return mode.toLowerCase(Locale.ROOT).replace('_', '-');
+        if (setting("ssl").equals("true") || setting(MySqlClientOptions.VERIFY).equals("true")) {
+            return TlsModes.VERIFY_FULL;
+        }
+        if (setting("ssl").equals("false")) {
+            return TlsModes.DISABLE;
+        }
+        if (TlsFiles.hasCaCertificate(this)) {
+            return TlsModes.VERIFY_CA;
+        }
+        return setting("ssl").isEmpty() ? TlsModes.PREFER : TlsModes.TRUST;
+    }
+
+    /** Whether a MySQL address has a TLS mode that no option file can change. */
+    boolean statesMySqlTlsMode() {
+        return !setting("sslMode").isEmpty()
+                || setting("ssl").matches("true|false")
+                || setting(MySqlClientOptions.VERIFY).equals("true");
     }
 
     public String database() {
@@ -314,15 +379,16 @@ public record DatabaseUrl(
         return setting("user");
     }
 
-    /** Returns the database password; empty if the address has none. */
+    /** Returns the database password, which may be read from {@code .pgpass}; empty if there is none. */
     public String password() {
-        return setting("password");
+        return setting("password").isEmpty() ? findPasswordInFile() : setting("password");
     }
 
-    /** The options for the JDBC driver, such as {@code sslmode}. */
-    public Map<String, String> driverOptions() {
+    /** Returns the settings with one use, such as those that the JDBC driver gets for every login. */
+    Map<String, String> optionsFor(LoginOptions.Use use) {
         Map<String, String> options = new TreeMap<>(settings);
-        options.keySet().removeAll(DriverOptions.OWN);
+        options.keySet().retainAll(LoginOptions.of(kind).settingsFor(use));
+        options.values().removeIf(String::isEmpty);
         return options;
     }
 

@@ -94,7 +94,7 @@ final class LoginErrors {
 
     private static List<String> describeIgnoredOptionFiles(Path home) {
         List<String> notes = new ArrayList<>();
-        if (MySqlOptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
+        if (FilePermissions.isWorldWritable(home.resolve(".my.cnf"))) {
             notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
         }
         if (Files.exists(home.resolve(".mylogin.cnf"))) {
@@ -109,8 +109,9 @@ final class LoginErrors {
      */
     private static List<String> suggestGrants(DatabaseUrl url, SQLException failure, List<String> statements) {
         for (String database : List.of(url.database(), url.kind() == DatabaseProduct.MYSQL ? "" : "postgres")) {
-            try (Connection connection =
-                    new Database(DatabaseServerFinder.findServer(url.withSetting("dbname", database))).connect()) {
+            try (Connection connection = new Database(DatabaseServerFinder.findServer(
+                            url.withSetting("password", url.password()).withSetting("dbname", database)))
+                    .connect()) {
                 return new GrantStatements(connection, url, statements).grantsToFixError(failure);
             } catch (SQLException refused) {
                 // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.

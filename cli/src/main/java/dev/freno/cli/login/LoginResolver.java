@@ -88,11 +88,13 @@ public record LoginResolver(
             return fillInDefaults(DatabaseUrl.forDatabaseName(inferDatabaseKind(), ""));
         }
         if (DATABASE_NAME.matcher(text).matches()) {
-            DatabaseUrl inMySql = fillInDefaults(DatabaseUrl.forDatabaseName(DatabaseProduct.MYSQL, text));
+            DatabaseUrl inMySql = DatabaseUrl.forDatabaseName(DatabaseProduct.MYSQL, text);
+            // An option that freno refuses in ~/.my.cnf must not stop a login to PostgreSQL, nor the other way round.
             return defaultsFile != null
-                    ? inMySql
-                    : DatabaseServerFinder.choosePostgresOrMySql(
-                            fillInDefaults(DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, text)), inMySql);
+                    ? fillInDefaults(inMySql)
+                    : requireNoRefusal(DatabaseServerFinder.choosePostgresOrMySql(
+                            collectSettings(DatabaseUrl.forDatabaseName(DatabaseProduct.POSTGRESQL, text)),
+                            collectSettings(inMySql)));
         }
         DatabaseUrl address = DatabaseUrl.parse(text);
         if (!argument.isEmpty() && !address.password().isEmpty()) {
@@ -122,15 +124,32 @@ public record LoginResolver(
      * @throws IllegalArgumentException naming the setting that freno cannot honour
      */
     public DatabaseUrl fillInDefaults(DatabaseUrl address) {
+        return requireNoRefusal(collectSettings(address));
+    }
+
+    private static DatabaseUrl requireNoRefusal(DatabaseUrl complete) {
+        if (!complete.refusals().isEmpty()) {
+            throw new IllegalArgumentException(complete.refusals().getFirst());
+        }
+        return complete;
+    }
+
+    /** Completes an address like {@link #fillInDefaults}, but returns the refusals in the result's origin. */
+    DatabaseUrl collectSettings(DatabaseUrl address) {
         if (address.kind() == DatabaseProduct.POSTGRESQL && defaultsFile != null) {
             throw new IllegalArgumentException(
                     "--defaults-file is for MySQL and MariaDB. PostgreSQL has PGSERVICEFILE and PGPASSFILE");
         }
+        SettingsCollector collector = new SettingsCollector(address);
         DatabaseUrl complete = address.kind() == DatabaseProduct.POSTGRESQL
-                ? new PostgresDefaults(this).applyTo(address)
-                : new MySqlDefaults(this).applyTo(address);
+                ? new PostgresDefaults(this, collector).applyTo(address)
+                : new MySqlDefaults(this, collector).applyTo(address);
         complete.requireValid();
-        return complete;
+        // Only DATABASE_URL can have a password, because freno refuses one on the command line.
+        String passwordSource =
+                address.setting("password").isEmpty() ? collector.describeSource("password") : "DATABASE_URL";
+        return complete.withOrigin(new LoginOrigin(
+                this, address, complete.settings(), passwordSource, collector.warnings(), collector.refusals()));
     }
 
     /** Returns an environment variable; empty if the variable is not set. */
@@ -142,9 +161,9 @@ public record LoginResolver(
      * Copies an environment variable such as {@code PGHOST} to its connection option, unless that option is set
      * already.
      */
-    void addOptionFromEnvironment(Map<String, String> settings, DatabaseProduct kind, String variable, String option) {
+    void addOptionFromEnvironment(SettingsCollector collector, String variable, String option) {
         if (!environmentVariable(variable).isEmpty()) {
-            DriverOptions.addOption(settings, kind, option, environmentVariable(variable), variable);
+            collector.addOption(option, environmentVariable(variable), variable);
         }
     }
 

@@ -3,7 +3,6 @@ package dev.freno.cli.login;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -37,69 +36,96 @@ final class MySqlOptionFiles {
      * @param name the option's name in lower case, with hyphens instead of underscores, and without the prefix {@code
      *     loose-}
      * @param value the option's value; empty if the line has none
+     * @param isLoose whether the name had the prefix {@code loose-}, with which a client ignores an unknown option
      */
-    record Option(String group, String name, String value, Path file) {}
+    record Option(String group, String name, String value, boolean isLoose, Path file) {
+        Option with(String fullName, String parsedValue) {
+            return new Option(group, fullName, parsedValue, isLoose, file);
+        }
 
+        /** Names the option and its file for a message. Only the first word is shown, as the rest can be a password. */
+        String describe() {
+            return name.split("[^\\w-]", 2)[0] + " in " + file;
+        }
+    }
+
+    private final SettingsCollector collector;
     private final List<Option> options = new ArrayList<>();
     private final List<Path> openFiles = new ArrayList<>();
 
-    private MySqlOptionFiles() {}
+    private MySqlOptionFiles(SettingsCollector collector) {
+        this.collector = collector;
+    }
 
     /**
      * Returns the options of all groups in these files, in the order in which {@code mysql} reads them. Skips missing
      * files.
      */
-    static List<Option> read(List<Path> files) {
-        MySqlOptionFiles reader = new MySqlOptionFiles();
+    static List<Option> read(List<Path> files, SettingsCollector collector) {
+        MySqlOptionFiles reader = new MySqlOptionFiles(collector);
         files.forEach(reader::readFile);
         return List.copyOf(reader.options);
     }
 
-    /**
-     * Whether every user may write to an option file. {@code mysql} ignores such a file, because anyone could redirect
-     * the login.
-     */
-    static boolean isWorldWritable(Path file) {
-        try {
-            return Files.isRegularFile(file)
-                    && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_WRITE);
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
-        }
+    /** Returns the options in the lines of a file that the caller has read. */
+    static List<Option> parse(Path file, List<String> lines, SettingsCollector collector) {
+        MySqlOptionFiles reader = new MySqlOptionFiles(collector);
+        reader.parseLines(file, lines);
+        return List.copyOf(reader.options);
     }
 
     private void readFile(Path file) {
-        if (openFiles.size() > MAX_DEPTH || openFiles.contains(file.normalize()) || isWorldWritable(file)) {
-            return;
+        if (FilePermissions.isWorldWritable(file)) {
+            collector.warn(
+                    "like mysql, freno ignores " + file + ", because everybody can write to it. Run chmod 600 " + file);
+        } else if (openFiles.size() <= MAX_DEPTH && !openFiles.contains(file.normalize())) {
+            openFiles.add(file.normalize());
+            parseLines(file, TextFiles.readLines(file));
+            openFiles.removeLast();
         }
-        openFiles.add(file.normalize());
-        String group = "";
-        for (String line : TextFiles.readLines(file)) {
-            Matcher beforeComment = WITHOUT_COMMENT.matcher(line);
+    }
+
+    private void parseLines(Path file, List<String> lines) {
+        String group = null;
+        for (int i = 0; i < lines.size(); i++) {
+            Matcher beforeComment = WITHOUT_COMMENT.matcher(lines.get(i));
             String text = beforeComment.lookingAt() ? beforeComment.group().strip() : "";
+            String place = "line " + (i + 1) + " of " + file;
             Matcher include = INCLUDE.matcher(text);
+            if (text.isEmpty() || text.startsWith(";")) {
+                continue;
+            }
             if (include.matches()) {
                 Path included = Path.of(include.group("path"));
                 (include.group("directory") == null ? List.of(included) : listOptionFiles(included))
                         .forEach(this::readFile);
+            } else if (text.startsWith("!")) {
+                collector.warn("freno ignores " + place + ", which is neither !include FILE nor !includedir DIRECTORY");
             } else if (text.startsWith("[")) {
+                if (!text.contains("]")) {
+                    throw new IllegalArgumentException(place + " begins a group, but has no ]");
+                }
                 group = text.replaceAll("^\\[\\s*|\\s*].*$", "").toLowerCase(Locale.ROOT);
-            } else if (!text.isEmpty() && !text.startsWith(";")) {
+            } else if (group == null) {
+                throw new IllegalArgumentException(
+                        place + " has an option outside of a group. Write [client] above it");
+            } else {
                 String[] parts = text.split("=", 2);
                 String name = parts[0].strip().toLowerCase(Locale.ROOT).replace('_', '-');
                 String value = parts.length == 1 ? "" : unquote(parts[1].strip());
-                options.add(new Option(group, name.replaceFirst("^loose-", ""), value, file));
+                options.add(
+                        new Option(group, name.replaceFirst("^loose-", ""), value, name.startsWith("loose-"), file));
             }
         }
-        openFiles.removeLast();
     }
 
-    private static List<Path> listOptionFiles(Path directory) {
+    private List<Path> listOptionFiles(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".cnf"))
                     .sorted()
                     .toList();
         } catch (IOException missingOrForbidden) {
+            collector.warn("freno cannot list the option files in " + directory + ", which !includedir names");
             return List.of();
         }
     }

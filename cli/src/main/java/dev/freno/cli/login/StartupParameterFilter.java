@@ -1,17 +1,14 @@
 package dev.freno.cli.login;
 
-import dev.freno.server.net.ConnectedSocketFactory;
-import dev.freno.server.net.PostgresTls;
+import dev.freno.server.net.DatabaseSocket;
+import dev.freno.server.net.PostgresSessions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Properties;
 import java.util.Set;
 import javax.net.ssl.HandshakeCompletedListener;
 import javax.net.ssl.SSLParameters;
@@ -23,15 +20,22 @@ import javax.net.ssl.SSLSocket;
  * gets. The driver puts this machine's values into its startup message, and they would override the settings of the
  * role, the database and the server. These sockets remove the two values from that message.
  */
-final class StartupParameterFilter {
+final class StartupParameterFilter implements PostgresSessions.SocketSource<DatabaseSocket> {
     private static final Set<String> REMOVED_PARAMETERS = Set.of("DateStyle", "TimeZone");
 
-    private StartupParameterFilter() {}
+    @Override
+    public DatabaseSocket createSocket(boolean requestsTls) {
+        return new DatabaseSocket() {
+            @Override
+            public OutputStream getOutputStream() throws IOException {
+                return new FilteringOutputStream(super.getOutputStream());
+            }
+        };
+    }
 
-    /** Sets the options that make PostgreSQL's driver use the sockets that filter its startup message. */
-    static void install(Properties options) {
-        options.setProperty("socketFactory", PlainSocketFactory.class.getName());
-        options.setProperty("sslfactory", TlsSocketFactory.class.getName());
+    @Override
+    public SSLSocket wrapTlsSocket(SSLSocket socket) {
+        return new FilteringTlsSocket(socket);
     }
 
     /** Forwards the driver's output to PostgreSQL, but removes TimeZone and DateStyle from the startup message. */
@@ -92,39 +96,6 @@ final class StartupParameterFilter {
         @Override
         public void close() throws IOException {
             server.close();
-        }
-    }
-
-    /**
-     * The {@code socketFactory} for PostgreSQL's driver, which also calls it from other threads to cancel a statement.
-     */
-    public static final class PlainSocketFactory extends ConnectedSocketFactory {
-        private final Properties options;
-
-        public PlainSocketFactory(Properties options) {
-            this.options = options;
-        }
-
-        @Override
-        public Socket createSocket() {
-            return new RedirectedSocket(options) {
-                @Override
-                public OutputStream getOutputStream() throws IOException {
-                    return new FilteringOutputStream(super.getOutputStream());
-                }
-            };
-        }
-    }
-
-    /** The TLS socket factory that PostgreSQL's driver loads through its option {@code sslfactory}. */
-    public static final class TlsSocketFactory extends PostgresTls {
-        public TlsSocketFactory(Properties options) throws GeneralSecurityException, IOException {
-            super(TlsFiles.of(options).trustManager(), TlsFiles.of(options).clientKeyManager());
-        }
-
-        @Override
-        public Socket createSocket(Socket plain, String host, int port, boolean closes) throws IOException {
-            return new FilteringTlsSocket((SSLSocket) super.createSocket(plain, host, port, closes));
         }
     }
 

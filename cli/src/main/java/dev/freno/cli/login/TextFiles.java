@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads files such as {@code .my.cnf} and {@code .pgpass}, which can have any encoding because the clients read bytes.
@@ -20,6 +22,9 @@ final class TextFiles {
     static final int MAX_BYTES = 4 << 20;
 
     private static final String UTF_8_MARK = "\u00ef\u00bb\u00bf";
+
+    /** The content of pipes, as in {@code --defaults-file <(vault …)}, which can be read only once. */
+    private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
     private TextFiles() {}
 
@@ -34,6 +39,23 @@ final class TextFiles {
         if (!isReadable(file)) {
             return List.of();
         }
+        byte[] content = readBytes(file);
+        String bytes = new String(content, StandardCharsets.ISO_8859_1);
+        if (bytes.startsWith("\u00ff\u00fe") || bytes.startsWith("\u00fe\u00ff")) {
+            return new String(content, StandardCharsets.UTF_16).lines().toList();
+        }
+        return bytes.substring(bytes.startsWith(UTF_8_MARK) ? UTF_8_MARK.length() : 0)
+                .lines()
+                .map(TextFiles::decodeAsUtf8IfValid)
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if the file is too large, or reading it fails */
+    static byte[] readBytes(Path file) {
+        return Files.isRegularFile(file) ? readOnce(file) : PIPE_CONTENTS.computeIfAbsent(file, TextFiles::readOnce);
+    }
+
+    private static byte[] readOnce(Path file) {
         byte[] content;
         try (InputStream stream = Files.newInputStream(file)) {
             content = stream.readNBytes(MAX_BYTES + 1);
@@ -43,14 +65,7 @@ final class TextFiles {
         if (content.length > MAX_BYTES) {
             throw new IllegalArgumentException(file + " is too large for a file with login settings");
         }
-        String bytes = new String(content, StandardCharsets.ISO_8859_1);
-        if (bytes.startsWith("\u00ff\u00fe") || bytes.startsWith("\u00fe\u00ff")) {
-            return new String(content, StandardCharsets.UTF_16).lines().toList();
-        }
-        return bytes.substring(bytes.startsWith(UTF_8_MARK) ? UTF_8_MARK.length() : 0)
-                .lines()
-                .map(TextFiles::decodeAsUtf8IfValid)
-                .toList();
+        return content;
     }
 
     static boolean isReadable(Path file) {

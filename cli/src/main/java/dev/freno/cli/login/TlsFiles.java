@@ -3,6 +3,8 @@ package dev.freno.cli.login;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.LoginTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,110 +12,71 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
 import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
- * Loads the CA certificates and the client certificate that a database address names. The job and the node that watches
- * the replicas both use this class, so a certificate that works for one of them works for the other.
+ * Loads the CA certificates, revocation lists and client certificate that the address of a single server names. The
+ * files are read for each login, so a renewed certificate needs no restart.
  */
-final class TlsFiles {
+record TlsFiles(DatabaseUrl url) {
     /** The value of libpq's {@code sslrootcert} that selects the operating system's trusted CA certificates. */
     static final String SYSTEM_AUTHORITIES = "system";
 
-    /**
-     * The TLS settings, with their names for PostgreSQL and MySQL. They are passed in the JDBC driver's options,
-     * because the drivers instantiate their TLS plugins by name.
-     */
-    private enum TlsSetting {
-        /**
-         * How the server's certificate is verified: "none", "strict", or "mariadb", with which MariaDB may also
-         * authenticate a self-signed certificate through the account's password.
-         */
-        CHECK("", ""),
-        AUTHORITIES("sslrootcert", "serverSslCert"),
-        AUTHORITY_DIRECTORY("", "sslcapath"),
-        TRUST_STORE("", "trustStore"),
-        TRUST_STORE_PASSWORD("", "trustStorePassword"),
-        CERTIFICATE("sslcert", "mysqlcert"),
-        KEY("sslkey", "mysqlkey"),
-        KEY_PASSWORD("sslpassword", "mysqlkeypassword"),
-        KEY_STORE("", "keyStore"),
-        KEY_STORE_PASSWORD("", "keyStorePassword"),
-        KEY_STORE_ENTRY_PASSWORD("", "keyPassword");
+    /** The TLS versions that Java has turned on, oldest first. */
+    private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
-        private final String inPostgres;
-        private final String inMySql;
+    private static final List<String> MYSQL_AUTHORITIES = List.of("serverSslCert", "sslcapath", "trustStore");
 
-        TlsSetting(String inPostgres, String inMySql) {
-            this.inPostgres = inPostgres;
-            this.inMySql = inMySql;
-        }
-
-        String driverOption() {
-            return "freno.tls." + name();
-        }
+    static boolean hasCaCertificate(DatabaseUrl mySql) {
+        return MYSQL_AUTHORITIES.stream().anyMatch(name -> !mySql.setting(name).isEmpty());
     }
 
-    private final Properties options;
-
-    private TlsFiles(Properties options) {
-        this.options = options;
-    }
-
-    /** Reads the TLS settings back from the JDBC driver's options, into which {@link #addToDriverOptions} has copied them. */
-    static TlsFiles of(Properties options) {
-        return new TlsFiles(options);
-    }
-
-    /** Returns the TLS settings of an address, which must name a single server. */
-    static TlsFiles of(DatabaseUrl url) {
-        Properties options = new Properties();
-        boolean isMySql = url.kind() == DatabaseProduct.MYSQL;
-        for (TlsSetting setting : TlsSetting.values()) {
-            options.setProperty(setting.driverOption(), url.setting(isMySql ? setting.inMySql : setting.inPostgres));
-        }
-        options.setProperty(
-                TlsSetting.CHECK.driverOption(),
-                !url.tlsMode().verifiesCertificates() ? "none" : isMySql ? "mariadb" : "strict");
-        if (!isMySql && !Files.exists(Path.of(url.setting("sslcert")))) {
-            // Like libpq, log in without a client certificate if its file is missing.
-            options.remove(TlsSetting.CERTIFICATE.driverOption());
-        }
-        return new TlsFiles(options);
-    }
-
-    static boolean hasCaCertificate(Map<String, String> mySqlSettings) {
-        return Stream.of(TlsSetting.AUTHORITIES, TlsSetting.AUTHORITY_DIRECTORY, TlsSetting.TRUST_STORE)
-                .anyMatch(setting ->
-                        !mySqlSettings.getOrDefault(setting.inMySql, "").isEmpty());
+    /** Whether a MySQL address turns TLS on, or names a file or version that only matters with TLS. */
+    static boolean hasMySqlTlsSetting(DatabaseUrl mySql) {
+        return hasCaCertificate(mySql)
+                || Stream.of("ssl", "mysqlcert", "keyStore", "sslcrl", "sslcrldir", "tls-version")
+                        .anyMatch(name -> !mySql.setting(name).isEmpty());
     }
 
     /** Returns the name of the connection setting that holds the passphrase of the client certificate's key. */
     static String passphraseSetting(DatabaseProduct kind) {
-        return kind == DatabaseProduct.MYSQL ? TlsSetting.KEY_PASSWORD.inMySql : TlsSetting.KEY_PASSWORD.inPostgres;
+        return kind == DatabaseProduct.MYSQL ? "mysqlkeypassword" : "sslpassword";
     }
 
-    void addToDriverOptions(Properties driverOptions) {
-        driverOptions.putAll(options);
+    private boolean isMySql() {
+        return url.kind() == DatabaseProduct.MYSQL;
     }
 
-    private String settingValue(TlsSetting setting) {
-        return options.getProperty(setting.driverOption(), "");
+    /** @throws IOException naming the file or the option that cannot be used */
+    LoginTls load() throws IOException {
+        if (url.tlsMode() == TlsSettings.Mode.DISABLED) {
+            return LoginTls.DISABLED;
+        }
+        return new LoginTls(
+                url.tlsMode(),
+                url.isTlsOptional(),
+                checksCertificate() ? loadTrustManager() : new MariaDbX509TrustingManager(),
+                loadClientCertificate(),
+                restrictedProtocols(),
+                !url.setting("sslsni").equals("0"));
+    }
+
+    /** Whether the server's certificate is checked. libpq checks it in any mode if the CA file exists. */
+    boolean checksCertificate() {
+        Path file = caFile();
+        return url.tlsMode().verifiesCertificates() || (!isMySql() && file != null && Files.exists(file));
     }
 
     /** Returns the PEM file with the trusted CA certificates; null if the database address names none. */
     @Nullable Path caFile() {
-        String file = settingValue(TlsSetting.AUTHORITIES);
+        String file = url.setting(isMySql() ? "serverSslCert" : "sslrootcert");
         return file.isEmpty() || file.equals(SYSTEM_AUTHORITIES) ? null : toPath(file);
     }
 
@@ -122,104 +85,136 @@ final class TlsFiles {
         return Path.of(file.replaceFirst("^file:", ""));
     }
 
-    /** Returns a new trust manager, which verifies the server's certificate for a single connection. */
-    TrustManager trustManager() throws IOException {
-        if (settingValue(TlsSetting.CHECK).equals("none")) {
-            return new MariaDbX509TrustingManager();
+    /** Returns the TLS versions that the address permits; empty if it permits all that Java has. */
+    List<String> restrictedProtocols() throws IOException {
+        String listed = url.setting("tls-version");
+        String oldest = url.setting("ssl_min_protocol_version");
+        String newest = url.setting("ssl_max_protocol_version");
+        List<String> permitted = PROTOCOLS.stream()
+                .filter(version ->
+                        listed.isEmpty() || Stream.of(listed.split("[,;\\s]+")).anyMatch(version::equalsIgnoreCase))
+                .filter(version -> version.compareToIgnoreCase(oldest) >= 0)
+                .filter(version -> newest.isEmpty() || version.compareToIgnoreCase(newest) <= 0)
+                .toList();
+        if (permitted.isEmpty()) {
+            throw new IOException(
+                    (isMySql() ? "tls-version permits" : "ssl_min_protocol_version and ssl_max_protocol_version permit")
+                            + " neither TLSv1.2 nor TLSv1.3, which are the versions that freno has");
         }
+        return permitted.equals(PROTOCOLS) ? List.of() : permitted;
+    }
+
+    private TrustManager loadTrustManager() throws IOException {
         try {
-            if (!settingValue(TlsSetting.TRUST_STORE).isEmpty()) {
-                return trustManager(loadKeyStore(
-                        settingValue(TlsSetting.TRUST_STORE), settingValue(TlsSetting.TRUST_STORE_PASSWORD)));
+            List<Certificate> authorities = loadAuthorities();
+            List<Path> revocationLists = listFiles(url.setting("sslcrl"), url.setting("sslcrldir"), "r");
+            if (!authorities.isEmpty()) {
+                return CertificateAuthorities.createTrustManager(authorities, revocationLists);
             }
-            List<Path> files = caFiles();
-            if (!files.isEmpty()) {
-                KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-                authorities.load(null, null);
-                for (Path file : files) {
-                    for (Certificate authority : PemFiles.readCertificates(file)) {
-                        authorities.setCertificateEntry("authority" + authorities.size(), authority);
-                    }
-                }
-                return trustManager(authorities);
+            if (!isMySql() && !url.setting("sslrootcert").equals(SYSTEM_AUTHORITIES)) {
+                throw new IOException("the server's certificate cannot be checked without ~/.postgresql/root.crt."
+                        + " Name the authority's file with sslrootcert=FILE, or use sslrootcert=system");
             }
+            if (url.setting("fallbackToSystemTrustStore").equals("false")) {
+                throw new IOException("fallbackToSystemTrustStore=false needs an authority: name it with ssl-ca=FILE");
+            }
+            if (!revocationLists.isEmpty()) {
+                return CertificateAuthorities.createTrustManager(
+                        List.of(PemFiles.defaultTrustManager().getAcceptedIssuers()), revocationLists);
+            }
+            // MariaDB 11.4 can also authenticate its self-signed certificate through the account's password.
+            return isMySql()
+                    ? new MariaDbX509EphemeralTrustingManager(PemFiles.defaultTrustManager())
+                    : PemFiles.defaultTrustManager();
         } catch (GeneralSecurityException | PemException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }
-        if (settingValue(TlsSetting.CHECK).equals("mariadb")) {
-            return new MariaDbX509EphemeralTrustingManager(PemFiles.defaultTrustManager());
-        }
-        if (!settingValue(TlsSetting.AUTHORITIES).equals(SYSTEM_AUTHORITIES)) {
-            throw new IOException("the server's certificate cannot be checked without ~/.postgresql/root.crt."
-                    + " Name the authority's file with sslrootcert=FILE, or use sslrootcert=system");
-        }
-        return PemFiles.defaultTrustManager();
     }
 
-    private static X509TrustManager trustManager(KeyStore authorities) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(authorities);
-        return (X509TrustManager) factory.getTrustManagers()[0];
+    private List<Certificate> loadAuthorities() throws IOException, GeneralSecurityException, PemException {
+        List<Certificate> authorities = new ArrayList<>();
+        if (!url.setting("trustStore").isEmpty()) {
+            KeyStore store = loadKeyStore(url.setting("trustStore"), url.setting("trustStorePassword"));
+            for (String alias : Collections.list(store.aliases())) {
+                Stream.ofNullable(store.getCertificate(alias)).forEach(authorities::add);
+            }
+            if (authorities.isEmpty()) {
+                throw new IOException(url.setting("trustStore") + " holds no certificate, or needs trustStorePassword");
+            }
+            return authorities;
+        }
+        Path caFile = caFile();
+        for (Path file : listFiles(caFile == null ? "" : caFile.toString(), url.setting("sslcapath"), "")) {
+            authorities.addAll(PemFiles.readCertificates(file));
+        }
+        return authorities;
     }
 
     /**
-     * Returns the files with CA certificates. As in OpenSSL, {@code ssl-capath} contributes only the files that {@code
-     * openssl rehash} has named, such as 5ed36f99.0.
+     * Returns a file, and the files of a directory that {@code openssl rehash} has named, as OpenSSL reads them:
+     * 5ed36f99.0 for a certificate, and 5ed36f99.r0 for a revocation list. Either name can be empty.
      */
-    private List<Path> caFiles() throws IOException {
-        List<Path> files = new ArrayList<>(Stream.ofNullable(caFile()).toList());
-        String directory = settingValue(TlsSetting.AUTHORITY_DIRECTORY);
-        if (!directory.isEmpty()) {
-            if (Files.isDirectory(Path.of(directory))) {
-                try (Stream<Path> listed = Files.list(Path.of(directory))) {
-                    listed.filter(file -> file.toString().matches(".*/\\p{XDigit}{8}\\.\\d+"))
-                            .forEach(files::add);
-                }
+    private static List<Path> listFiles(String file, String directory, String suffixLetter) throws IOException {
+        List<Path> files = new ArrayList<>();
+        if (!file.isEmpty()) {
+            files.add(toPath(file));
+        }
+        if (directory.isEmpty()) {
+            return files;
+        }
+        if (Files.isDirectory(Path.of(directory))) {
+            try (Stream<Path> listed = Files.list(Path.of(directory))) {
+                listed.filter(entry -> entry.toString().matches(".*/\\p{XDigit}{8}\\." + suffixLetter + "\\d+"))
+                        .forEach(files::add);
             }
-            if (files.isEmpty()) {
-                throw new IOException(
-                        "ssl-capath " + directory + " has no certificates that openssl rehash has linked");
-            }
+        }
+        if (files.isEmpty()) {
+            throw new IOException(
+                    directory + " has no " + (suffixLetter.isEmpty() ? "certificates" : "revocation lists")
+                            + " that openssl rehash has linked");
         }
         return files;
     }
 
     boolean hasClientCertificate() {
-        return !settingValue(TlsSetting.CERTIFICATE).isEmpty()
-                || !keyStoreFile().isEmpty();
+        return !certificateFile().isEmpty() || !keyStoreFile().isEmpty();
     }
 
-    /**
-     * Returns the key store with the client certificate, or empty. As in PostgreSQL's driver, {@code sslkey} may name
-     * one.
-     */
+    /** Returns the client certificate's file, or empty. Like libpq, freno logs in without one if the file is missing. */
+    private String certificateFile() {
+        if (isMySql()) {
+            return url.setting("mysqlcert");
+        }
+        String file = url.setting("sslcert");
+        return !url.setting("sslcertmode").equals("disable") && Files.exists(toPath(file)) ? file : "";
+    }
+
+    private String keyFile() {
+        return url.setting("sslcertmode").equals("disable") ? "" : url.setting(isMySql() ? "mysqlkey" : "sslkey");
+    }
+
+    /** Returns the key store with the client certificate, or empty. As in PostgreSQL's driver, the key may be one. */
     private String keyStoreFile() {
-        return settingValue(TlsSetting.KEY).matches("(?i).*\\.(p12|pfx)")
-                ? settingValue(TlsSetting.KEY)
-                : settingValue(TlsSetting.KEY_STORE);
+        return keyFile().matches("(?i).*\\.(p12|pfx)") ? keyFile() : url.setting("keyStore");
     }
 
-    /**
-     * Returns the key manager that presents the client certificate; null if the database address names no certificate.
-     */
-    @Nullable KeyManager clientKeyManager() throws IOException {
+    private @Nullable KeyManager loadClientCertificate() throws IOException {
+        String passphrase = url.setting(passphraseSetting(url.kind()));
         if (!keyStoreFile().isEmpty()) {
-            String password = settingValue(TlsSetting.KEY_STORE).isEmpty()
-                    ? settingValue(TlsSetting.KEY_PASSWORD)
-                    : settingValue(TlsSetting.KEY_STORE_PASSWORD);
-            String entryPassword = settingValue(TlsSetting.KEY_STORE_ENTRY_PASSWORD);
+            String password = url.setting("keyStore").isEmpty() ? passphrase : url.setting("keyStorePassword");
+            String entryPassword = url.setting("keyPassword");
             return ClientCertificate.fromKeyStore(
                     loadKeyStore(keyStoreFile(), password),
                     entryPassword.isEmpty() ? password : entryPassword,
                     keyStoreFile());
         }
-        String certificate = settingValue(TlsSetting.CERTIFICATE);
+        String certificate = certificateFile();
         if (certificate.isEmpty()) {
             return null;
         }
         // One PEM file can hold both the certificate and its key.
-        String key = settingValue(TlsSetting.KEY).isEmpty() ? certificate : settingValue(TlsSetting.KEY);
-        return ClientCertificate.fromFiles(toPath(certificate), toPath(key), settingValue(TlsSetting.KEY_PASSWORD));
+        return ClientCertificate.fromFiles(
+                toPath(certificate), toPath(keyFile().isEmpty() ? certificate : keyFile()), passphrase);
     }
 
     private static KeyStore loadKeyStore(String file, String password) throws IOException {

@@ -10,9 +10,12 @@
  *       result is a {@link dev.freno.cli.login.DatabaseUrl}.
  *   <li>{@code DatabaseServerFinder} logs in once, and returns a {@link dev.freno.cli.login.Database} for the server that
  *       accepted the login.
- *   <li>The {@code Database} opens each session of the job through {@code MySqlSessions} or {@code PostgresSessions},
- *       and gives the same login to the node that watches the replicas.
+ *   <li>For each connection, {@code CommandSessions} turns the address into a {@link dev.freno.server.net.ServerLogin}.
+ *       The sessions of the job and the probes of the replicas are opened with that login, by the same code.
  * </ol>
+ *
+ * <p>Each option from any source passes through {@code SettingsCollector}, which refuses it unless {@code LoginOptions}
+ * lists it.
  */
 @NullMarked
 package dev.freno.cli.login;

@@ -4,6 +4,7 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.DiscoveredDatabase;
 import dev.freno.server.config.TlsSettings;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
     private static final String OWN_VARIABLE = "FRENO_DB_PASSWORD";
 
     /** Returns the configuration template with its example store replaced by the discovered primary and replicas. */
-    String fillTemplate(String template) {
+    String fillTemplate(String template) throws IOException {
         return template.substring(0, template.indexOf("  \"Stores\""))
                 + describeStore().indent(2)
                 + "  \"Stores\": " + store.toJson(loginConfigKeys(), "  ") + "\n}\n";
@@ -56,7 +57,7 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
         return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
     }
 
-    private Map<String, Object> loginConfigKeys() {
+    private Map<String, Object> loginConfigKeys() throws IOException {
         Map<String, Object> keys = new LinkedHashMap<>();
         keys.put("User", database.url().user());
         if (!database.url().password().isEmpty()) {

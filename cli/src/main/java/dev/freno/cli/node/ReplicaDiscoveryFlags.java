@@ -88,7 +88,9 @@ final class ReplicaDiscoveryFlags {
      */
     DiscoveredStore discoverStore(CommandLine line) throws IOException {
         try {
-            DatabaseUrl.DatabaseProduct kind = address.url().kind();
+            DatabaseUrl url = address.url();
+            url.warnings().forEach(line.getErr()::println);
+            DatabaseUrl.DatabaseProduct kind = url.kind();
             if (maxLag.isZero()
                     || (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
                 throw new IllegalArgumentException("--max-lag is too low to be measured: use 100ms or more");

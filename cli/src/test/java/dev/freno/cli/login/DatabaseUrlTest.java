@@ -5,13 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.freno.core.store.InstanceKey;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DatabaseUrlTest {
+    /** Returns the settings of an address without its server, database and account. */
+    static Map<String, String> optionsOf(DatabaseUrl url) {
+        Map<String, String> options = new HashMap<>(url.settings());
+        options.keySet().removeAll(Set.of("host", "port", "socket", "dbname", "user", "password", "passfile"));
+        return options;
+    }
+
     @ParameterizedTest
     @CsvSource({
         "mysql://job@db1/shop, MYSQL, db1, 3306",
@@ -37,7 +46,7 @@ class DatabaseUrlTest {
                 DatabaseUrl.parse("postgresql://a%3Ab:p%40s+s@db1/shop?sslmode=verify-full&sslrootcert=/ca.pem");
         assertThat(url.user()).isEqualTo("a:b");
         assertThat(url.password()).isEqualTo("p@s+s");
-        assertThat(url.driverOptions()).isEqualTo(Map.of("sslmode", "verify-full", "sslrootcert", "/ca.pem"));
+        assertThat(optionsOf(url)).isEqualTo(Map.of("sslmode", "verify-full", "sslrootcert", "/ca.pem"));
         assertThat(url.toString()).doesNotContain("p@s");
     }
 
@@ -75,7 +84,7 @@ class DatabaseUrlTest {
         "?connect_timeout=3&connection_limit=1, connectTimeout, 3"
     })
     void parse_takesOptionsOfOtherPrograms(String options, String name, String value) {
-        assertThat(DatabaseUrl.parse("postgresql://db1/shop" + options).driverOptions())
+        assertThat(optionsOf(DatabaseUrl.parse("postgresql://db1/shop" + options)))
                 .isEqualTo(Map.of(name, value));
     }
 
@@ -118,13 +127,13 @@ class DatabaseUrlTest {
                 "host=db0 host = db1  port=5433 dbname='my shop' user=job password='it\\'s' options=-cgeqo=off");
         assertThat(url).hasToString("postgresql://job@db1:5433/my shop");
         assertThat(url.password()).isEqualTo("it's");
-        assertThat(url.driverOptions()).isEqualTo(Map.of("options", "-cgeqo=off"));
+        assertThat(optionsOf(url)).isEqualTo(Map.of("options", "-cgeqo=off"));
     }
 
     /** The driver took the seconds for milliseconds. */
     @Test
     void parse_ofMySqlsConnectTimeout_takesSeconds() {
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3").driverOptions())
+        assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3")))
                 .isEqualTo(Map.of("connectTimeout", "3000"));
     }
 
@@ -134,16 +143,16 @@ class DatabaseUrlTest {
         DatabaseUrl url = DatabaseUrl.parse("postgresql://db1/shop?user=job&password=p%40s&sslmode=require");
         assertThat(url.user()).isEqualTo("job");
         assertThat(url.password()).isEqualTo("p@s");
-        assertThat(url.driverOptions()).isEqualTo(Map.of("sslmode", "require"));
+        assertThat(optionsOf(url)).isEqualTo(Map.of("sslmode", "require"));
     }
 
     /** The driver ignored the word of MySQL's own programs, and the session was not encrypted. */
     @Test
     void parse_takesTheModesOfMySql() {
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED").driverOptions())
+        assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED")))
                 .isEqualTo(Map.of("sslMode", "trust"));
-        assertThat(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=PREFERRED").driverOptions())
-                .isEqualTo(Map.of("sslMode", Database.PREFER));
+        assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=PREFERRED")))
+                .isEqualTo(Map.of("sslMode", TlsModes.PREFER));
     }
 
     /** Messages about wrong addresses had the password in them. */

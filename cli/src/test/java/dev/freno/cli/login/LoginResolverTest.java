@@ -1,6 +1,7 @@
 package dev.freno.cli.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.cli.login.DatabaseUrl.Transport;
@@ -99,7 +100,7 @@ class LoginResolverTest {
                 "ISO, DMY");
         DatabaseUrl url = complete("postgresql://", variables);
         assertThat(url).hasToString("postgresql://me@db1:5433/shop");
-        assertThat(url.driverOptions())
+        assertThat(DatabaseUrlTest.optionsOf(url))
                 .isEqualTo(Map.of("sslmode", "verify-full", "options", "-c search_path=shop -c DateStyle=ISO,\\ DMY"));
         assertThat(complete("postgresql://db2:5432/other", variables)).hasToString("postgresql://me@db2:5432/other");
         assertThat(complete("postgresql://", Map.of())).hasToString("postgresql://me@localhost:5432/me");
@@ -137,7 +138,7 @@ class LoginResolverTest {
         Path folder = Files.createDirectory(home.resolve(".postgresql"));
         Path authority = Files.createFile(folder.resolve("root.crt"));
         Path key = Files.createFile(folder.resolve("postgresql.key"));
-        assertThat(complete("postgresql://db1/shop?sslmode=require", Map.of()).driverOptions())
+        assertThat(DatabaseUrlTest.optionsOf(complete("postgresql://db1/shop?sslmode=require", Map.of())))
                 .isEqualTo(
                         Map.of("sslmode", "verify-ca", "sslrootcert", authority.toString(), "sslkey", key.toString()));
     }
@@ -161,7 +162,7 @@ class LoginResolverTest {
         DatabaseUrl url = complete("mysql:///shop", Map.of("MYSQL_PWD", "other", "MYSQL_HOST", "db2"));
         assertThat(url).hasToString("mysql://job@db1:3307/shop");
         assertThat(url.password()).isEqualTo("a#b\\c d");
-        assertThat(url.driverOptions()).isEqualTo(Map.of("initSql", "SET sql_mode = ''"));
+        assertThat(DatabaseUrlTest.optionsOf(url)).isEqualTo(Map.of("initSql", "SET sql_mode = ''"));
     }
 
     @Test
@@ -288,7 +289,7 @@ class LoginResolverTest {
         "ssl-ca=/ca.pem, VERIFY_CA, false",
         "ssl ssl-ca=/ca.pem, VERIFY_CA, false",
         "ssl-ca=/ca.pem ssl-verify-server-cert, VERIFY_FULL, false",
-        "ssl-ca=/ca.pem disable-ssl-verify-server-cert, REQUIRED, false",
+        "ssl-ca=/ca.pem disable-ssl-verify-server-cert, VERIFY_CA, false",
         "ssl-ca=/ca.pem loose-ssl-mode=verify_identity, VERIFY_FULL, false",
         "ssl-ca=/ca.pem ssl-mode=PREFERRED, REQUIRED, true",
         "ssl-ca=/ca.pem skip-ssl, DISABLED, false",
@@ -301,7 +302,7 @@ class LoginResolverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ssl-crl", "ssl-fp"})
+    @ValueSource(strings = {"ssl-cipher", "ssl-fp", "ssl-cafile", "sslmode", "tls-sni-servername", "dns-srv-name"})
     void mySql_withACheckThatFrenoLacks_refuses(String option) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> withOptions("mysql://db1/shop", option + "=x"))
@@ -324,5 +325,179 @@ class LoginResolverTest {
         DatabaseUrl url = withOptions(address, options);
         assertThat(url.transport()).isEqualTo(route);
         assertThat(url.setting("socket").replaceFirst(".*/", "")).isEqualTo(socket);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', skip-ssl [mysql] ssl-ca=/ca.pem ssl-verify-server-cert, VERIFY_FULL",
+        "'', skip-ssl ssl-capath=/ca, VERIFY_CA",
+        "'', ssl-ca=/ca.pem [client-mariadb] skip-ssl, VERIFY_CA",
+        "'', ssl-ca=/ca.pem [client-mariadb] ssl-ca=, VERIFY_CA",
+        "'', ssl-ca=/ca.pem loose-skip-ssl, VERIFY_CA",
+        "'', ssl-ca=/ca.pem loose-ssl-mode=DISABLED, VERIFY_CA",
+        "'', ssl-mode=REQUIRED [client-mariadb] ssl-verify-server-cert, VERIFY_FULL",
+        "'', [client-mariadb] ssl-mode=VERIFY_IDENTITY, VERIFY_FULL",
+        "'', ssl-verify, VERIFY_FULL",
+        "'', skip-ssl skip-ssl=0, REQUIRED",
+        "?ssl-ca=/ca.pem, skip-ssl, VERIFY_CA",
+        "?ssl=1, ssl-verify-server-cert, VERIFY_FULL",
+        "?ssl=1&ssl-ca=/ca.pem, user=job, VERIFY_CA",
+        "?sslMode=VERIFY_IDENTITY&useSSL=false, user=job, VERIFY_FULL",
+        "?ssl-mode=DISABLED&ssl-mode=REQUIRED, user=job, REQUIRED",
+        "?ssl-mode=DISABLED, ssl-ca=/ca.pem, DISABLED"
+    })
+    void theLastTlsOptionCountsAndTheStricterOfTheTwoClientsWins(String query, String options, TlsSettings.Mode mode)
+            throws IOException {
+        DatabaseUrl url = withOptions("mysql://db1/shop" + query, options);
+        assertThat(url.tlsMode()).isEqualTo(mode);
+        assertThat(url.isTlsOptional()).isFalse();
+    }
+
+    @Test
+    void anAuthorityForReplicasIsCheckedEvenIfThePrimaryHasNoTls() throws IOException {
+        InstanceKey replica = new InstanceKey("db2", 3306);
+        assertThat(withOptions("mysql://db1/shop", "skip-ssl [freno-replica] ssl-ca=/ca.pem")
+                        .forServer(replica)
+                        .tlsMode())
+                .isEqualTo(TlsSettings.Mode.VERIFY_CA);
+        assertThat(withOptions("mysql://db1/shop", "ssl-verify-server-cert [freno-replica] ssl-ca=/ca.pem")
+                        .forServer(replica)
+                        .tlsMode())
+                .isEqualTo(TlsSettings.Mode.VERIFY_FULL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ssl-ca=/a.pem [client-mariadb] ssl-ca=/b.pem, ssl-ca differs for mysql",
+        "verify-server, or write loose-verify-server",
+        "ssl-verify-server-cert=yes, must be ON or OFF",
+        "loose-ssl-cafile=/ca.pem, ssl-cafile in",
+        "ssl-fips-mode=STRICT, ssl-fips-mode in",
+        "[client ssl-ca=/ca.pem, has no ]"
+    })
+    void anOptionFileThatFrenoCannotHonourIsRefusedByName(String options, String message) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> withOptions("mysql://db1/shop", options))
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void anOptionOutsideOfAGroupIsRefused() throws IOException {
+        Files.writeString(home.resolve(".my.cnf"), "ssl-ca=/ca.pem\n[client]\nuser=job");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> complete("mysql://db1/shop", Map.of()))
+                .withMessageContaining("line 1 of");
+    }
+
+    @Test
+    void theOptionsOfTheInteractiveClientCauseNoWarning() throws IOException {
+        assertThat(withOptions(
+                                "mysql://db1/shop",
+                                "default-character-set=utf8mb4 no-auto-rehash skip-column-names"
+                                        + " max_allowed_packet=1G connect_timeout=2 safe-updates pager=less ssl-fips-mode=OFF")
+                        .warnings())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "?sslmode=disable&sslmode=verify-full, VERIFY_FULL",
+        "?sslmode=verify-full&ssl=false, VERIFY_FULL",
+        "?sslmode=disable&ssl=true, VERIFY_FULL",
+        "?sslmode=REQUIRE&sslrootcert=/ca.pem, VERIFY_CA",
+        "?sslmode=disable&requiressl=1, REQUIRED"
+    })
+    void theLastTlsModeOfAPostgresAddressCounts(String query, TlsSettings.Mode mode) {
+        DatabaseUrl url = complete("postgresql://db1/shop" + query, Map.of());
+        assertThat(url.tlsMode()).isEqualTo(mode);
+        assertThat(url.isTlsOptional()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PGSSLCERTMODE, require",
+        "PGGSSENCMODE, require",
+        "PGMINPROTOCOLVERSION, 3.2",
+        "PGSSLMINPROTOCOLVERSION, 1.3",
+        "PGCHANNELBINDING, required",
+        "PGSSLNEGOTIATION, direct",
+        "PGREQUIREAUTH, oauth",
+        "PGREQUIREAUTH, '!none,!password,!md5,!gss,!sspi,!scram-sha-256'"
+    })
+    void aPostgresVariableThatFrenoCannotHonourIsRefusedByName(String variable, String value) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> complete("postgresql://db1/shop", Map.of(variable, value)))
+                .withMessageContaining(variable);
+    }
+
+    @Test
+    void aServiceEndsAtTheNextSectionAndHasOnlyAssignments() throws IOException {
+        Path file = Files.writeString(home.resolve(".pg_service.conf"), "[s]\nhost=db1\n[s]\nsslmode=disable");
+        assertThat(complete("service=s", Map.of("PGSSLMODE", "require")).tlsMode())
+                .isEqualTo(TlsSettings.Mode.REQUIRED);
+        Files.writeString(file, "[s]\nhost=db1\nsslmode verify-full");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> complete("service=s", Map.of()))
+                .withMessageContaining("line 3 of " + file);
+    }
+
+    @Test
+    void aPasswordFileThatOthersCanReadWorksWithAWarning() throws IOException {
+        Path file = Files.writeString(home.resolve(".pgpass"), "*:*:*:*:secret");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        DatabaseUrl url = complete("postgresql://db1/shop", Map.of());
+        assertThat(url.password()).isEqualTo("secret");
+        assertThat(url.warnings()).singleElement().asString().contains("chmod 600 " + file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        assertThat(complete("postgresql://db1/shop", Map.of()).warnings()).isEmpty();
+    }
+
+    @Test
+    void aSecondHostOfTheAddressDoesNotGetThePasswordOfTheFirst() throws IOException {
+        Files.writeString(home.resolve(".pgpass"), "db1:*:*:job:first");
+        DatabaseUrl url = complete("postgresql://job@db1,db2/shop", Map.of());
+        assertThat(url.splitIntoSingleHostUrls()).map(DatabaseUrl::password).containsExactly("first", "");
+        assertThat(accountAt(url, "db2")).isEqualTo("job/");
+    }
+
+    @Test
+    void aRotatedMySqlPasswordIsUsedForTheNextLogin() throws IOException {
+        DatabaseUrl url = withOptions("mysql:///shop", "host=db1 user=job password=a [freno-replica] password=b");
+        withOptions("mysql:///shop", "host=db1 user=job2 password=c [freno-replica] password=d");
+        assertThat(accountAt(url, "db1")).isEqualTo("job2/c");
+        assertThat(accountAt(url, "db2")).isEqualTo("job2/d");
+        assertThat(accountAt(url.withSetting("password", "typed"), "db1")).isEqualTo("job/typed");
+        withOptions("mysql:///shop", "host=db9 user=job password=ofAnotherServer");
+        assertThat(accountAt(url, "db1")).isEqualTo("job/a");
+    }
+
+    @Test
+    void aRotatedPostgresPasswordIsUsedForTheNextLogin() throws IOException {
+        Path passwords = Files.writeString(home.resolve(".pgpass"), "db1:*:*:job:old");
+        Path services = Files.writeString(home.resolve(".pg_service.conf"), "[s]\nhost=db1\nuser=job\npassword=old");
+        List<DatabaseUrl> urls =
+                List.of(complete("postgresql://job@db1/shop", Map.of()), complete("service=s", Map.of()));
+        for (Path file : List.of(passwords, services)) {
+            Files.writeString(file, Files.readString(file).replace("old", "new"));
+        }
+        for (DatabaseUrl url : urls) {
+            assertThat(accountAt(url, "db1")).isEqualTo("job/new");
+            assertThat(accountAt(url, "standby")).isEqualTo("job/new");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "postgresql://db1/shop?require_auth=scram-sha-256, require_auth",
+        "postgresql://db1/shop?channel_binding=require, channel_binding",
+        "postgresql://db1/shop?sslmode=verify-ca&sslrootcert=/ca.pem&sslcrl=/ca.crl, sslcrl",
+        "postgresql://db1/shop?ssl_min_protocol_version=TLSv1.3, TLS versions",
+        "mysql://db1/shop?ssl-capath=/ca, ssl-capath",
+        "mysql://db1/shop?server-public-key-path=/key.pem, server-public-key-path"
+    })
+    void aGeneratedConfigurationNeverLosesAProtection(String address, String protection) {
+        assertThatIOException()
+                .isThrownBy(new Database(complete(address, Map.of()))::detectTlsSettings)
+                .withMessageContainingAll("Nothing was written", protection);
     }
 }

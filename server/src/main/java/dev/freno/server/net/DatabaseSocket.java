@@ -108,6 +108,15 @@ public class DatabaseSocket extends Socket {
         }
     }
 
+    /** Closes a socket that is being discarded, for which a failure to close does not matter. */
+    final void closeQuietly() {
+        try {
+            close();
+        } catch (IOException alreadyBroken) {
+            // The caller reports the error because of which it discards the socket.
+        }
+    }
+
     @Override
     public void close() throws IOException {
         try (UnixConnection _ = unix) {

@@ -4,16 +4,14 @@ import dev.freno.core.time.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.ProtocolException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A socket to a MySQL server that checks packet lengths before the driver allocates memory for them. Under TLS the
- * lengths are unreadable, and only the protocol's limit of 16 MiB applies. The socket also refuses a server whose
- * greeting requests the password in clear text.
+ * lengths are unreadable, and only the protocol's limit of 16 MiB applies.
  */
-final class GuardedSocket extends TimeLimitedDatabaseSocket {
+final class GuardedSocket extends TimeLimitedDatabaseSocket implements MySqlSessions.GreetingReplay {
     private static final int HEADER_BYTES = 4;
     /** The size limit for a MySQL server's greeting packet. A larger first packet means that the peer is not MySQL. */
     private static final int MAX_GREETING_BYTES = 1024;
@@ -26,11 +24,9 @@ final class GuardedSocket extends TimeLimitedDatabaseSocket {
 
     private static final char ERROR = 0xff;
     static final String NO_SERVER = "no MySQL server answers there, but another program";
-    private static final String IN_CLEAR = "mysql_clear_password";
 
     private final int maxBytes;
-    private final boolean allowsClearPassword;
-    private final StringBuilder greeting = new StringBuilder();
+    private boolean hasReadFirstByte;
     private boolean isEncrypted;
     private @Nullable MySqlGreeting greetingForDriver;
     private int header;
@@ -38,24 +34,16 @@ final class GuardedSocket extends TimeLimitedDatabaseSocket {
     private int packetBytes;
     private boolean isGreeted;
 
-    /**
-     * Creates an unconnected socket for one login to a MySQL server.
-     *
-     * @param isEncrypted whether TLS begins after the server's greeting
-     * @param allowsClearPassword whether the server may request the password in clear text
-     */
-    GuardedSocket(TimeSource moments, Duration limit, int maxBytes, boolean isEncrypted, boolean allowsClearPassword) {
+    /** Creates an unconnected socket for one login to a MySQL server. */
+    GuardedSocket(TimeSource moments, Duration limit, int maxBytes) {
         super(moments, limit, maxBytes);
         this.maxBytes = maxBytes;
-        this.isEncrypted = isEncrypted;
-        this.allowsClearPassword = allowsClearPassword;
     }
 
-    /** Reads the greeting ahead of the driver, and returns whether the server offers TLS, which must then be used. */
-    boolean negotiateTls() throws IOException {
-        greetingForDriver = MySqlGreeting.read(super.getInputStream());
-        isEncrypted = greetingForDriver.offersTls();
-        return isEncrypted;
+    @Override
+    public void replayGreeting(MySqlGreeting greeting, boolean isEncrypted) {
+        this.greetingForDriver = greeting;
+        this.isEncrypted = isEncrypted;
     }
 
     @Override
@@ -99,14 +87,10 @@ final class GuardedSocket extends TimeLimitedDatabaseSocket {
     }
 
     private void inspectGreetingByte(byte next) throws IOException {
-        greeting.append((char) (next & 0xff));
-        isGreeted = packetBytes == 0;
-        if (greeting.charAt(0) != PROTOCOL && greeting.charAt(0) != ERROR) {
+        if (!hasReadFirstByte && (next & 0xff) != PROTOCOL && (next & 0xff) != ERROR) {
             throw new ConnectException(NO_SERVER);
         }
-        if (isGreeted && !allowsClearPassword && greeting.indexOf(IN_CLEAR) >= 0) {
-            throw new ProtocolException("the server asks for the password in clear (" + IN_CLEAR
-                    + "), which it gets only with TLS of the mode verify-full");
-        }
+        hasReadFirstByte = true;
+        isGreeted = packetBytes == 0;
     }
 }

@@ -4,6 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -36,22 +38,32 @@ public final class MySqlGreeting {
     }
 
     /**
-     * Reads the first packet from a MySQL server. An error packet, or the response of a program that is not MySQL, is
-     * kept too, so that the JDBC driver reports the error.
+     * Reads the first packet from a MySQL server. An error packet is kept too, so that the JDBC driver reports the
+     * error.
+     *
+     * @throws ConnectException if the packet is too long for a greeting
      */
     public static MySqlGreeting read(InputStream server) throws IOException {
         byte[] header = server.readNBytes(HEADER_BYTES);
         int length = header.length < HEADER_BYTES
                 ? 0
                 : (header[0] & 0xff) | (header[1] & 0xff) << 8 | (header[2] & 0xff) << 16;
-        byte[] payload = server.readNBytes(length > MAX_BYTES ? 0 : length);
+        if (length > MAX_BYTES) {
+            throw new ConnectException(GuardedSocket.NO_SERVER);
+        }
+        byte[] payload = server.readNBytes(length);
         byte[] packet = Arrays.copyOf(header, header.length + payload.length);
         System.arraycopy(payload, 0, packet, header.length, payload.length);
         return new MySqlGreeting(packet);
     }
 
+    /** Whether the packet is the greeting of a MySQL server, and neither an error nor the output of another program. */
+    public boolean isFromMySql() {
+        return packet.length > HEADER_BYTES && packet[HEADER_BYTES] == PROTOCOL_VERSION;
+    }
+
     public boolean offersTls() {
-        if (packet.length <= HEADER_BYTES || packet[HEADER_BYTES] != PROTOCOL_VERSION) {
+        if (!isFromMySql()) {
             return false;
         }
         int versionEnd = HEADER_BYTES + 1;
@@ -60,6 +72,11 @@ public final class MySqlGreeting {
         }
         int secondByte = versionEnd + FROM_VERSION_TO_CAPABILITIES + 1;
         return secondByte < packet.length && (packet[secondByte] & CLIENT_SSL_IN_SECOND_BYTE) != 0;
+    }
+
+    /** Whether the greeting has this text in the server's version or in the name of its authentication plugin. */
+    boolean contains(String text) {
+        return new String(packet, StandardCharsets.ISO_8859_1).contains(text);
     }
 
     /**

@@ -2,38 +2,43 @@ package dev.freno.server.net;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
-import dev.freno.server.config.TlsSettings;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials and TLS settings for one connection to a database server.
+ * The credentials and all protections of one connection to a database server. {@link MySqlSessions} and {@link
+ * PostgresSessions} apply them to the sessions of jobs and probes alike.
  *
  * @param address overrides the server's host and port, for example with a Unix socket; null for no override
- * @param isTlsOptional whether the session is unencrypted, instead of refused, if the server does not offer TLS
- * @param trust checks the server's certificate
- * @param clientKey presents the client certificate; null if there is none
+ * @param driverOptions the JDBC driver's options that restrict the login, such as {@code requireAuth}
  */
 public record ServerLogin(
         String user,
         Secret password,
         @Nullable SocketAddress address,
-        TlsSettings.Mode tls,
-        boolean isTlsOptional,
-        TrustManager trust,
-        @Nullable KeyManager clientKey) {
-    /**
-     * The settings of the database login that this thread is performing. The TLS plugins read them from here, because
-     * the JDBC drivers instantiate plugins by name, without arguments.
-     */
-    public static final ScopedValue<ServerLogin> CURRENT = ScopedValue.newInstance();
+        LoginTls tls,
+        ClearTextPassword clearText,
+        Map<String, String> driverOptions) {
+    /** Whether a server may request the password in clear text, as for LDAP or PAM. */
+    public enum ClearTextPassword {
+        REFUSED,
+        /**
+         * Only a MariaDB server may, and only through TLS or a Unix socket. This is the default of {@code --database}:
+         * the client {@code mariadb} sends such a password without being told to, and {@code mysql} does not.
+         */
+        ONLY_TO_PROTECTED_MARIADB,
+        ALLOWED
+    }
+
+    public ServerLogin {
+        driverOptions = Map.copyOf(driverOptions);
+    }
 
     /** Returns the socket address to connect to for this server. Blocks while the host name is resolved. */
-    public SocketAddress resolveAddress(InstanceKey server) throws UnknownHostException {
+    SocketAddress resolveAddress(InstanceKey server) throws UnknownHostException {
         return address == null
                 ? new InetSocketAddress(HostNameResolver.resolve(server.host()), server.port())
                 : address;

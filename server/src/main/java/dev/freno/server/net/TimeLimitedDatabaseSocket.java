@@ -83,6 +83,8 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
         super.connect(server, millis);
+        // Close an abandoned connection with a TCP reset, so that neither side keeps a half-closed socket.
+        setSoLinger(true, 0);
         if (LoginQueue.CURRENT.isBound()) {
             LoginQueue.CURRENT.get().acquireSlot();
             queue.set(LoginQueue.CURRENT.get());

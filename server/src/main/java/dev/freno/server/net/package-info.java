@@ -3,6 +3,10 @@
  * resolution, reconnect back-off, rate-limited logging, JSON, and background threads. This package does not depend on
  * stores or rules.
  *
+ * <p>{@link dev.freno.server.net.MySqlSessions} and {@link dev.freno.server.net.PostgresSessions} open every database
+ * connection, for probes and for the jobs of the command alike. A {@link dev.freno.server.net.ServerLogin} holds all
+ * protections of such a connection.
+ *
  * <p>For example, {@link dev.freno.server.net.MySqlConnector} connects over a {@link dev.freno.server.net.TimeLimitedDatabaseSocket}
  * with a time limit of one second. If the server then sends its response one byte at a time, the query still fails
  * after one second. {@link dev.freno.server.net.MySqlFailure} classifies the error as a timeout, and selects the

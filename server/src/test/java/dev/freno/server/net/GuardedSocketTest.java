@@ -28,7 +28,7 @@ class GuardedSocketTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final ServerSocket listener;
-    private GuardedSocket socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, MAX, false, false);
+    private GuardedSocket socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, MAX);
     private Socket server = new Socket();
 
     GuardedSocketTest() throws IOException {
@@ -42,8 +42,9 @@ class GuardedSocketTest {
         listener.close();
     }
 
-    private InputStream connect(boolean isEncrypted, boolean mayTellPassword) throws IOException {
-        socket = new GuardedSocket(() -> new Moment(nanos.get(), 0), LIMIT, MAX, isEncrypted, mayTellPassword);
+    private InputStream connect(boolean isEncrypted) throws IOException {
+        socket = new GuardedSocket(() -> new Moment(nanos.get(), 0), LIMIT, MAX);
+        socket.replayGreeting(MySqlGreeting.read(InputStream.nullInputStream()), isEncrypted);
         socket.connect(listener.getLocalSocketAddress());
         server = listener.accept();
         return socket.getInputStream();
@@ -68,7 +69,7 @@ class GuardedSocketTest {
 
     @Test
     void read_ofAnAnswer_givesItAndBeginsAnewWithEachQuestion() throws IOException {
-        InputStream in = connect(false, false);
+        InputStream in = connect(false);
         send(GREETING);
         for (int i = 0; i < 5; i++) {
             assertThat(in.readNBytes(GREETING.length() + 4)).endsWith(GREETING.getBytes(StandardCharsets.US_ASCII));
@@ -79,7 +80,7 @@ class GuardedSocketTest {
 
     @Test
     void read_whenAPacketClaimsTooMuch_failsBeforeAnyOfItCame() throws IOException {
-        InputStream in = connect(false, false);
+        InputStream in = connect(false);
         send(GREETING);
         send(MAX + 1);
         assertFails(in, "larger than " + MAX + " bytes");
@@ -87,7 +88,7 @@ class GuardedSocketTest {
 
     @Test
     void read_whenAnAnswerHasNoEnd_fails() throws IOException {
-        InputStream in = connect(true, true);
+        InputStream in = connect(true);
         send(GREETING);
         for (int i = 0; i < MAX; i++) {
             send(1, (byte) 7);
@@ -97,7 +98,7 @@ class GuardedSocketTest {
 
     @Test
     void read_whenTimeIsUp_failsThoughBytesGoOnToCome() throws IOException {
-        InputStream in = connect(false, false);
+        InputStream in = connect(false);
         send(GREETING);
         assertThat(in.read()).isEqualTo(GREETING.length());
         nanos.addAndGet(LIMIT.toNanos() + 1);
@@ -112,7 +113,7 @@ class GuardedSocketTest {
     /** A server can ask for one login method after the other. */
     @Test
     void read_whenTheLoginHasNoEnd_fails() throws IOException {
-        InputStream in = connect(false, false);
+        InputStream in = connect(false);
         for (int i = 0; i < 5; i++) {
             nanos.addAndGet(LIMIT.toNanos());
             socket.getOutputStream().write(new byte[] {1});
@@ -124,22 +125,10 @@ class GuardedSocketTest {
         assertThat(in.read()).isEqualTo(GREETING.length());
     }
 
-    @Test
-    void greeting_thatAsksForThePassword_isRefusedUnlessTlsWillHaveVerifiedTheServer() throws IOException {
-        InputStream in = connect(true, false);
-        send(GREEDY);
-        assertFails(in, "asks for the password in clear");
-        socket.close();
-        server.close();
-        InputStream trusting = connect(true, true);
-        send(GREEDY);
-        assertThat(trusting.readNBytes(GREEDY.length() + 4)).hasSize(GREEDY.length() + 4);
-    }
-
     /** The driver reads greetings of any length. */
     @Test
     void greeting_thatHidesTheWishBehindALongText_isRefused() throws IOException {
-        socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, 1 << 20, true, false);
+        socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, 1 << 20);
         socket.connect(listener.getLocalSocketAddress());
         server = listener.accept();
         send(" ".repeat(2_000) + GREEDY);
@@ -151,7 +140,7 @@ class GuardedSocketTest {
     @ValueSource(
             strings = {"HTTP/1.1 400 Bad Request\r\n\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "\4\0\0\0\267abc", "\1\0\0\0\0"})
     void greeting_ofAnotherProgram_isNoConnection(String greeting) throws IOException {
-        InputStream in = connect(false, false);
+        InputStream in = connect(false);
         server.getOutputStream().write(greeting.getBytes(StandardCharsets.ISO_8859_1));
         assertThatExceptionOfType(ConnectException.class).isThrownBy(in::readAllBytes);
     }

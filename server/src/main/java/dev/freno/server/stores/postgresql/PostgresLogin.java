@@ -5,33 +5,27 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.TlsSettings;
-import dev.freno.server.net.ConnectedSocketFactory;
-import dev.freno.server.net.HostNameResolver;
+import dev.freno.server.net.ConfiguredLogins;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.PostgresTls;
+import dev.freno.server.net.PostgresSessions;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLogin;
 import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.net.SessionRequest;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.Driver;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Properties;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a freno node's connections to the PostgreSQL servers of one store, and classifies their errors. Immutable and
@@ -53,81 +47,44 @@ final class PostgresLogin {
     private final PostgresSettings settings;
     private final Duration timeout;
     private final TimeSource moments;
-    private final Driver driver;
+    private final ServerLoginProvider logins;
 
     PostgresLogin(PostgresSettings settings, Duration timeout, TimeSource moments) {
-        try {
-            this.driver = DriverManager.getDriver("jdbc:postgresql:");
-        } catch (SQLException missing) {
-            throw new IllegalStateException(missing);
-        }
+        this.logins = Objects.requireNonNullElseGet(
+                settings.logins(),
+                () -> ConfiguredLogins.forPostgres(settings.user(), settings.password(), settings.tls()));
         this.settings = settings;
         this.timeout = timeout;
         this.moments = moments;
     }
 
     SqlConnection connect(InstanceKey server) throws ServerException {
-        ServerLoginProvider logins = settings.logins();
-        if (logins == null) {
-            return connect(server, null, settings.tls().mode(), true);
-        }
         try {
-            ServerLogin login = logins.loginFor(server);
-            return connect(server, login, login.tls(), true);
+            return connect(server, logins.loginFor(server), true);
         } catch (IOException unusableFile) {
             throw new ServerException(
                     ProbeFailureKind.AUTH, String.valueOf(unusableFile.getMessage()), ReconnectPolicy.LATER);
         }
     }
 
-    /** @param login the login to use; null for the configured user, password and TLS settings */
-    private SqlConnection connect(
-            InstanceKey server, @Nullable ServerLogin login, TlsSettings.Mode tls, boolean limitsStatements)
+    private SqlConnection connect(InstanceKey server, ServerLogin login, boolean limitsStatements)
             throws ServerException {
-        TimeLimitedDatabaseSocket socket =
-                new ProtocolCheckingSocket(moments, timeout, tls != TlsSettings.Mode.DISABLED);
+        SessionRequest request =
+                new SessionRequest(server, login, settings.database(), sessionOptions(limitsStatements), timeout);
         try {
-            socket.connect(
-                    login == null
-                            ? new InetSocketAddress(HostNameResolver.resolve(server.host()), server.port())
-                            : login.resolveAddress(server),
-                    Math.toIntExact(timeout.toMillis()));
-            // Close with a TCP reset, so that neither side keeps an abandoned connection in a closing state.
-            socket.setSoLinger(true, 0);
-            String url = "jdbc:postgresql://" + server + "/"
-                    + URLEncoder.encode(settings.database(), StandardCharsets.UTF_8);
-            Properties options = driverOptions(limitsStatements);
-            ScopedValue.Carrier forDriver = ScopedValue.where(ConnectedSocketFactory.NEXT, socket);
-            if (login == null) {
-                addConfiguredLogin(options);
-            } else {
-                addLogin(options, login, tls);
-                forDriver = forDriver.where(ServerLogin.CURRENT, login);
-            }
-            Connection connection = forDriver.call(() -> driver.connect(url, options));
-            socket.markLoggedIn();
-            return new PostgresConnection(connection, socket, socket.getInetAddress());
+            PostgresSessions.OpenSession<ProtocolCheckingSocket> session = PostgresSessions.open(
+                    request, requestsTls -> new ProtocolCheckingSocket(moments, timeout, requestsTls));
+            session.socket().markLoggedIn();
+            return new PostgresConnection(
+                    session.connection(), session.socket(), session.socket().getInetAddress());
         } catch (IOException unreachable) {
-            closeQuietly(socket);
             throw ServerException.unreachable(unreachable);
         } catch (SQLException refused) {
-            closeQuietly(socket);
             if (limitsStatements && POOLER_STATES.contains(String.valueOf(refused.getSQLState()))) {
-                return connect(server, login, tls, false);
-            }
-            if (login != null && login.isTlsOptional() && isRefusedWithTls(refused, tls)) {
-                return connect(server, login, TlsSettings.Mode.DISABLED, limitsStatements);
+                return connect(server, login, false);
             }
             throw toServerException(refused);
         }
-    }
-
-    /**
-     * Returns whether a refused login should be retried without TLS, as libpq does with {@code sslmode=prefer}. A
-     * {@code hostnossl} line in {@code pg_hba.conf} may allow that login.
-     */
-    private static boolean isRefusedWithTls(SQLException refused, TlsSettings.Mode tls) {
-        return tls != TlsSettings.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
 
     /**
@@ -154,75 +111,21 @@ final class PostgresLogin {
         }
     }
 
-    private static void closeQuietly(TimeLimitedDatabaseSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException alreadyOver) {
-            // The socket is being discarded, so a failure to close it does not matter.
-        }
-    }
-
-    private Properties driverOptions(boolean limitsStatements) {
-        Properties options = new Properties();
-        options.setProperty("ApplicationName", "freno");
-        options.setProperty("socketFactory", ConnectedSocketFactory.class.getName());
+    private Map<String, String> sessionOptions(boolean limitsStatements) {
+        Map<String, String> options = new HashMap<>();
+        options.put("ApplicationName", "freno");
         // freno's own socket enforces the timeout and ignores this value. But without any socketTimeout, the driver
         // would retry timed-out reads forever.
-        options.setProperty("socketTimeout", "1");
+        options.put("socketTimeout", "1");
         if (limitsStatements) {
-            options.setProperty(
-                    "options", "-c statement_timeout=" + TimeLimitedDatabaseSocket.statementTimeoutMillis(timeout));
+            options.put("options", "-c statement_timeout=" + TimeLimitedDatabaseSocket.statementTimeoutMillis(timeout));
         }
-        options.setProperty("gssEncMode", "disable");
         // The simple query protocol works through PgBouncer, where prepared statements may land on another connection.
-        options.setProperty("preferQueryMode", "simple");
+        options.put("preferQueryMode", "simple");
         // Limit the size of a result in the driver, which checks it before allocating memory for a row. The socket's
         // own size limit would apply too late.
-        options.setProperty("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
+        options.put("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
         return options;
-    }
-
-    /**
-     * Adds the login that was given to a freno command to the driver options. Every authentication method is allowed,
-     * including those with a cleartext password such as LDAP, because the command's own connection has already used
-     * this login.
-     */
-    private static void addLogin(Properties options, ServerLogin login, TlsSettings.Mode tls) {
-        options.setProperty("user", login.user());
-        options.setProperty("password", login.password().reveal());
-        options.setProperty("sslfactory", PostgresTls.class.getName());
-        options.setProperty(
-                "sslmode",
-                switch (tls) {
-                    case DISABLED -> "disable";
-                    case REQUIRED -> login.isTlsOptional() ? "prefer" : "require";
-                    case VERIFY_CA -> "verify-ca";
-                    case VERIFY_FULL -> "verify-full";
-                });
-    }
-
-    private void addConfiguredLogin(Properties options) {
-        options.setProperty("user", settings.user());
-        options.setProperty("password", settings.password().reveal());
-        TlsSettings tls = settings.tls();
-        if (tls.mode() != TlsSettings.Mode.VERIFY_FULL) {
-            options.setProperty("requireAuth", "!password");
-        }
-        switch (tls.mode()) {
-            case DISABLED -> options.setProperty("sslmode", "disable");
-            case REQUIRED -> {
-                options.setProperty("sslmode", "require");
-                options.setProperty("sslfactory", "org.postgresql.ssl.NonValidatingFactory");
-            }
-            case VERIFY_CA, VERIFY_FULL -> {
-                options.setProperty("sslmode", tls.mode() == TlsSettings.Mode.VERIFY_CA ? "verify-ca" : "verify-full");
-                if (tls.ca() == null) {
-                    options.setProperty("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-                } else {
-                    options.setProperty("sslrootcert", tls.ca().toString());
-                }
-            }
-        }
     }
 
     /**
@@ -280,10 +183,12 @@ final class PostgresLogin {
                         new ReadingExplanation(detail, KnownProblem.STARTING_OR_STOPPING),
                         ReconnectPolicy.SOON);
             default ->
-                detail.contains("requireAuth")
+                detail.matches("(?i).*(requireAuth|channel binding).*")
                         ? new ServerException(
                                 ProbeFailureKind.LOGIN_METHOD,
-                                "the server asks for the password in clear, which it gets only with TLS of the mode verify-full",
+                                "the server asks for a login method that is not allowed: either require_auth or"
+                                        + " channel_binding forbids it, or it is the password in clear, which a"
+                                        + " configured account sends only with TLS of the mode verify-full",
                                 ReconnectPolicy.LATER)
                         : new ServerException(ProbeFailureKind.QUERY, detail, ReconnectPolicy.SOON);
         };

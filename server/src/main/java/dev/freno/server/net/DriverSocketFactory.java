@@ -2,17 +2,16 @@ package dev.freno.server.net;
 
 import java.net.InetAddress;
 import java.net.Socket;
-import javax.net.SocketFactory;
+import org.mariadb.jdbc.Configuration;
+import org.mariadb.jdbc.util.ConfigurableSocketFactory;
 
-/** Gives a JDBC driver a socket that is already connected. The driver instantiates this class by its name. */
-public class ConnectedSocketFactory extends SocketFactory {
-    /** The connected socket to hand to the JDBC driver, bound for the thread that is opening the connection. */
-    public static final ScopedValue<Socket> NEXT = ScopedValue.newInstance();
-
+/**
+ * The base of the socket factories that give a JDBC driver a socket that freno has connected. Both drivers call only
+ * {@link #createSocket()}.
+ */
+abstract class DriverSocketFactory extends ConfigurableSocketFactory {
     @Override
-    public Socket createSocket() {
-        return NEXT.get();
-    }
+    public void setConfiguration(Configuration configuration, String host) {}
 
     @Override
     public Socket createSocket(String host, int port) {

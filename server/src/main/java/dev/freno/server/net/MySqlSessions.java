@@ -1,0 +1,250 @@
+package dev.freno.server.net;
+
+import dev.freno.server.config.TlsSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.security.cert.X509Certificate;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.Configuration;
+import org.mariadb.jdbc.Driver;
+import org.mariadb.jdbc.HostAddress;
+import org.mariadb.jdbc.client.impl.StandardClient;
+import org.mariadb.jdbc.client.tls.HostnameVerifier;
+import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
+import org.mariadb.jdbc.client.util.ClosableLock;
+import org.mariadb.jdbc.export.ExceptionFactory;
+import org.mariadb.jdbc.plugin.TlsSocketPlugin;
+
+/**
+ * Opens every connection of freno to MySQL, MariaDB and ProxySQL, so that jobs and probes get the same protections.
+ * {@code LOAD DATA LOCAL} is off, and the server cannot redirect a session to another server.
+ */
+public final class MySqlSessions {
+    /**
+     * The authentication plugins that hide the password from an eavesdropper. With {@code caching_sha2_password}, an
+     * impostor can still get it: the driver sends the password, encrypted by TLS or by the server's key, to any server
+     * that reports a cache miss.
+     */
+    private static final String HASHING_PLUGINS = "mysql_native_password,caching_sha2_password,client_ed25519,parsec";
+
+    private static final String CLEAR_PASSWORD_PLUGIN = "mysql_clear_password";
+    private static final String CLEAR_TEXT_PLUGINS = "," + CLEAR_PASSWORD_PLUGIN + ",dialog";
+    private static final String TLS_PLUGIN = "freno";
+
+    /** The driver option that carries a {@link SessionState} to the classes that the driver instantiates by name. */
+    private static final String STATE_OPTION = "freno.session";
+
+    static {
+        // The driver logs each statement at DEBUG, and reads this property when its first class is loaded.
+        if (System.getProperty("mariadb.logging.disable") == null) {
+            System.setProperty("mariadb.logging.disable", "true");
+        }
+    }
+
+    /** A socket from which freno reads the server's greeting first. The JDBC driver then reads the same packet again. */
+    interface GreetingReplay {
+        /** Keeps the greeting for the driver, and records whether TLS begins after it. */
+        void replayGreeting(MySqlGreeting greeting, boolean isEncrypted);
+    }
+
+    /** @param unusedSocket the connected socket, until the driver has taken it */
+    private record SessionState(SessionRequest request, AtomicReference<@Nullable Socket> unusedSocket) {
+        static SessionState of(Configuration options) {
+            return (SessionState)
+                    Objects.requireNonNull(options.nonMappedOptions().get(STATE_OPTION));
+        }
+    }
+
+    private MySqlSessions() {}
+
+    /**
+     * Opens a session whose responses have no limit in time or size, as a job needs it.
+     *
+     * @throws IOException if the server cannot be reached
+     * @throws SQLException if the server was reached, but the login failed
+     */
+    public static Connection open(SessionRequest request) throws IOException, SQLException {
+        return open(request, new UnlimitedSocket(), true);
+    }
+
+    /**
+     * Opens a session on a new socket, and closes that socket if the login fails.
+     *
+     * @param setsUpSession whether the driver may send its initial statements
+     */
+    static <S extends DatabaseSocket & GreetingReplay> Connection open(
+            SessionRequest request, S socket, boolean setsUpSession) throws IOException, SQLException {
+        request.connect(socket);
+        try {
+            // The greeting decides about TLS on the same connection, because MySQL blocks a host after too many
+            // aborted handshakes.
+            socket.setSoTimeout(request.connectTimeoutMillis());
+            MySqlGreeting greeting = MySqlGreeting.read(socket.getInputStream());
+            LoginTls tls = request.login().tls();
+            TlsSettings.Mode mode = tls.isOptional() && !greeting.offersTls() ? TlsSettings.Mode.DISABLED : tls.mode();
+            socket.replayGreeting(greeting, mode != TlsSettings.Mode.DISABLED);
+            Configuration options = buildConfiguration(request, socket, greeting, mode);
+            refuseClearPasswordInGreeting(greeting, options, tls);
+            return setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
+        } catch (SQLException refused) {
+            socket.closeQuietly();
+            throw refused;
+        } catch (IOException broken) {
+            socket.closeQuietly();
+            throw new SQLException(broken.getMessage(), "08000", broken);
+        } catch (RuntimeException garbled) {
+            socket.closeQuietly();
+            throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
+        }
+    }
+
+    private static Connection connectWithoutSetup(Configuration options) throws SQLException {
+        ClosableLock lock = new ClosableLock();
+        return new org.mariadb.jdbc.Connection(
+                options, lock, new StandardClient(options, options.addresses().getFirst(), lock, true));
+    }
+
+    private static Configuration buildConfiguration(
+            SessionRequest request, Socket socket, MySqlGreeting greeting, TlsSettings.Mode mode) throws SQLException {
+        Properties options = request.buildDriverOptions();
+        options.putIfAbsent(
+                "restrictedAuth",
+                HASHING_PLUGINS + (allowsClearText(request.login(), greeting, mode) ? CLEAR_TEXT_PLUGINS : ""));
+        options.setProperty("connectTimeout", Integer.toString(request.connectTimeoutMillis()));
+        options.setProperty("allowLocalInfile", "false");
+        options.setProperty("permitRedirect", "false");
+        options.setProperty("socketFactory", Sockets.class.getName());
+        options.setProperty("tlsSocketType", TLS_PLUGIN);
+        options.setProperty(
+                "sslMode",
+                switch (mode) {
+                    case DISABLED -> "disable";
+                    case REQUIRED -> "trust";
+                    case VERIFY_CA -> "verify-ca";
+                    case VERIFY_FULL -> "verify-full";
+                });
+        // The database is an option, and not a part of the URL, where a "?" in its name would begin further options.
+        if (!request.database().isEmpty()) {
+            options.setProperty("database", request.database());
+        }
+        options.put(STATE_OPTION, new SessionState(request, new AtomicReference<>(socket)));
+        String address = "address=(host=" + request.server().host() + ")(port="
+                + request.server().port() + ")";
+        return Configuration.parse("jdbc:mariadb://" + address + "/", options);
+    }
+
+    private static boolean allowsClearText(ServerLogin login, MySqlGreeting greeting, TlsSettings.Mode mode) {
+        return switch (login.clearText()) {
+            case REFUSED -> false;
+            case ALLOWED -> true;
+            case ONLY_TO_PROTECTED_MARIADB ->
+                greeting.contains("MariaDB")
+                        && (mode != TlsSettings.Mode.DISABLED || login.address() instanceof UnixDomainSocketAddress);
+        };
+    }
+
+    /**
+     * Refuses a greeting that names the clear-text plugin, because the driver would obey it despite {@code
+     * restrictedAuth}. The driver would even do so before it has verified a self-signed certificate of MariaDB 11.4,
+     * which takes the password's hash.
+     */
+    private static void refuseClearPasswordInGreeting(MySqlGreeting greeting, Configuration options, LoginTls tls)
+            throws ProtocolException {
+        boolean isAllowed = options.restrictedAuth().contains(CLEAR_PASSWORD_PLUGIN)
+                && !(tls.trust() instanceof MariaDbX509EphemeralTrustingManager);
+        if (greeting.contains(CLEAR_PASSWORD_PLUGIN) && !isAllowed) {
+            throw new ProtocolException("the server asks for the password in clear (" + CLEAR_PASSWORD_PLUGIN
+                    + "), which it gets only with TLS of the mode verify-full");
+        }
+    }
+
+    private static final class UnlimitedSocket extends DatabaseSocket implements GreetingReplay {
+        private @Nullable MySqlGreeting greetingForDriver;
+
+        @Override
+        public void replayGreeting(MySqlGreeting greeting, boolean isEncrypted) {
+            greetingForDriver = greeting;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            InputStream server = super.getInputStream();
+            return greetingForDriver == null ? server : greetingForDriver.prependToStream(server);
+        }
+    }
+
+    /** The driver's {@code socketFactory}. To cancel a statement, the driver opens a second connection with it. */
+    public static final class Sockets extends DriverSocketFactory {
+        private @Nullable SessionState state;
+
+        @Override
+        public void setConfiguration(Configuration configuration, String host) {
+            state = SessionState.of(configuration);
+        }
+
+        @Override
+        public Socket createSocket() throws IOException {
+            SessionState session = Objects.requireNonNull(state);
+            Socket connected = session.unusedSocket().getAndSet(null);
+            return connected == null ? session.request().connect(new DatabaseSocket()) : connected;
+        }
+    }
+
+    /**
+     * Gives the driver the certificates of the login. The driver's default plugin would accept a self-signed
+     * certificate even if the login asks for verification. The driver's service loader creates one instance for each
+     * connection, and calls {@link #getTrustManager} first.
+     */
+    public static final class TlsPlugin implements TlsSocketPlugin {
+        private @Nullable SessionRequest request;
+
+        @Override
+        public String type() {
+            return TLS_PLUGIN;
+        }
+
+        @Override
+        public TrustManager[] getTrustManager(Configuration options, ExceptionFactory errors, HostAddress host) {
+            request = SessionState.of(options).request();
+            return new TrustManager[] {tls().trust()};
+        }
+
+        private LoginTls tls() {
+            return Objects.requireNonNull(request).login().tls();
+        }
+
+        @Override
+        public KeyManager @Nullable [] getKeyManager(Configuration options, ExceptionFactory errors) {
+            return tls().keyManagers();
+        }
+
+        @Override
+        public SSLSocket createSocket(Socket socket, SSLSocketFactory factory) throws IOException {
+            return tls().restrictHandshake(TlsSocketPlugin.super.createSocket(socket, factory));
+        }
+
+        /** Verifies the login's host name, even if the driver connects to an IP address to cancel a statement. */
+        @Override
+        public void verify(String host, SSLSession session, long serverThreadId) throws SSLException {
+            HostnameVerifier.verify(
+                    Objects.requireNonNull(request).server().host(),
+                    (X509Certificate) session.getPeerCertificates()[0],
+                    serverThreadId);
+        }
+    }
+}

@@ -10,6 +10,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.StepResult.RestartBehavior;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -233,70 +233,73 @@ public final class ChangeRun {
      * finished jobs when it is started again.
      */
     private void runJobs(RunContext run) throws SQLException, IOException {
-        List<ChangeJob> jobs = new ArrayList<>();
-        List<ChunkLoop> loops = new ArrayList<>();
+        String schema;
         JobList list;
         try {
-            String schema = currentSchema();
+            schema = currentSchema();
             list = JobList.validateScript(change, run, output.command());
-            while (list.hasNext()) {
-                JobList.PreparedJob next = list.next(schema);
-                try (ChangeJob job = newJob(next)) {
-                    jobs.add(job);
-                    loops.add(new ChunkLoop(next.work(), job, run));
-                    keptRows = loops.getLast().run();
-                    if (keptRows > 0) {
-                        throw reportSkippedRows(next.work().table(), list, jobs);
-                    }
-                }
-            }
         } catch (InterruptedException stopped) {
-            view.printStoppedSummary(describeEffectOfRerun(loops, "The"));
+            view.printStoppedSummary(describeEffectOfRerun(RestartBehavior.RESUMES, "The"));
             return;
         } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
-            if (isCausedByStop(failed)) {
-                view.printStoppedSummary(describeEffectOfRerun(loops, "The"));
+            if (printSummaryAfterFailure(failed, RestartBehavior.RESUMES)) {
                 return;
-            }
-            // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
-            boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
-            if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
-                view.printStoppedSummary(isFixable ? describeEffectOfRerun(loops, "When that is fixed, the") : "");
             }
             throw failed;
         }
-        run.sessions().statementCanceller().stopCancelling();
-        view.printNoteOnFreedSpace(isPostgres());
-        view.printFinishedSummary();
-        isFinished = true;
-        list.finishScript();
-        for (ChangeJob job : jobs) {
-            job.markResultShownToUser();
+        StepReporter reporter = new StepReporter(list, run);
+        try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter)) {
+            try (reporter) {
+                runner.runToEnd();
+            } catch (InterruptedException stopped) {
+                view.printStoppedSummary(describeEffectOfRerun(runner.restartBehavior(), "The"));
+                return;
+            } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
+                if (printSummaryAfterFailure(failed, runner.restartBehavior())) {
+                    return;
+                }
+                throw failed;
+            }
+            keptRows = runner.keptRows();
+            run.sessions().statementCanceller().stopCancelling();
+            if (keptRows > 0) {
+                throw reportSkippedRows(list, runner);
+            }
+            view.printNoteOnFreedSpace(isPostgres());
+            view.printFinishedSummary();
+            isFinished = true;
+            runner.markResultShownToUser();
         }
     }
 
-    /**
-     * Prints the summary of a job that had to leave matching rows unchanged, and returns the error to throw.
-     *
-     * <p>The checkpoints of deletes and moves are marked as reported, so that a nightly purge starts a new job next
-     * time. Other jobs stay finished, because a scheduler that retries after exit status 1 would otherwise update or
-     * insert all other rows a second time.
-     */
-    private IOException reportSkippedRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
-        String statement = list.prependSetStatements(jobs.getLast().sqlToChangeSkippedRows());
+    /** Prints the summary of a run that has ended with an exception. Returns true if the requested stop has caused it. */
+    private boolean printSummaryAfterFailure(Exception failed, RestartBehavior restart) {
+        if (isCausedByStop(failed)) {
+            view.printStoppedSummary(describeEffectOfRerun(restart, "The"));
+            return true;
+        }
+        // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
+        boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
+        if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
+            view.printStoppedSummary(isFixable ? describeEffectOfRerun(restart, "When that is fixed, the") : "");
+        }
+        return false;
+    }
+
+    /** Prints the summary of a job that had to leave matching rows unchanged, and returns the error to throw. */
+    private IOException reportSkippedRows(JobList list, ChangeRunner runner) throws SQLException {
+        String table = list.currentWork().table();
+        String statement = list.prependSetStatements(runner.sqlToChangeSkippedRows());
         if (list.hasNext()) {
             view.printLine("The remaining statements of the script were not run.");
         }
-        boolean startsAnew = view.allJobsDeleteOrMoveRows();
+        boolean startsAnew = runner.mayStartAnew();
         view.printStoppedSummary(
                 startsAnew
                         ? "The same command would start a new job."
                         : "The same command changes no row again. With another --name, it would start over.");
         if (startsAnew) {
-            list.finishScript();
-            for (ChangeJob job : jobs) {
-                job.markResultShownToUser();
-            }
+            runner.markResultShownToUser();
         }
         return new IOException(UnchangedRowsMessage.build(keptRows, table, statement, output.command()));
     }
@@ -316,15 +319,13 @@ public final class ChangeRun {
      * Returns a sentence that tells the user whether running the command again resumes the job or starts over. For a
      * script with several jobs, the sentence describes the job that is least safe to repeat.
      */
-    private static String describeEffectOfRerun(List<ChunkLoop> loops, String opening) {
-        List<RestartBehavior> answers =
-                loops.stream().map(ChunkLoop::behaviorOnRestart).toList();
-        if (answers.contains(RestartBehavior.STARTS_OVER)) {
+    private static String describeEffectOfRerun(RestartBehavior restart, String opening) {
+        if (restart == RestartBehavior.STARTS_OVER) {
             return "There is no checkpoint: the same command would start over, and could change other rows, or the same"
                     + " rows a second time.";
         }
         return opening
-                + (answers.contains(RestartBehavior.REPEATS_SAFELY)
+                + (restart == RestartBehavior.REPEATS_SAFELY
                         ? " same command changes the remaining rows."
                         : " same command continues from here.");
     }

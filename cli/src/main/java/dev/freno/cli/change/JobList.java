@@ -1,5 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
@@ -7,6 +9,7 @@ import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.Function;
@@ -22,6 +25,7 @@ final class JobList {
     private final Script script;
     private final ScriptRun scriptRun;
     private int startedJobs;
+    private ChangeSettings currentWork;
 
     /**
      * A job that is ready to start.
@@ -36,6 +40,7 @@ final class JobList {
 
     private JobList(ChangeSettings change, RunContext run, Script script) {
         this.change = change;
+        this.currentWork = change;
         this.run = run;
         this.script = script;
         this.scriptRun = new ScriptRun(script, change.maxRows(), run.view()::printLine);
@@ -97,7 +102,33 @@ final class JobList {
         }
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
         JobConnectionFactory sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
-        return new PreparedJob(change.withTask(job.task()), sessions, name);
+        currentWork = change.withTask(job.task());
+        return new PreparedJob(currentWork, sessions, name);
+    }
+
+    /** Returns the settings and the statements of the job that was prepared last. */
+    ChangeSettings currentWork() {
+        return currentWork;
+    }
+
+    /** Returns the remaining jobs in the form that a {@link ChangeRunner} needs. */
+    ChangeRunner.Jobs asRunnerJobs(String schema, Function<PreparedJob, ChangeJob> newJob) {
+        return new ChangeRunner.Jobs() {
+            @Override
+            public boolean hasNext() {
+                return JobList.this.hasNext();
+            }
+
+            @Override
+            public ChangeJob startNext() throws SQLException, InterruptedException {
+                return newJob.apply(next(schema));
+            }
+
+            @Override
+            public void finish(Connection connection) throws SQLException {
+                scriptRun.finishScript(connection);
+            }
+        };
     }
 
     /**
@@ -105,11 +136,6 @@ final class JobList {
      */
     String prependSetStatements(String statement) {
         return statement.isEmpty() ? "" : scriptRun.settingsAsScript() + statement;
-    }
-
-    /** Ends the script's run. Call it after the last job, and before any checkpoint is marked as reported. */
-    void finishScript() throws SQLException {
-        scriptRun.finishScript();
     }
 
     private interface SqlQuery<T> {

@@ -278,13 +278,6 @@ final class ProgressPrinter implements ThrottleListener {
         return rowsOfThisRun().totalRows() > 0;
     }
 
-    /** Whether all jobs up to now delete or move rows, so that repeating them cannot change a row twice. */
-    synchronized boolean allJobsDeleteOrMoveRows() {
-        return jobs.stream()
-                .allMatch(job ->
-                        List.of("deleted", "moved").contains(job.rowsOfAllRuns().pastTenseVerb("")));
-    }
-
     /** Prints the final summary of a run whose jobs are all finished. */
     synchronized void printFinishedSummary() {
         isOver = true;

@@ -9,15 +9,12 @@ import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.chunk.ChunkSize;
 import dev.freno.client.change.chunk.TableReloadDetector;
-import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
-import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.TransactionRunner;
 import java.sql.Connection;
@@ -89,9 +86,8 @@ public final class ChangeJob implements AutoCloseable {
     private final ChunkSize size;
 
     // The job's plan and checkpoint storage are null until the first step has prepared the job.
-    private @Nullable ChangePlan plan;
+    private @Nullable PlannedJob planned;
     private @Nullable CheckpointSetup storage;
-    private @Nullable SchemaGuard schema;
 
     /** Whether a chunk has found that the tables no longer match the plan. */
     private boolean isPlanOutdated;
@@ -108,7 +104,11 @@ public final class ChangeJob implements AutoCloseable {
     /** Whether a transaction has failed since the checkpoint was last read. */
     private boolean isCheckpointStale;
 
-    private boolean canRollBack = true;
+    private List<FinishedJob> earlierJobs = List.of();
+
+    /** The name of {@code freno_jobs} with its schema; empty if the job has no checkpoint. */
+    private String jobsTable = "";
+
     private boolean needsCleanup;
     private @Nullable CheckpointCleanup cleanup;
     private String serverIdentity = "";
@@ -132,7 +132,7 @@ public final class ChangeJob implements AutoCloseable {
      * steps change one chunk.
      *
      * @throws IllegalArgumentException if the job cannot be split into chunks
-     * @throws IllegalStateException if continuing the job would be unsafe
+     * @throws JobStoppedException if continuing the job would be unsafe
      */
     public StepResult runNextStep() {
         try {
@@ -175,21 +175,22 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     private StepResult.JobReady prepare() throws SQLException {
-        ChangePlan planned = connectAndPlan();
+        PlannedJob first = connectAndPlan();
+        ChangePlan plan = first.plan();
         Connection connection = transactions.connection();
         serverIdentity = transactions.dialect().serverIdentity(connection);
         transactions.requireWritableServer();
-        CheckpointSetup opened = CheckpointSetup.open(transactions, task, planned, options, notices);
-        if (!planned.isIdempotent()) {
-            plan = transactions.runReadOnly(
+        CheckpointSetup opened = CheckpointSetup.open(transactions, task, plan, options, notices);
+        if (!plan.repeatSafety().givesSameResult()) {
+            planned = first.withPlan(transactions.runReadOnly(
                     TransactionPurpose.CHANGE,
                     open -> ResumeCheck.planWithKeyFromCheckpoint(
-                            open, planned, opened.store().read(open)));
+                            open, plan, opened.store().read(open))));
         }
         // Detect whether the table was truncated and reloaded between two runs. A job that can safely restart from the
         // first row, such as a DELETE, needs no such detection.
         if (options.name() != null
-                && !planned.canRestartFromFirstRow()
+                && !plan.canRestartFromFirstRow()
                 && plan().key().isUnique()) {
             connection.setAutoCommit(true);
             detector = new TableReloadDetector(connection, transactions.dialect(), plan());
@@ -197,11 +198,14 @@ public final class ChangeJob implements AutoCloseable {
         SavedCheckpoint saved = readCheckpoint(opened);
 
         boolean isDone = earlierCheckpoint != null && isNothingLeftToDo(earlierCheckpoint, opened);
+        if (opened.store() instanceof TableCheckpointStore table) {
+            jobsTable = transactions.runReadOnly(TransactionPurpose.CHANGE, table::findQualifiedTableName);
+        }
         storage = opened;
-        List<TableRowCount> tables = planned.initialTableRowCounts();
+        List<TableRowCount> tables = plan.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
             return new StepResult.JobReady(
-                    "", "", 0, 0, !planned.reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
+                    "", "", 0, 0, !plan.reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
         }
         JobPosition position = earlierCheckpoint.position();
         return new StepResult.JobReady(
@@ -225,97 +229,37 @@ public final class ChangeJob implements AutoCloseable {
                                 .isDone());
     }
 
-    private ChangePlan connectAndPlan() throws SQLException {
+    private PlannedJob connectAndPlan() throws SQLException {
         transactions.connect();
-        if (plan == null) {
-            ChangePlan planned = buildPlan();
-            for (String table : planned.tables()) {
-                String engine = transactions.dialect().findNonTransactionalEngine(transactions.connection(), table);
-                if (engine != null) {
-                    canRollBack = false;
-                    notices.accept(table.replace("`", "") + " has the engine " + engine
-                            + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
-                }
-            }
-            warnAboutCascadingDeletes(planned);
-            plan = planned;
+        confirmEarlierJobs(false);
+        if (planned == null) {
+            planned = PlannedJob.create(transactions, task, options.childrenFirst(), notices);
         }
-        return plan;
-    }
-
-    /** Plans the job, and records the definitions of its tables in {@link #schema}. */
-    private ChangePlan buildPlan() throws SQLException {
-        Connection connection = transactions.connection();
-        Dialect dialect = transactions.dialect();
-        ChangePlan planned = planTask(connection, dialect);
-        schema = new SchemaGuard(connection, dialect, planned);
-        // A migration between the plan and the guard would go unnoticed. So a move, which would lose data, plans again.
-        return SchemaGuard.copiesAndDeletes(planned) ? planTask(connection, dialect) : planned;
-    }
-
-    private ChangePlan planTask(Connection connection, Dialect dialect) throws SQLException {
-        ChangePlan planned = ChangePlan.of(connection, dialect, task);
-        return options.childrenFirst() ? planned.withChildRowsDeletedFirst(connection, dialect) : planned;
-    }
-
-    /**
-     * Plans the job again after a migration, and lets the next chunk continue at the same position.
-     *
-     * @throws IllegalStateException if the job is no longer possible, or would now have to find its rows in another way
-     */
-    private void planAgain() throws SQLException {
-        ChangePlan before = plan();
-        SchemaGuard schemaBefore = Objects.requireNonNull(schema);
-        String changed = "the columns, triggers or foreign keys of "
-                + before.key().table().replace("`", "") + " or of another table of the job have changed";
-        String stopped = changed + ", so freno has rolled back the last chunk, and cannot continue: ";
         transactions.connection().setAutoCommit(true);
-        ChangePlan after;
-        try {
-            after = buildPlan();
-        } catch (RefusedException refusal) {
-            throw new IllegalStateException(stopped + refusal.getMessage(), refusal);
-        } catch (SQLException failed) {
-            schema = schemaBefore;
-            throw failed;
-        }
-        List<String> uncopied = Objects.requireNonNull(schema).findUncopiedNewColumns(schemaBefore, after);
-        if (!uncopied.isEmpty()) {
-            throw new IllegalStateException(stopped + "the move does not copy the new column "
-                    + String.join(", ", uncopied).replace("`", "")
-                    + ". The same command moves the remaining rows with the columns that it names");
-        }
-        TableKey key = after.key().findKeyWithColumns(transactions.connection(), ResumeCheck.keyColumns(before));
-        after = after.withKey(key);
-        if (!ResumeCheck.keyColumns(after).equals(ResumeCheck.keyColumns(before))
-                || (before.reasonToCollectKeysFirst().isEmpty()
-                        && !after.reasonToCollectKeysFirst().isEmpty())) {
-            throw new IllegalStateException(
-                    stopped + "the job now needs another key, or a key list. Run the same command again");
-        }
-        notices.accept("Planned the job again, because " + changed + ".");
-        warnAboutCascadingDeletes(after);
+        return planned;
+    }
+
+    private void planAgain() throws SQLException {
+        PlannedJob next =
+                Objects.requireNonNull(planned).planAgain(transactions, task, options.childrenFirst(), notices);
         if (detector != null) {
-            detector = new TableReloadDetector(transactions.connection(), transactions.dialect(), after);
+            transactions.connection().setAutoCommit(true);
+            detector = new TableReloadDetector(transactions.connection(), transactions.dialect(), next.plan());
         }
-        plan = after;
+        planned = next;
         earlierCheckpoint = chunks == null ? earlierCheckpoint : chunks.checkpoint();
         chunks = null;
         isPlanOutdated = false;
     }
 
-    private void warnAboutCascadingDeletes(ChangePlan planned) throws SQLException {
-        ChangePlan.ChangeWithWhereClause matching = planned.matching();
-        if (matching == null
-                && planned.isDelete()
-                && planned.changesOnlyRowsInChunk(planned.statements().size() - 1)) {
-            new CascadeReport(transactions, planned.key().table(), false)
-                    .describeCascades(null)
-                    .forEach(notices);
-        } else if (matching != null && matching.hasChildren() && matching.move() == null) {
-            new CascadeReport(transactions, planned.key().table(), matching.childTables() != null)
-                    .describeCascades(new CascadeReport.ParentRows(matching.from(), matching.alias(), matching.where()))
-                    .forEach(notices);
+    /**
+     * Confirms that the server still has the results of the script's earlier jobs. The last of them is enough while the
+     * connection lasts, because a replica applies the transactions in their order.
+     */
+    private void confirmEarlierJobs(boolean hasReconnected) throws SQLException {
+        int first = hasReconnected ? 0 : Math.max(0, earlierJobs.size() - 1);
+        for (FinishedJob job : earlierJobs.subList(first, earlierJobs.size())) {
+            job.confirm(transactions);
         }
     }
 
@@ -342,10 +286,12 @@ public final class ChangeJob implements AutoCloseable {
      */
     private void rereadCheckpoint() throws SQLException {
         String currentServerIdentity = serverIdentity;
-        if (!transactions.hasOpenConnection()) {
+        boolean reconnects = !transactions.hasOpenConnection();
+        if (reconnects) {
             transactions.connect();
             currentServerIdentity = transactions.dialect().serverIdentity(transactions.connection());
         }
+        confirmEarlierJobs(reconnects);
         ChunkExecutor started = chunks;
         if (!checkpointStorage().store().isDurable()) {
             if (started != null && !serverIdentity.equals(currentServerIdentity)) {
@@ -356,7 +302,7 @@ public final class ChangeJob implements AutoCloseable {
             SavedCheckpoint saved = transactions.runReadOnly(
                     TransactionPurpose.CHANGE, checkpointStorage().store()::read);
             if (saved == null) {
-                throw new IllegalStateException(
+                throw new JobStoppedException(
                         "the checkpoint of " + checkpointStorage().name()
                                 + " is gone from freno_jobs: a failover has lost it, or somebody has deleted it."
                                 + " Look at the table before you run it again");
@@ -375,14 +321,7 @@ public final class ChangeJob implements AutoCloseable {
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
         ChunkExecutor started = ChunkExecutor.start(
-                transactions,
-                plan(),
-                checkpointStorage(),
-                detector,
-                size,
-                earlierCheckpoint,
-                Objects.requireNonNull(schema),
-                canRollBack);
+                transactions, Objects.requireNonNull(planned), checkpointStorage(), detector, size, earlierCheckpoint);
         chunks = started;
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());
@@ -447,7 +386,7 @@ public final class ChangeJob implements AutoCloseable {
                 || !transactions.isCommitInDoubt()
                 || failure.kind() == SqlFailure.Kind.FINAL
                 || checkpointStorage().afterStop() != StepResult.RestartBehavior.STARTS_OVER
-                || plan().isDelete()) {
+                || processesNoRowTwice()) {
             return failure;
         }
         String place = started.lastKeyText().isEmpty() ? "the first one" : started.lastKeyText();
@@ -466,7 +405,7 @@ public final class ChangeJob implements AutoCloseable {
      */
     public DryRunResult dryRun() throws SQLException {
         try {
-            return new DryRun(transactions, connectAndPlan()).run();
+            return new DryRun(transactions, connectAndPlan().plan()).run();
         } finally {
             close();
         }
@@ -500,32 +439,59 @@ public final class ChangeJob implements AutoCloseable {
         if (list == null || matching == null) {
             return "";
         }
-        return runFinalTransaction(connection -> SkippedRowsSqlBuilder.buildStatements(
-                connection, plan(), matching, checkpointStorage().store(), list));
+        return workingTransactions()
+                .runReadOnly(
+                        TransactionPurpose.CHANGE,
+                        connection -> SkippedRowsSqlBuilder.buildStatements(
+                                connection,
+                                plan(),
+                                matching,
+                                checkpointStorage().store(),
+                                list));
     }
 
     /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */
     public void markResultShownToUser() throws SQLException {
-        if (storage != null && storage.store() instanceof TableCheckpointStore table) {
-            runFinalTransaction(table::markResultShownToUser);
-        }
-    }
-
-    /** Runs one transaction after the job's end, reconnecting if necessary, and then closes the connection. */
-    private <T> T runFinalTransaction(TransactionRunner.TransactionBody<T> work) throws SQLException {
         try {
-            if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
-                close();
-                transactions.connect();
+            if (storage != null && storage.store() instanceof TableCheckpointStore table) {
+                workingTransactions().runAndCommit(false, table::markResultShownToUser);
             }
-            return transactions.runAndCommit(false, work);
         } finally {
             close();
         }
     }
 
+    /**
+     * Returns the job's connection for the writes after the job's end. It is only replaced if it is broken, because a new
+     * login fails once the password or token has expired.
+     */
+    TransactionRunner workingTransactions() throws SQLException {
+        if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
+            close();
+            transactions.connect();
+        }
+        return transactions;
+    }
+
+    /** Sets the jobs of the same script on whose results this job builds. */
+    void setEarlierJobs(List<FinishedJob> jobs) {
+        earlierJobs = jobs;
+    }
+
+    /** Describes this job after its last step. */
+    FinishedJob asFinished() {
+        Checkpoint last = chunks == null ? Objects.requireNonNull(earlierCheckpoint) : chunks.checkpoint();
+        TableCheckpointStore store =
+                checkpointStorage().store() instanceof TableCheckpointStore table ? table.inTable(jobsTable) : null;
+        return new FinishedJob(sessions, store, last.runId(), serverIdentity, processesNoRowTwice());
+    }
+
+    private boolean processesNoRowTwice() {
+        return plan().repeatSafety().processesNoRowTwice();
+    }
+
     private ChangePlan plan() {
-        return Objects.requireNonNull(plan, "the first step has succeeded");
+        return Objects.requireNonNull(planned, "the first step has succeeded").plan();
     }
 
     private CheckpointSetup checkpointStorage() {

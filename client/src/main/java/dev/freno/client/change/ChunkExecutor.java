@@ -82,14 +82,13 @@ final class ChunkExecutor {
      */
     static ChunkExecutor start(
             TransactionRunner transactions,
-            ChangePlan plan,
+            PlannedJob planned,
             CheckpointSetup storage,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
-            @Nullable Checkpoint earlierCheckpoint,
-            SchemaGuard schema,
-            boolean canRollBack)
+            @Nullable Checkpoint earlierCheckpoint)
             throws SQLException {
+        ChangePlan plan = planned.plan();
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         CheckpointStore store = storage.store();
         String run = earlierCheckpoint == null
@@ -109,11 +108,7 @@ final class ChunkExecutor {
                 ? strategy.chunker(size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkTransaction writer = new ChunkTransaction(
-                transactions,
-                plan,
-                strategy.writer(list != null, storage.refusalIfStillMatching()),
-                schema,
-                canRollBack);
+                transactions, planned, strategy.writer(list != null, storage.refusalIfStillMatching()));
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {

@@ -4,7 +4,7 @@ import dev.freno.client.change.chunk.CandidateFilter;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.LockFirstChunkWriter;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.client.change.sql.PostgreSqlDialect;
@@ -53,28 +53,18 @@ final class ChunkTransaction {
 
     private boolean hasLockTimeout = true;
 
-    /**
-     * Prepares the transactions of a job without accessing the database.
-     *
-     * @param canRollBack whether all tables that the job changes are transactional
-     */
-    ChunkTransaction(
-            TransactionRunner transactions,
-            ChangePlan plan,
-            ChunkWriter writer,
-            SchemaGuard schema,
-            boolean canRollBack) {
-        this.schema = schema;
-        this.canRollBack = canRollBack;
+    ChunkTransaction(TransactionRunner transactions, PlannedJob planned, ChunkWriter writer) {
+        this.schema = planned.schema();
+        this.canRollBack = planned.canRollBack();
         this.transactions = transactions;
-        this.plan = plan;
+        this.plan = planned.plan();
         this.writer = writer;
         this.filter = new CandidateFilter(transactions, plan);
         this.needsRepeatableRead = writer.needsRepeatableRead();
-        ChangeWithWhereClause matching = plan.matching();
+
         // Such a job keeps a parent that has a child row, or deletes the child first, once it can see that row.
         this.retriesForeignKeyViolations =
-                canRollBack && (needsRepeatableRead || (matching != null && matching.childTables() != null));
+                canRollBack && (needsRepeatableRead || plan.kind() instanceof JobKind.ChildrenFirstDelete);
     }
 
     /** Returns the rows that the transaction has to examine; null if none of the candidates matches. */

@@ -10,6 +10,7 @@ import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableKey;
@@ -36,7 +37,7 @@ final class ResumeCheck {
      * Returns the checkpoint to resume, which may be that of a finished job; null to start a new job.
      *
      * @param typedNanos when the user started the command; see {@link ChangeJob.Options}
-     * @throws IllegalStateException if resuming would skip rows, and starting over would change rows twice
+     * @throws JobStoppedException if resuming would skip rows, and starting over would change rows twice
      */
     static @Nullable Checkpoint checkpointToResume(
             Connection connection,
@@ -79,7 +80,8 @@ final class ResumeCheck {
         }
         // The checkpoint is unusable, so restart from the first row if that is safe. It is safe for an idempotent job,
         // and for a DELETE whose saved key list has expired, such as a nightly purge.
-        if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
+        if (plan.repeatSafety().givesSameResult()
+                || (plan.repeatSafety().processesNoRowTwice() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
             notices.accept("The job that was stopped on " + saved.savedAt() + " starts again at the first row: "
                     + problem + ".");
             return null;
@@ -89,7 +91,7 @@ final class ResumeCheck {
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
                         + ") is above (" + RowKey.decode(at) + ")";
-        throw new IllegalStateException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
+        throw new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
     }
 

@@ -32,14 +32,30 @@ public final class RetryPolicy {
      * @throws SQLException the cause of the failure, if the failure is final or the retries are used up
      */
     public void waitBeforeRetry(SqlFailure failure, Runnable warning) throws SQLException, InterruptedException {
-        boolean isBusy = failure.kind() == SqlFailure.Kind.BUSY;
-        if (failure.kind() == SqlFailure.Kind.FINAL || (!isBusy && ++failures > MAX_FAILURES)) {
-            throw failure.cause();
-        }
-        if (!isBusy || System.nanoTime() - warnedNanos >= WARNING_NANOS) {
-            warnedNanos = System.nanoTime();
+        Duration pause = recordFailure(failure);
+        if (isWarningDue(failure)) {
             warning.run();
         }
-        Thread.sleep(Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << failures));
+        Thread.sleep(pause.toMillis());
+    }
+
+    /**
+     * Counts a failure, and returns how long to wait before the retry.
+     *
+     * @throws SQLException the cause of the failure, if the failure is final or the retries are used up
+     */
+    Duration recordFailure(SqlFailure failure) throws SQLException {
+        if (failure.kind() == SqlFailure.Kind.FINAL
+                || (failure.kind() != SqlFailure.Kind.BUSY && ++failures > MAX_FAILURES)) {
+            throw failure.cause();
+        }
+        return Duration.ofMillis(Math.min(LONGEST_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << failures));
+    }
+
+    /** Returns whether to warn of a failure now. A lock conflict is worth a warning only every 30 seconds. */
+    boolean isWarningDue(SqlFailure failure) {
+        boolean isDue = failure.kind() != SqlFailure.Kind.BUSY || System.nanoTime() - warnedNanos >= WARNING_NANOS;
+        warnedNanos = isDue ? System.nanoTime() : warnedNanos;
+        return isDue;
     }
 }

@@ -1,8 +1,7 @@
 package dev.freno.client.change;
 
-import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
@@ -59,20 +58,16 @@ final class SchemaGuard {
     SchemaGuard(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         this.dialect = dialect;
         this.table = plan.key().table();
-        ChangeWithWhereClause matching = plan.matching();
-        ChildTableTree family = matching == null ? null : matching.childTables();
+
         Set<String> names = new LinkedHashSet<>(List.of(table));
         names.addAll(plan.tables());
-        if (family != null) {
-            family.tables().forEach(member -> names.add(member.table()));
+        if (plan.kind() instanceof JobKind.ChildrenFirstDelete family) {
+            family.childTables().tables().forEach(member -> names.add(member.table()));
         }
         this.tables = List.copyOf(names);
         this.isMove = copiesAndDeletes(plan);
-        this.isPlainPurge = matching != null
-                && matching.deletesRows()
-                && !isMove
-                && family == null
-                && !matching.analysis().readsOtherRows();
+        this.isPlainPurge = plan.kind() instanceof JobKind.Delete delete
+                && !delete.rows().analysis().readsOtherRows();
         this.watchesForeignKeys = plan.isDelete() && !(dialect instanceof PostgreSqlDialect);
         this.definitions = TableDefinitions.describe(connection, dialect, tables);
         this.columns = isMove ? dialect.writableColumns(connection, table) : List.of();

@@ -2,9 +2,10 @@ package dev.freno.client.jdbc;
 
 import dev.freno.client.Throttler;
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.SqlFailure;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -118,45 +119,14 @@ public final class ChunkedJob {
      * @throws InterruptedException if the thread is interrupted between two chunks
      */
     public Progress run(String... statements) throws SQLException, InterruptedException {
-        long began = System.nanoTime();
         String job = name == null ? table : name;
-        RetryPolicy retries = new RetryPolicy();
-        Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
-        Duration chunk = Duration.ZERO;
-        try (ChangeJob run = createChangeJob(job, statements)) {
-            for (StepResult step = run.runNextStep(); ; step = run.runNextStep()) {
-                if (step instanceof StepResult.Failed failed) {
-                    retries.waitBeforeRetry(
-                            failed.failure(),
-                            () -> LOG.log(
-                                    Level.WARNING,
-                                    "{0}: retrying a chunk: {1}",
-                                    job,
-                                    failed.failure().message()));
-                } else if (step instanceof StepResult.JobReady ready && ready.isDone()) {
-                    LOG.log(
-                            Level.INFO,
-                            "{0} was done before, so nothing is changed now. A recurring job needs a name"
-                                    + " with the date, or no name",
-                            job);
-                    Progress nothing =
-                            new Progress(job, 0, 0, 0, 0, "", Duration.ofNanos(System.nanoTime() - began), true);
-                    reports.accept(nothing);
-                    return nothing;
-                } else if (step instanceof StepResult.ChunkDone done) {
-                    retries.recordSuccess();
-                    chunk = done.time();
-                    Progress progress = toProgress(job, done, Duration.ofNanos(System.nanoTime() - began));
-                    reports.accept(progress);
-                    if (done.isLast() && done.kept() > 0) {
-                        throw skippedRowsException(job, done.kept(), run.sqlToChangeSkippedRows());
-                    }
-                    if (done.isLast()) {
-                        return progress;
-                    }
-                }
-                throttler.awaitPermission(chunk);
+        ProgressReporter reporter = new ProgressReporter(job);
+        try (ChangeRunner runner = ChangeRunner.of(createChangeJob(job, statements), reporter)) {
+            runner.runToEnd();
+            if (runner.keptRows() > 0) {
+                throw skippedRowsException(job, runner.keptRows(), runner.sqlToChangeSkippedRows());
             }
+            return reporter.latest;
         }
     }
 
@@ -205,6 +175,50 @@ public final class ChunkedJob {
                 done.lastKey(),
                 time,
                 done.isLast());
+    }
+
+    /** Passes the progress of one run on to the listener, and waits for the throttler. */
+    private final class ProgressReporter implements ChangeRunner.Listener {
+        private final long began = System.nanoTime();
+        private final Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
+        private final String job;
+        private Progress latest;
+
+        ProgressReporter(String job) {
+            this.job = job;
+            this.latest = new Progress(job, 0, 0, 0, 0, "", Duration.ZERO, false);
+        }
+
+        @Override
+        public void onStep(ChangeJob run, StepResult step) {
+            Duration time = Duration.ofNanos(System.nanoTime() - began);
+            if (step instanceof StepResult.JobReady ready && ready.isDone()) {
+                LOG.log(
+                        Level.INFO,
+                        "{0} was done before, so nothing is changed now. A recurring job needs a name"
+                                + " with the date, or no name",
+                        job);
+                latest = new Progress(job, 0, 0, 0, 0, "", time, true);
+                reports.accept(latest);
+            } else if (step instanceof StepResult.ChunkDone done) {
+                latest = toProgress(job, done, time);
+                reports.accept(latest);
+            }
+        }
+
+        @Override
+        public void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue)
+                throws InterruptedException {
+            if (isWarningDue) {
+                LOG.log(Level.WARNING, "{0}: retrying a chunk: {1}", job, failure.message());
+            }
+            Thread.sleep(pause.toMillis());
+        }
+
+        @Override
+        public void awaitPermission(Duration lastChunkTime) throws InterruptedException {
+            throttler.awaitPermission(lastChunkTime);
+        }
     }
 
     /** The default progress listener, which logs the job's progress every 30 seconds and at the end. */

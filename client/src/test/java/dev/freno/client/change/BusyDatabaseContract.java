@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests jobs on tables that an application changes between the jobs' chunks. */
 abstract class BusyDatabaseContract extends CheckpointContract
-        implements KeylessTableContract, ChildRowsContract, OpenTransactionContract, MigrationContract {
+        implements KeylessTableContract,
+                ChildRowsContract,
+                OpenTransactionContract,
+                MigrationContract,
+                ChangeRunnerContract {
     @Override
     public ConcurrentWritesFixture database() {
         return this;

@@ -1,6 +1,7 @@
 package dev.freno.bench.change;
 
 import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.script.Script;
@@ -9,12 +10,11 @@ import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TableRowCount;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * chunk size, and without pauses, throttling or output.
  */
 final class StepwiseJobRunner implements AutoCloseable {
-    /** The number of consecutive failures that {@code freno change} tolerates. */
+    /** How often the simulated user repeats a command that has failed before a job's first step. */
     private static final int MAX_FAILURES = 10;
 
     private final ChangeTask input;
@@ -35,17 +35,15 @@ final class StepwiseJobRunner implements AutoCloseable {
     private final JdbcFaultInjector network;
     private final JobConnectionFactory sessions;
 
-    private final List<ChangeJob> finishedJobs = new ArrayList<>();
     private final Map<String, Long> counts = new TreeMap<>();
-    private @Nullable ValidatedSqlScript checked;
-    private @Nullable ChangeJob job;
+    private @Nullable ChangeRunner runner;
+    private JobStepResult lastStep = new JobStepResult.Running("not started");
+    private int startedJobs;
     private StepResult.RestartBehavior afterStop = StepResult.RestartBehavior.RESUMES;
     private boolean wasAccepted;
     private boolean hasResumed;
     private boolean hasWorked;
     private int failures;
-
-    private record ValidatedSqlScript(List<Script.Job> jobs, ScriptRun run) {}
 
     /**
      * Creates a simulated run of {@code freno change} with the given command-line arguments.
@@ -75,25 +73,20 @@ final class StepwiseJobRunner implements AutoCloseable {
     /** Advances the job by one step, which executes at most one transaction. */
     JobStepResult runNextStep() {
         try {
-            ChangeJob current = job == null ? startNextJob() : job;
-            return switch (current.runNextStep()) {
-                case StepResult.JobReady ready -> onJobReady(current, ready);
-                case StepResult.MatchingRowsFound noted ->
-                    new JobStepResult.Running("listed " + noted.rows() + " keys " + noted.reason());
-                case StepResult.HousekeepingDone _ -> new JobStepResult.Running("housekeeping");
-                case StepResult.ChunkDone done -> {
-                    failures = 0;
-                    hasWorked = true;
-                    yield done.isLast()
-                            ? onJobFinished(current, done.tables(), done.kept())
-                            : new JobStepResult.Running("chunk");
-                }
-                case StepResult.Failed(SqlFailure failure) -> retryOrFail(failure);
-            };
+            runner = runner == null
+                    ? new ChangeRunner(
+                            new ScriptJobs(Script.validate(input, deletesChildrenFirst, sessions)), new StepRecorder())
+                    : runner;
+            if (!runner.isOver()) {
+                runner.runNextStep();
+            }
+            return runner.isOver() ? finish(runner) : lastStep;
         } catch (SQLException failure) {
             // After this error, a real "freno change" process would exit. The test retries, like a user who runs the
             // command again.
             return retryOrFail(SqlFailure.of(failure));
+        } catch (InterruptedException interrupted) {
+            throw new IllegalStateException("the simulated run never waits", interrupted);
         } catch (RefusedException refusal) {
             return new JobStepResult.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
         } catch (NumberFormatException crash) {
@@ -105,47 +98,80 @@ final class StepwiseJobRunner implements AutoCloseable {
         }
     }
 
-    private ChangeJob startNextJob() throws SQLException {
-        if (checked == null) {
-            Script script = Script.validate(input, deletesChildrenFirst, sessions);
-            checked = new ValidatedSqlScript(script.jobs(), new ScriptRun(script, null, _ -> {}));
+    private final class ScriptJobs implements ChangeRunner.Jobs {
+        private final Script script;
+        private final ScriptRun run;
+
+        ScriptJobs(Script script) {
+            this.script = script;
+            this.run = new ScriptRun(script, null, _ -> {});
         }
-        String jobName = name + " " + finishedJobs.size();
-        JobConnectionFactory withSettings = checked.run().beginNextJob(jobName, sessions);
-        ChangeJob.Options options =
-                new ChangeJob.Options(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
-        job = new ChangeJob(checked.jobs().get(finishedJobs.size()).task(), options, withSettings, _ -> {});
-        return job;
+
+        @Override
+        public boolean hasNext() {
+            return startedJobs < script.jobs().size();
+        }
+
+        @Override
+        public ChangeJob startNext() throws SQLException {
+            String jobName = name + " " + startedJobs;
+            JobConnectionFactory withSettings = run.beginNextJob(jobName, sessions);
+            ChangeJob.Options options =
+                    new ChangeJob.Options(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
+            return new ChangeJob(script.jobs().get(startedJobs++).task(), options, withSettings, _ -> {});
+        }
+
+        @Override
+        public void finish(Connection connection) throws SQLException {
+            run.finishScript(connection);
+        }
     }
 
-    private JobStepResult onJobReady(ChangeJob current, StepResult.JobReady ready) throws SQLException {
-        wasAccepted = true;
-        afterStop = ready.restartBehavior();
-        hasResumed |= finishedJobs.isEmpty() && !ready.savedAt().isEmpty();
-        return ready.isDone()
-                ? onJobFinished(current, ready.tables(), 0)
-                : new JobStepResult.Running("ready, " + afterStop);
+    /** Describes each step for the test's log, and never waits. */
+    private final class StepRecorder implements ChangeRunner.Listener {
+        @Override
+        public void onStep(ChangeJob job, StepResult step) {
+            lastStep = new JobStepResult.Running(
+                    switch (step) {
+                        case StepResult.JobReady ready -> {
+                            wasAccepted = true;
+                            afterStop = ready.restartBehavior();
+                            hasResumed |= startedJobs == 1 && !ready.savedAt().isEmpty();
+                            yield ready.isDone() ? onJobFinished(ready.tables()) : "ready, " + afterStop;
+                        }
+                        case StepResult.MatchingRowsFound noted -> "listed " + noted.rows() + " keys " + noted.reason();
+                        case StepResult.ChunkDone done -> {
+                            failures = 0;
+                            hasWorked = true;
+                            yield done.isLast() ? onJobFinished(done.tables()) : "chunk";
+                        }
+                        case StepResult.HousekeepingDone _, StepResult.Failed _ -> "housekeeping";
+                    });
+        }
+
+        private String onJobFinished(List<TableRowCount> tables) {
+            network.cancelFault();
+            tables.forEach(count -> counts.merge(count.table(), count.rows(), Long::sum));
+            return "the next statement";
+        }
+
+        @Override
+        public void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue) {
+            lastStep = new JobStepResult.Running("retry: " + failure.message());
+        }
+
+        @Override
+        public void awaitPermission(Duration lastChunkTime) {}
     }
 
-    private JobStepResult onJobFinished(ChangeJob current, List<TableRowCount> tables, long keptRows)
-            throws SQLException {
-        network.cancelFault();
-        tables.forEach(count -> counts.merge(count.table(), count.rows(), Long::sum));
-        Optional<String> advice = Optional.of(keptRows > 0 ? current.sqlToChangeSkippedRows() : "")
+    private JobStepResult finish(ChangeRunner finished) throws SQLException {
+        long keptRows = finished.keptRows();
+        Optional<String> advice = Optional.of(keptRows > 0 ? finished.sqlToChangeSkippedRows() : "")
                 .filter(sql -> !sql.isEmpty());
-        finishedJobs.add(current);
-        current.close();
-        job = null;
-        ValidatedSqlScript script = Objects.requireNonNull(checked);
-        if (keptRows == 0 && finishedJobs.size() < script.jobs().size()) {
-            return new JobStepResult.Running("the next statement");
+        if (finished.mayStartAnew()) {
+            finished.markResultShownToUser();
         }
-        if (keptRows == 0 || tables.stream().anyMatch(count -> count.action() == TableRowCount.Action.DELETED)) {
-            script.run().finishScript();
-            for (ChangeJob finished : finishedJobs) {
-                finished.markResultShownToUser();
-            }
-        }
+        finished.close();
         return new JobStepResult.Finished(hasWorked ? Optional.of(counts) : Optional.empty(), keptRows, advice);
     }
 
@@ -186,8 +212,8 @@ final class StepwiseJobRunner implements AutoCloseable {
 
     @Override
     public void close() {
-        if (job != null) {
-            job.close();
+        if (runner != null) {
+            runner.close();
         }
     }
 }

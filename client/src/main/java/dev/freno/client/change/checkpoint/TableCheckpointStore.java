@@ -2,7 +2,10 @@ package dev.freno.client.change.checkpoint;
 
 import dev.freno.client.change.checkpoint.Checkpoint.State;
 import dev.freno.client.change.checkpoint.CheckpointFormat.Row;
+import dev.freno.client.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobStoppedException;
+import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
@@ -35,6 +38,7 @@ public final class TableCheckpointStore implements CheckpointStore {
     private final Dialect dialect;
     private final String name;
     private final String work;
+    private final String table;
 
     /** The checkpoint's row as this run last read or wrote it; null if the job has no checkpoint. */
     private @Nullable Row stored;
@@ -54,11 +58,35 @@ public final class TableCheckpointStore implements CheckpointStore {
      * @param work the job's SQL statements, which are saved so that a different job cannot resume under the same name
      */
     public TableCheckpointStore(Dialect dialect, String name, String work) {
+        this(
+                dialect,
+                name,
+                work.length() <= LONGEST_WORK
+                        ? work
+                        : String.format(
+                                Locale.ROOT, "%.1000s … (%d letters, %08x)", work, work.length(), work.hashCode()),
+                "freno_jobs");
+    }
+
+    private TableCheckpointStore(Dialect dialect, String name, String work, String table) {
         this.dialect = dialect;
         this.name = name;
-        this.work = work.length() <= LONGEST_WORK
-                ? work
-                : String.format(Locale.ROOT, "%.1000s … (%d letters, %08x)", work, work.length(), work.hashCode());
+        this.work = work;
+        this.table = table;
+    }
+
+    /** Returns the name of {@code freno_jobs} that is also valid in a session with another database or search path. */
+    public String findQualifiedTableName(Connection connection) throws SQLException {
+        return dialect instanceof PostgreSqlDialect
+                ? Sql.queryString(
+                        connection,
+                        "SELECT relnamespace::regnamespace || '.freno_jobs' FROM pg_class WHERE oid = to_regclass('freno_jobs')")
+                : "`" + connection.getCatalog().replace("`", "``") + "`.freno_jobs";
+    }
+
+    /** Returns a store that reads and updates the same checkpoint through the {@link #findQualifiedTableName}. */
+    public TableCheckpointStore inTable(String qualifiedName) {
+        return new TableCheckpointStore(dialect, name, work, qualifiedName);
     }
 
     @Override
@@ -72,7 +100,7 @@ public final class TableCheckpointStore implements CheckpointStore {
         storedRun = null;
         ctid = null;
         String select = "SELECT " + COLUMNS + ", work, updated_at, " + dialect.nowMicrosExpression()
-                + " AS now_micros FROM freno_jobs WHERE name = ?";
+                + " AS now_micros FROM " + table + " WHERE name = ?";
         try (PreparedStatement statement = Sql.prepare(connection, select, name);
                 ResultSet result = statement.executeQuery()) {
             if (!result.next()) {
@@ -81,7 +109,7 @@ public final class TableCheckpointStore implements CheckpointStore {
             String storedWork = result.getString("work");
             boolean isOld = storedWork.equals(work);
             if (!isOld && !storedWork.equals(CheckpointFormat.VERSION + work)) {
-                throw new IllegalStateException("the job '" + name + "' has a checkpoint for different SQL, so give"
+                throw new JobStoppedException("the job '" + name + "' has a checkpoint for different SQL, so give"
                         + " this job another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
             }
             Row row = readRow(result);
@@ -133,7 +161,7 @@ public final class TableCheckpointStore implements CheckpointStore {
             // look like a conflict with another run.
             return;
         }
-        String sql = "UPDATE freno_jobs SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
+        String sql = "UPDATE " + table + " SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
                 + " finished = ?, updated_at = CURRENT_TIMESTAMP"
                 + (isNewRun ? ", work = ?, started_at = CURRENT_TIMESTAMP" : "")
                 + " WHERE name = ? AND ends_at = ? AND chunks = ?";

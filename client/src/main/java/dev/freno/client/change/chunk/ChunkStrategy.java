@@ -4,6 +4,7 @@ import dev.freno.client.change.keyless.KeylessStrategy;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.plan.ConditionAnalysis;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.IndexAccessPlan;
@@ -53,7 +54,7 @@ public final class ChunkStrategy {
         if (matching == null || !key.isUnique()) {
             return false;
         }
-        boolean canChangeTwice = !matching.deletesRows() && !matching.isIdempotent();
+        boolean canChangeTwice = !plan.repeatSafety().processesNoRowTwice();
         return !plan.reasonToCollectKeysFirst().isEmpty()
                 || !key.supportsKeysetPagination()
                 || (canChangeTwice
@@ -144,8 +145,8 @@ public final class ChunkStrategy {
         }
         ConditionAnalysis analysis = matching.analysis();
         boolean locksFirst = hasKeyList
-                || matching.move() != null
-                || matching.childTables() != null
+                || plan.kind() instanceof JobKind.Move
+                || plan.kind() instanceof JobKind.ChildrenFirstDelete
                 || !refusalIfStillMatching.isEmpty()
                 // A stored function takes no locks on InnoDB, so it sees a new child row only if it runs after the
                 // wait.

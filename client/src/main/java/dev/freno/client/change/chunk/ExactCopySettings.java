@@ -2,6 +2,7 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
@@ -90,7 +91,7 @@ final class ExactCopySettings {
             String select = "SELECT 1 FROM " + chosen.sql() + " AND UNIX_TIMESTAMP(" + column
                     + ") <> UNIX_TIMESTAMP(CAST(" + column + " AS DATETIME(6))) LIMIT 1";
             if (!Sql.queryString(connection, select, chosen.values().toArray()).isEmpty()) {
-                throw new IllegalStateException(
+                throw new JobStoppedException(
                         "rolled back, because MySQL would shift a value of " + column.replace("`", "")
                                 + " that lies in the hour when daylight saving time ends. Give that column of "
                                 + plan.tables().get(0).replace("`", "") + " the type of the original first");

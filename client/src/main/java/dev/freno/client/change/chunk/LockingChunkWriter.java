@@ -1,13 +1,14 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.family.ChildTableTree;
 import dev.freno.client.change.family.ChildrenFirstDeleter;
 import dev.freno.client.change.plan.ArchiveMoveForeignKeys;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
@@ -60,23 +61,24 @@ public final class LockingChunkWriter implements ChunkWriter {
         this.statements = new StatementChunkWriter(plan, matching.statementsWithoutCondition());
         this.moves = new MoveWriter(dialect, plan, statements);
         this.refusalIfStillMatching = refusalIfStillMatching;
-        ChildTableTree family = matching.childTables();
-        this.families = family == null
-                ? null
-                : new ChildrenFirstDeleter(
-                        dialect, family, plan.key(), matching.from(), matching.alias(), matching.where());
+        this.families = plan.kind() instanceof JobKind.ChildrenFirstDelete family
+                ? new ChildrenFirstDeleter(
+                        dialect, family.childTables(), plan.key(), matching.from(), matching.alias(), matching.where())
+                : null;
     }
 
     @Override
     public boolean needsRepeatableRead() {
-        ChildTableTree family = matching.childTables();
-        ArchiveMoveForeignKeys move = matching.move();
+
         // InnoDB has gap locks only at this level, and only a gap lock keeps a child row from being inserted.
-        boolean needsGapLocks = move != null && !move.cascades().isEmpty() && !(dialect instanceof PostgreSqlDialect);
+        boolean needsGapLocks = plan.kind() instanceof JobKind.Move move
+                && !move.foreignKeys().cascades().isEmpty()
+                && !(dialect instanceof PostgreSqlDialect);
         return StatementChunkWriter.readsOtherRows(plan)
                 || needsGapLocks
                 || !selector.canLockRows()
-                || (family != null && !family.canLockAllTables());
+                || (plan.kind() instanceof JobKind.ChildrenFirstDelete family
+                        && !family.childTables().canLockAllTables());
     }
 
     @Override
@@ -108,9 +110,8 @@ public final class LockingChunkWriter implements ChunkWriter {
             return deleteWithChildren(connection, families, keys, size);
         }
         ChunkRows rows = new ChunkRows.ByKeys(keys);
-        ArchiveMoveForeignKeys move = matching.move();
-        if (move != null) {
-            requireNoCascadingChildren(connection, move, rows);
+        if (plan.kind() instanceof JobKind.Move move) {
+            requireNoCascadingChildren(connection, move.foreignKeys(), rows);
             Condition chosen = plan.key().chunkCondition(rows);
             return moves.move(
                     connection,
@@ -170,15 +171,15 @@ public final class LockingChunkWriter implements ChunkWriter {
                     + (isPostgres ? " parent JOIN " : " parent STRAIGHT_JOIN ") + key.child() + " child ON " + join
                     + " WHERE " + parents.sql() + " LIMIT 1" + (isPostgres ? "" : " LOCK IN SHARE MODE");
             if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
-                throw new IllegalStateException("rolled back, because the foreign key " + key.name()
+                throw new JobStoppedException("rolled back, because the foreign key " + key.name()
                         + " would delete rows of " + key.child().replace("`", "")
                         + " without a copy. Move those rows first, and run the same command again");
             }
         }
     }
 
-    static IllegalStateException duplicateKeyException(ChangePlan plan) {
-        return new IllegalStateException(
+    static JobStoppedException duplicateKeyException(ChangePlan plan) {
+        return new JobStoppedException(
                 "rolled back, because several rows of " + plan.key().table()
                         + " and of the tables that inherit from it have the same key. Run a job for each of these tables");
     }

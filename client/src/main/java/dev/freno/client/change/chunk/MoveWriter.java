@@ -3,6 +3,7 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.TableRowCount;
 import java.sql.Connection;
@@ -33,7 +34,7 @@ public final class MoveWriter {
      *
      * @param chosen the {@code FROM} and {@code WHERE} clauses of a query for the rows that the statements select
      * @param rows the number of those rows
-     * @throws IllegalStateException if the caller must roll back, because the move would lose or duplicate data
+     * @throws JobStoppedException if the caller must roll back, because the move would lose or duplicate data
      */
     public ChunkWriter.Result move(Connection connection, ChunkRows chunk, Condition chosen, long rows)
             throws SQLException {
@@ -48,7 +49,7 @@ public final class MoveWriter {
             throw LockingChunkWriter.duplicateKeyException(plan);
         }
         if (deleted.rows() < rows) {
-            throw new IllegalStateException("rolled back: " + rows + " rows of " + table + " were copied, but "
+            throw new JobStoppedException("rolled back: " + rows + " rows of " + table + " were copied, but "
                     + deleted.rows() + " deleted. A trigger or row level security keeps the others in the table");
         }
         // The server counts an archive row that a REPLACE overwrites as one more affected row, and as a deleted row.
@@ -58,7 +59,7 @@ public final class MoveWriter {
                         > rows
                                 * dialect.handlerDeletesPerRow(
                                         connection, plan.key().table())) {
-            throw new IllegalStateException("rolled back: a trigger deletes further rows when one of " + table
+            throw new JobStoppedException("rolled back: a trigger deletes further rows when one of " + table
                     + " is moved, and these would have no copy");
         }
         return ChunkWriter.Result.of(rows, List.of(copied.withRowCount(rows), deleted), result.nanos());

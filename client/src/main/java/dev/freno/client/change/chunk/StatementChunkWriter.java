@@ -4,6 +4,7 @@ import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.plan.SingleTableChange;
 import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
@@ -90,7 +91,7 @@ public final class StatementChunkWriter implements ChunkWriter {
             }
             long copied = counts.isEmpty() ? changed : counts.get(0).rows();
             if (copied < changed && SingleTableChange.isCopyThenDelete(statements.get(0), statement)) {
-                throw new IllegalStateException("rolled back: of " + changed + " rows that would be deleted, only "
+                throw new JobStoppedException("rolled back: of " + changed + " rows that would be deleted, only "
                         + copied + " were copied. The others are in the new table already, or it does not accept them");
             }
             counts.add(plan.toTableRowCount(i, changed));
@@ -139,7 +140,7 @@ public final class StatementChunkWriter implements ChunkWriter {
     private static void failOnTruncatedValues(@Nullable SQLWarning first) {
         for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
             if (VALUE_CHANGED.contains(warning.getErrorCode())) {
-                throw new IllegalStateException("rolled back, because a copy would differ from its row: "
+                throw new JobStoppedException("rolled back, because a copy would differ from its row: "
                         + warning.getMessage() + ". Give that column the type of the original first");
             }
         }
@@ -148,7 +149,7 @@ public final class StatementChunkWriter implements ChunkWriter {
     /**
      * Rolls back a statement that changed more rows than its chunk was expected to contain. Always throws.
      *
-     * @throws IllegalStateException if the statement changed rows outside of its chunk
+     * @throws JobStoppedException if the statement changed rows outside of its chunk
      * @throws SQLTransientException if the chunk really contains that many rows, because other sessions have just
      *     inserted rows, or because several rows have the same key
      */
@@ -157,7 +158,7 @@ public final class StatementChunkWriter implements ChunkWriter {
         connection.rollback();
         long present = plan.key().countRows(connection, rows);
         if (changed > present) {
-            throw new IllegalStateException(
+            throw new JobStoppedException(
                     "rolled back, since this changed " + changed + " rows in a chunk of " + present + ": " + statement);
         }
         largestChunk = present;

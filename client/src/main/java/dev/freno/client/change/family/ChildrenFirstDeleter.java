@@ -3,6 +3,7 @@ package dev.freno.client.change.family;
 import dev.freno.client.change.family.ChildTableTree.ChildReference;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
@@ -121,7 +122,7 @@ public final class ChildrenFirstDeleter {
      * @param parents the keys of the locked, matching rows; at least one
      * @param chunkSize how many rows of all tables together the transaction may delete
      * @throws SQLTransientException if another session has interfered; the caller rolls back and retries
-     * @throws IllegalStateException if several consecutive transactions have failed in that way
+     * @throws JobStoppedException if several consecutive transactions have failed in that way
      */
     public DeletedRows delete(Connection connection, List<RowKey> parents, int chunkSize) throws SQLException {
         Map<String, Long> counts = new LinkedHashMap<>();
@@ -133,7 +134,7 @@ public final class ChildrenFirstDeleter {
 
     private SQLTransientException countConflictForRetry(String reason) {
         if (++conflicts >= MAX_CONSECUTIVE_CONFLICTS) {
-            throw new IllegalStateException("rolled back " + conflicts + " times in a row, because " + reason
+            throw new JobStoppedException("rolled back " + conflicts + " times in a row, because " + reason
                     + ". A trigger or a foreign key may cause that when a child row is deleted. Run the job without"
                     + " --children-first, or delete the child rows with jobs of their own");
         }

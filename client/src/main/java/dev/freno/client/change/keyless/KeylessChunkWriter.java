@@ -5,6 +5,7 @@ import dev.freno.client.change.chunk.MoveWriter;
 import dev.freno.client.change.chunk.StatementChunkWriter;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.ChunkRows.ByCondition;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.PostgreSqlDialect;
@@ -50,8 +51,9 @@ final class KeylessChunkWriter implements ChunkWriter {
             return Result.of(0, plan.initialTableRowCounts(), System.nanoTime() - began);
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
-        Result result =
-                matching.move() == null ? statements.writeChunk(connection, exact) : moveRows(connection, chosen);
+        Result result = plan.kind() instanceof JobKind.Move
+                ? moveRows(connection, chosen)
+                : statements.writeChunk(connection, exact);
         // Also count a range as complete if no row was deleted. Otherwise a trigger that cancels all deletes would
         // cause an endless loop. The job reports the remaining rows at its end.
         boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();

@@ -5,6 +5,7 @@ import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.RowKey;
@@ -89,7 +90,7 @@ final class KeylessCopyChunker implements Chunker {
     private IndexScan decodeIndexScan(JobPosition position) {
         IndexScan pass = IndexScan.decode(position.end(), table, indexes);
         if (pass == null) {
-            throw new IllegalStateException("the index of " + tableName() + " that this copy was reading is gone."
+            throw new JobStoppedException("the index of " + tableName() + " that this copy was reading is gone."
                     + " Create it again; then the same command continues");
         }
         return pass;

@@ -5,6 +5,7 @@ import dev.freno.client.change.chunk.Chunker;
 import dev.freno.client.change.chunk.StatementChunkWriter;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.IndexAccessPlan;
@@ -37,7 +38,8 @@ public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
                     new StatementChunkWriter(plan, plan.statements()));
         }
         MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), matching.where());
-        List<String> movedColumns = matching.move() == null ? List.of() : dialect.writableColumns(connection, table);
+        List<String> movedColumns =
+                plan.kind() instanceof JobKind.Move ? dialect.writableColumns(connection, table) : List.of();
         RowLocator locator = dialect instanceof PostgreSqlDialect
                 ? new CtidRowLocator(connection, dialect, table, rows)
                 : new NonUniqueIndexRowLocator(dialect, key, rows, indexes, movedColumns);

@@ -29,7 +29,7 @@ public final class ScriptRun {
     private int startedJobs;
 
     /** Identifies the row of {@code freno_jobs} that holds the saved user variables of one job. */
-    private record SavedVariablesRow(JobConnectionFactory sessions, String job) {}
+    private record SavedVariablesRow(String database, String job) {}
 
     /**
      * Creates a run of a script, without accessing the database.
@@ -54,9 +54,11 @@ public final class ScriptRun {
         Job job = script.jobs().get(startedJobs);
         boolean savesValues = name != null && SessionSettings.assignsVariables(job.settings());
         List<String> earlier = null;
+        String database = null;
         if (name != null && savesValues) {
             try (Connection connection = settings.connectToSelectedDatabase(job.settings(), sessions)) {
                 earlier = UserVariableStore.read(connection, name);
+                database = connection.getCatalog();
             }
         }
         SessionSettings before = settings;
@@ -68,7 +70,9 @@ public final class ScriptRun {
             List<String> values = earlier == null ? saveVariables(name, evaluated.values(), sessions) : earlier;
             settings = before.evaluateSetStatements(sessions, job.settings(), values)
                     .settings();
-            saved.add(new SavedVariablesRow(settings.applyTo(sessions), name));
+            if (database != null) {
+                saved.add(new SavedVariablesRow(database, name));
+            }
             if (earlier != null) {
                 notices.accept("The variables keep the values that they had when the script was first started.");
             }
@@ -116,11 +120,10 @@ public final class ScriptRun {
     }
 
     /** Deletes the saved values of the script's variables, so that the next run computes new values. */
-    public void finishScript() throws SQLException {
+    public void finishScript(Connection connection) throws SQLException {
         for (SavedVariablesRow values : saved) {
-            try (Connection connection = values.sessions().open()) {
-                UserVariableStore.remove(connection, values.job());
-            }
+            connection.setCatalog(values.database());
+            UserVariableStore.remove(connection, values.job());
         }
     }
 }

@@ -135,7 +135,9 @@ abstract class ScriptContract {
                 finished.add(job);
             }
         }
-        run.finishScript();
+        try (Connection connection = connect()) {
+            run.finishScript(connection);
+        }
         for (ChangeJob job : finished) {
             job.markResultShownToUser();
         }

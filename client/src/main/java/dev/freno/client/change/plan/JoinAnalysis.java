@@ -180,7 +180,7 @@ final class JoinAnalysis {
      * Whether a subquery on the changed table reads only the row being changed, as in {@code UPDATE t SET … FROM
      * (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id} or {@code WHERE id IN (SELECT id FROM t WHERE …)}.
      */
-    private boolean readsOnlyTheChangedRow(SqlTemplate.TableReference use) {
+    private boolean readsOnlyTheChangedRow(SqlTemplate.TableReference use) throws SQLException {
         if (!key.isUnique()) {
             return false;
         }
@@ -203,7 +203,7 @@ final class JoinAnalysis {
         return false;
     }
 
-    private boolean isSelfLookupByKey(SqlTemplate.TableReference use) {
+    private boolean isSelfLookupByKey(SqlTemplate.TableReference use) throws SQLException {
         ParsedQuery inner = new ParsedQuery(sql, use.enclosingQueryStart());
         String column = sql.unquoteIdentifier(key.columnNames().get(0));
         List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
@@ -222,12 +222,10 @@ final class JoinAnalysis {
                 });
     }
 
-    private boolean hasNoGroupingOrLimit(ParsedQuery inner) {
+    private boolean hasNoGroupingOrLimit(ParsedQuery inner) throws SQLException {
         return inner.tail == inner.end
                 && inner.sources.stream().noneMatch(source -> source.join() == JoinType.OTHER)
-                && IntStream.range(inner.verb, inner.end)
-                        .noneMatch(i -> UnchunkableClauseCheck.clauseNeedsAllRows(sql, i)
-                                && sql.enclosingQueryStart(i) == inner.verb);
+                && UnchunkableClauseCheck.worksRowByRow(connection, dialect, sql, inner.verb);
     }
 
     /** Returns the columns in a subquery's select list that the join equates with a column of the chunked table. */

@@ -157,26 +157,13 @@ final class StatementCheck {
         if (chunks == 0) {
             throw refusal(Reason.NOT_LIMITED_TO_CHUNK, statement, "without {chunk} this would change all rows at once");
         }
-        UnchunkableClauseCheck.check(statement, key);
+        UnchunkableClauseCheck.check(connection, dialect, statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
         if (explainer.queryPlanReadsRows(statement, -1)) {
             throw refusal(
                     Reason.NOT_LIMITED_TO_CHUNK,
                     statement + buildRewriteAdvice(statement),
                     "this would change rows outside of the chunk");
-        }
-        // Verify by counting that each UNION branch has a {chunk} placeholder. EXPLAIN cannot reveal a branch that
-        // reads no table, such as SELECT 0, 'unknown'.
-        long unions = IntStream.range(0, statement.tokens.size())
-                .filter(i -> statement.isKeyword(i, Set.of("UNION"))
-                        && containsChunkPlaceholder(
-                                statement, statement.tokens.get(i).group()))
-                .count();
-        if (unions >= chunks) {
-            throw refusal(
-                    Reason.CHANGES_ROW_TWICE,
-                    statement,
-                    "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
         }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
             if (!explainer.queryPlanReadsRows(statement, i)) {
@@ -186,16 +173,6 @@ final class StatementCheck {
                         "write {chunk} only once, since related rows can be in different chunks");
             }
         }
-    }
-
-    /**
-     * Whether the parentheses that open at a token contain a {@code {chunk}} placeholder. Always true for the index -1,
-     * which stands for the whole statement.
-     */
-    private static boolean containsChunkPlaceholder(SqlTemplate statement, int open) {
-        return open < 0
-                || statement.chunkPlaceholderIndexes().stream()
-                        .anyMatch(chunk -> chunk > open && chunk < statement.findClosingParenthesis(open));
     }
 
     /**

@@ -1,131 +1,261 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.ParsedQuery;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
-import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.syntax.Expression;
+import dev.freno.client.change.syntax.Name;
+import dev.freno.client.change.syntax.Node;
+import dev.freno.client.change.syntax.Query;
+import dev.freno.client.change.syntax.QueryBody;
+import dev.freno.client.change.syntax.QueryBody.Select;
+import dev.freno.client.change.syntax.QueryBody.SetOperation;
+import dev.freno.client.change.syntax.RowSelection;
+import dev.freno.client.change.syntax.Span;
+import dev.freno.client.change.syntax.SqlParser;
+import dev.freno.client.change.syntax.SqlStatement;
+import dev.freno.client.change.syntax.SqlStatement.Insert;
+import dev.freno.client.change.syntax.TableSource.CteReference;
+import dev.freno.client.change.syntax.With;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the clauses that need all rows of a table at once, such as {@code GROUP BY}, {@code DISTINCT} and {@code LIMIT}.
- * Applied to each chunk separately, they would have another result.
+ * Checks the clauses through which the rows of a chunk pass: those of each query that contains {@code {chunk}}, or
+ * that reads a {@code WITH} query with {@code {chunk}}. Such a query must return for the whole table what it returns
+ * for all chunks together. Other subqueries see all their rows in each chunk, so they may have any clause.
+ *
+ * <p>Each component of the statement's tree is either judged here, or works on one row at a time.
  */
 final class UnchunkableClauseCheck {
-    /** Keywords that make a statement skip rows of its chunk, which the job would never visit again. */
-    private static final Set<String> LIMIT_KEYWORDS = Set.of("LIMIT", "FETCH", "SKIP");
+    private static final String DIFFERS = " would return something else for a chunk than for the whole table";
+    private static final String OMITS = " would leave out rows of the chunk. Remove it";
 
-    /** Keywords whose result for the whole table is not the union of their results for its chunks. */
-    private static final Set<String> WHOLE_TABLE_KEYWORDS =
-            Set.of("GROUP", "DISTINCT", "DISTINCTROW", "HAVING", "OVER", "UNION", "EXCEPT", "INTERSECT", "RECURSIVE");
+    private final SqlTemplate sql;
+    private final SqlStatement statement;
+    private final TableKey key;
+    private final List<Integer> placeholders;
 
-    private static final Pattern AGGREGATE_FUNCTION =
-            Pattern.compile("(?i)ANY_VALUE|AVG|\\w*AGG|(BIT|BOOL)_(AND|OR|XOR)|CORR|COUNT|COVAR_\\w+|EVERY|GROUP_CONCAT"
-                    + "|MAX|MIN|MODE|PERCENTILE_\\w+|REGR_\\w+|ST_COLLECT|STD\\w*|SUM|VAR\\w*");
+    /** The token indexes at which the {@code WITH} queries begin that return rows of the chunk. */
+    private final Set<Integer> chunkedCtes = new HashSet<>();
 
-    /**
-     * Matches an upsert like {@code SET n = n + EXCLUDED.n}, with which the sums of all chunks add up to the correct
-     * total.
-     */
-    private static final Pattern ADDING_UPSERT = Pattern.compile("(?i).*(?:ONDUPLICATEKEYUPDATE|DOUPDATESET)"
-            + "(?:(\\w+)=(?:(?:\\w+\\.)?\\1\\+(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)"
-            + "|(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)\\+(?!EXCLUDED)(?:\\w+\\.)?\\1)(?:,|$))+");
-
-    private UnchunkableClauseCheck() {}
-
-    /** Refuses a statement that applies {@code GROUP BY}, {@code DISTINCT}, {@code LIMIT} or the like to a chunk. */
-    static void check(SqlTemplate statement, TableKey key) {
-        List<String> wholeTableKeywords = IntStream.range(0, statement.tokens.size())
-                .filter(i -> clauseNeedsAllRows(statement, i)
-                        && isInChunkedOrOuterQuery(statement, i)
-                        && !isGroupingByKey(statement, i, key))
-                .mapToObj(i -> statement.tokens.get(i).text().toUpperCase(Locale.ROOT))
-                .toList();
-        if (!wholeTableKeywords.isEmpty() && !isAdditiveUpsert(statement)) {
-            String why = LIMIT_KEYWORDS.contains(wholeTableKeywords.get(0))
-                    ? " would leave out rows of the chunk. Remove it"
-                    : " would return something else for a chunk than for the whole table";
-            throw StatementCheck.refusal(Reason.NEEDS_ALL_ROWS, statement, wholeTableKeywords.get(0) + why);
+    private UnchunkableClauseCheck(SqlTemplate sql, TableKey key) {
+        this.sql = sql;
+        this.statement = SqlParser.parse(sql);
+        this.key = key;
+        this.placeholders = sql.chunkPlaceholderIndexes();
+        // With RECURSIVE, a query can read a later one, so search until nothing is added.
+        for (int known = -1; known < chunkedCtes.size(); ) {
+            known = chunkedCtes.size();
+            for (With.Cte cte : statement.descendants(With.Cte.class)) {
+                if (readsChunk(cte)) {
+                    chunkedCtes.add(cte.span().start());
+                }
+            }
         }
     }
 
-    static boolean clauseNeedsAllRows(SqlTemplate statement, int i) {
-        return (statement.isKeyword(i, WHOLE_TABLE_KEYWORDS)
-                        && !(statement.tokenEquals(i, "UNION") && statement.tokenEquals(i + 1, "ALL")))
-                || (statement.isKeyword(i, LIMIT_KEYWORDS)
-                        && (!statement.tokenEquals(i, "SKIP") || statement.tokenEquals(i + 1, "LOCKED")))
-                || (statement.tokenEquals(i + 1, "(")
-                        && AGGREGATE_FUNCTION
-                                .matcher(statement.tokens.get(i).text())
-                                .matches());
+    /** Refuses a statement that applies {@code GROUP BY}, {@code ORDER BY}, {@code LIMIT} or the like to a chunk. */
+    static void check(Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) throws SQLException {
+        UnchunkableClauseCheck check = new UnchunkableClauseCheck(statement, key);
+        for (Node node : check.statement.descendants(Node.class)) {
+            if (node instanceof Query query && check.readsChunk(query)) {
+                check.checkQuery(connection, dialect, query);
+            } else if (node instanceof Select select && check.readsChunk(select)) {
+                check.checkSelect(connection, dialect, select);
+            } else if (node instanceof SetOperation operation && check.readsChunk(operation)) {
+                check.checkSetOperation(operation);
+            } else if (node instanceof SqlStatement.Delete delete) {
+                check.checkChange(delete, delete.orderBy(), delete.limit());
+            } else if (node instanceof SqlStatement.Update update) {
+                check.checkChange(update, update.orderBy(), update.limit());
+            }
+        }
     }
 
-    /**
-     * Whether a token belongs to the query that contains {@code {chunk}}, or to an enclosing query. In a statement with
-     * {@code WITH}, all queries count, except for the subqueries of the query with {@code {chunk}}.
-     */
-    private static boolean isInChunkedOrOuterQuery(SqlTemplate statement, int i) {
-        int query = statement.enclosingQueryStart(i);
-        int first = statement.enclosingQueryStart(
-                statement.chunkPlaceholderIndexes().get(0));
-        boolean isInSubquery = statement.chunkPlaceholderIndexes().size() == 1
-                && query > first
-                && IntStream.iterate(query, verb -> verb >= 0, statement::enclosingQueryStart)
-                        .anyMatch(verb -> verb == first);
-        return (statement.findKeyword(0, "WITH") < statement.tokens.size() && !isInSubquery)
-                || statement.chunkPlaceholderIndexes().stream()
-                        .flatMapToInt(chunk -> IntStream.iterate(
-                                statement.enclosingQueryStart(chunk),
-                                verb -> verb >= 0,
-                                statement::enclosingQueryStart))
-                        .anyMatch(verb -> verb == query);
+    /** Returns whether the select list of the {@code SELECT} at a token has no {@code DISTINCT}, window or aggregate. */
+    static boolean worksRowByRow(Connection connection, Dialect dialect, SqlTemplate sql, int token)
+            throws SQLException {
+        for (Select select : SqlParser.parse(sql).descendants(Select.class)) {
+            if (select.span().start() == token) {
+                return !select.isDistinct()
+                        && !callsWindowFunction(select)
+                        && !new AggregateFinder(connection, dialect, select).containsAggregate(selectedValues(select));
+            }
+        }
+        return false;
     }
 
-    /**
-     * Whether a grouping keyword or aggregate is harmless because its query groups by the chunked table's key, so that
-     * no group spans two chunks.
-     */
-    private static boolean isGroupingByKey(SqlTemplate statement, int i, TableKey key) {
-        int chunk = statement.chunkPlaceholderIndexes().get(0);
-        boolean isGrouping = statement.isKeyword(i, Set.of("GROUP", "HAVING"))
-                || (statement.tokenEquals(i + 1, "(")
-                        && AGGREGATE_FUNCTION
-                                .matcher(statement.textOfTokenRange(i, i + 1))
-                                .matches())
-                || (statement.tokenEquals(i, "DISTINCT") && statement.tokenEquals(i - 1, "("));
-        if (!isGrouping
-                || !key.isUnique()
-                || !statement.tokenEquals(statement.enclosingQueryStart(i), "SELECT")
-                || statement.enclosingQueryStart(i) != statement.enclosingQueryStart(chunk)
-                || statement.containsKeyword(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
+    private static List<Expression> selectedValues(Select select) {
+        return select.items().stream().map(QueryBody.SelectItem::value).toList();
+    }
+
+    private static boolean callsWindowFunction(Select select) {
+        return selectedValues(select).stream()
+                .flatMap(value -> value.calls().stream())
+                .anyMatch(call -> call.window() != null);
+    }
+
+    private boolean readsChunk(Node node) {
+        return placeholders.stream().anyMatch(node.span()::contains)
+                || !chunkedCtesReadBy(node).isEmpty();
+    }
+
+    private List<CteReference> chunkedCtesReadBy(Node node) {
+        return chunkedCtes.isEmpty()
+                ? List.of()
+                : node.descendants(CteReference.class).stream()
+                        .filter(reference -> chunkedCtes.contains(reference.definition()))
+                        .toList();
+    }
+
+    private void checkChange(RowSelection change, Query.@Nullable OrderBy orderBy, Query.@Nullable Limit limit) {
+        refuseLimit(limit);
+        if (orderBy != null && !isOrderOfKey(change, List.of(), orderBy)) {
+            throw refusal("ORDER BY would sort only within each chunk. Remove it");
+        }
+    }
+
+    private void checkQuery(Connection connection, Dialect dialect, Query query) throws SQLException {
+        refuseLimit(query.limit());
+        Span locking = query.locking();
+        if (locking != null && locking.tokens().stream().anyMatch(token -> token.matches("LOCKED"))) {
+            throw refusal("SKIP" + OMITS);
+        }
+        Query.OrderBy orderBy = query.orderBy();
+        if (orderBy == null) {
+            return;
+        }
+        Select select = query.select();
+        if (select != null && isOrderOfKey(select, select.items(), orderBy)) {
+            return;
+        }
+        for (Insert insert : statement.descendants(Insert.class)) {
+            String effect = InsertOrderCheck.findEffectOfOrder(connection, dialect, insert);
+            if (!effect.isEmpty()) {
+                throw refusal("ORDER BY would sort only within each chunk, but the order " + effect
+                        + ". If the order does not matter, remove it. Otherwise, run the statement with psql or mysql");
+            }
+        }
+    }
+
+    private void refuseLimit(Query.@Nullable Limit limit) {
+        if (limit != null) {
+            throw refusal(limit.span().tokens().get(0).text().toUpperCase(Locale.ROOT) + OMITS);
+        }
+    }
+
+    /** Whether a query sorts by the chunked table's key, ascending, which is also the order of the chunks. */
+    private boolean isOrderOfKey(RowSelection query, List<QueryBody.SelectItem> items, Query.OrderBy orderBy) {
+        List<String> columns = key.columnNames();
+        boolean isSame = key.isUnique() && key.supportsKeysetPagination();
+        for (int i = 0; i < Math.min(columns.size(), orderBy.keys().size()); i++) {
+            Query.SortKey sortKey = orderBy.keys().get(i);
+            isSame &= sortKey.isAscending()
+                    && isKeyColumn(query, resolveOutputColumn(items, sortKey.value()), columns.get(i));
+        }
+        return isSame;
+    }
+
+    /** Returns the item of the select list that {@code GROUP BY} or {@code ORDER BY} names by position or alias. */
+    static Expression resolveOutputColumn(List<QueryBody.SelectItem> items, Expression value) {
+        Name name = value.asName();
+        boolean hasPositions = items.stream().noneMatch(QueryBody.SelectItem::isStar);
+        for (int i = 0; i < items.size(); i++) {
+            boolean isAlias = name != null
+                    && name.parts().size() == 1
+                    && name.last().equalsIgnoreCase(items.get(i).alias());
+            if (isAlias || (hasPositions && value.text().equals(String.valueOf(i + 1)))) {
+                return items.get(i).value();
+            }
+        }
+        return value;
+    }
+
+    /** Whether an expression is a column of the key, of the table that this query's own {@code {chunk}} limits. */
+    private boolean isKeyColumn(RowSelection query, Expression value, String column) {
+        Name name = value.asName();
+        Expression where = query.where();
+        if (name == null || where == null || !name.last().equalsIgnoreCase(sql.unquoteIdentifier(column))) {
             return false;
         }
-        ParsedQuery query = new ParsedQuery(statement, statement.enclosingQueryStart(i));
-        ParsedQuery.TokenRange list = new ParsedQuery.TokenRange(
-                query.tail + 2, query.findKeyword(query.tail, query.end, "HAVING", "ORDER", "ON"));
-        List<String> groups = !statement.tokenEquals(query.tail, "GROUP")
-                ? List.of()
-                : query.splitAtCommas(list).stream()
-                        .map(group -> normalizeColumn(statement.textOfTokenRange(group.start(), group.end())))
-                        .toList();
-        return key.of(statement.tokens.get(chunk).tableAliasPrefix()).columnNames().stream()
-                .allMatch(column -> groups.contains(normalizeColumn(column)));
+        return placeholders.stream()
+                .filter(where.span()::contains)
+                .filter(chunk -> where.subqueries().stream()
+                        .noneMatch(subquery -> subquery.span().contains(chunk)))
+                .map(chunk -> sql.of(sql.tokens.get(chunk).tableAliasPrefix()).qualifiedNameAt(0))
+                .anyMatch(alias -> name.qualifier().isEmpty()
+                        || (alias.isEmpty()
+                                ? query.factors().size() == 1
+                                : alias.get(alias.size() - 1).equalsIgnoreCase(name.qualifier())));
     }
 
-    private static String normalizeColumn(String column) {
-        return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
+    private void checkSetOperation(SetOperation operation) {
+        for (String operator : operation.operators()) {
+            if (!operator.equals("UNION ALL")) {
+                throw refusal(operator + DIFFERS);
+            }
+        }
+        if (!operation.operands().stream().allMatch(this::readsChunk)) {
+            throw RefusedException.ofStatement(
+                    Reason.NOT_LIMITED_TO_CHUNK,
+                    "a branch of the UNION has rows outside of the chunk, and would be repeated in each chunk. Make it a"
+                            + " statement of its own",
+                    sql);
+        }
     }
 
-    private static boolean isAdditiveUpsert(SqlTemplate statement) {
-        String text = statement.tokens.stream().map(Token::text).collect(Collectors.joining());
-        return ADDING_UPSERT.matcher(text.replaceAll("[`\"]", "")).matches()
-                && IntStream.range(0, statement.tokens.size())
-                        .noneMatch(i -> clauseNeedsAllRows(statement, i)
-                                && !statement.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
+    private void checkSelect(Connection connection, Dialect dialect, Select select) throws SQLException {
+        if (select.isDistinct()) {
+            throw refusal("DISTINCT" + DIFFERS);
+        }
+        if (chunkedCtesReadBy(select).size() > 1) {
+            throw refusal("reading the chunk's rows twice" + DIFFERS);
+        }
+        if (callsWindowFunction(select)) {
+            throw refusal("OVER" + DIFFERS);
+        }
+        QueryBody.GroupBy groupBy = select.groupBy();
+        if (groupBy != null && groupBy.hasSubtotals()) {
+            throw refusal("ROLLUP, CUBE or GROUPING SETS" + DIFFERS);
+        }
+        if (groupBy != null && isGroupedByKey(select, groupBy)) {
+            return;
+        }
+        AggregateFinder aggregates = new AggregateFinder(connection, dialect, select);
+        if (groupBy == null && select.having() == null && !aggregates.containsAggregate(selectedValues(select))) {
+            return;
+        }
+        if (statement instanceof Insert insert && AdditiveUpsertCheck.isCandidate(insert, select)) {
+            String obstacle = new AdditiveUpsertCheck(connection, dialect, insert, select, aggregates).findObstacle();
+            if (!obstacle.isEmpty()) {
+                throw refusal(
+                        "the sums of the chunks would not add up to those of the whole table, because " + obstacle);
+            }
+            return;
+        }
+        throw refusal((groupBy != null ? "GROUP BY" : select.having() != null ? "HAVING" : "an aggregate") + DIFFERS);
+    }
+
+    /** Whether no group spans two chunks, because the query groups by all columns of the chunked table's key. */
+    private boolean isGroupedByKey(Select select, QueryBody.GroupBy groupBy) {
+        return key.isUnique()
+                && key.columnNames().stream()
+                        .allMatch(column -> groupBy.keys().stream()
+                                // A name in GROUP BY means the table's column rather than an alias.
+                                .map(value ->
+                                        value.asName() == null ? resolveOutputColumn(select.items(), value) : value)
+                                .anyMatch(value -> isKeyColumn(select, value, column)));
+    }
+
+    private RefusedException refusal(String explanation) {
+        return RefusedException.ofStatement(Reason.NEEDS_ALL_ROWS, explanation, sql);
     }
 }

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * first, and returns the first task that can be planned against the database's catalog.
  */
 final class ChunkedStatementRewriter {
-    /** MySQL's error for a subquery on the table being changed. A job can still run such a statement, in two steps. */
-    private static final int READS_TARGET_IN_MYSQL = 1093;
-
     /**
      * MySQL's error for {@code EXPLAIN} on a view without the {@code SHOW VIEW} privilege. The statement itself can
      * still run.
@@ -176,13 +173,7 @@ final class ChunkedStatementRewriter {
      * Uses {@code EXPLAIN} to let the database check a statement's syntax, names and privileges without executing it.
      */
     void validate(SqlTemplate statement) throws SQLException {
-        try {
-            Sql.execute(connection, dialect.explainPrefix() + statement.replacePlaceholders(alias -> "TRUE"));
-        } catch (SQLException refused) {
-            if (refused.getErrorCode() != READS_TARGET_IN_MYSQL && refused.getErrorCode() != HIDDEN_VIEW_IN_MYSQL) {
-                throw refused;
-            }
-        }
+        ServerCheck.requireValid(connection, statement);
     }
 
     private List<ChangeTask> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {

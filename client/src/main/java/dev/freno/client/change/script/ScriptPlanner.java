@@ -14,6 +14,7 @@ import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
+import dev.freno.client.change.syntax.SqlParser;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,6 +45,7 @@ final class ScriptPlanner {
     /** The tables from which the script's earlier jobs delete rows. */
     private final List<String> purgedTables = new ArrayList<>();
 
+    private List<SqlTemplate> written = List.of();
     private List<SqlTemplate> statements = List.of();
     private SessionSettings settings = SessionSettings.NONE;
     private List<String> firstValues = List.of();
@@ -114,6 +116,7 @@ final class ScriptPlanner {
         CliOptionsToSql form = new CliOptionsToSql(connection(), input);
         List<SqlTemplate> plain = form.asStatements();
         statements = plain;
+        written = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
         if (form.whereHasTrailingClauses()) {
             throw new RefusedException(
@@ -121,6 +124,7 @@ final class ScriptPlanner {
                     "--where takes only a condition, without ORDER BY, LIMIT or a semicolon",
                     toSqlStrings(plain));
         }
+        requireKnownSyntax();
         if (form.hasAlias()) {
             planJob(0, plain.size(), List.of());
             return;
@@ -130,7 +134,9 @@ final class ScriptPlanner {
     }
 
     private void planStatements(ChangeTask.Statements input) throws SQLException {
-        statements = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
+        written = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
+        statements = written.stream().map(SqlTemplate::withoutCommentsAndIndent).toList();
+        requireKnownSyntax();
         ScriptStatements.checkAllStatements(statements);
         if (statements.stream().noneMatch(StatementSafetyChecks::changesRows)) {
             throw new RefusedException(
@@ -162,6 +168,26 @@ final class ScriptPlanner {
         }
     }
 
+    /** Refuses a statement that is not in freno's grammar, with the server's error if it is not in the server's either. */
+    private void requireKnownSyntax() throws SQLException {
+        for (int i = 0; i < written.size(); i++) {
+            try {
+                if (StatementSafetyChecks.changesRows(written.get(i))) {
+                    SqlParser.parse(written.get(i));
+                }
+            } catch (RefusedException unknown) {
+                if (unknown.reason() == Reason.UNSUPPORTED_SYNTAX) {
+                    applySettings(statements.subList(0, i).stream()
+                            .filter(SessionSettings::isSessionSettingStatement)
+                            .filter(setting -> SessionSettings.checkSetting(setting) == null)
+                            .toList());
+                    ServerCheck.requireValid(connection(), written.get(i));
+                }
+                throw unknown;
+            }
+        }
+    }
+
     private boolean isStartOfInsertDeletePair(int first) {
         return first + 1 < statements.size()
                 && ChunkedStatementRewriter.isCopyAndDelete(
@@ -179,6 +205,9 @@ final class ScriptPlanner {
         List<String> warnings = List.of();
         try {
             requireVariablesAreSet(start, end);
+            for (SqlTemplate statement : written.subList(start, end)) {
+                ServerCheck.requireValid(connection(), statement);
+            }
             for (SqlTemplate statement : statements.subList(start, end)) {
                 CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
             }

@@ -17,12 +17,11 @@ final class ScriptStatements {
 
     private ScriptStatements() {}
 
-    /** Splits SQL texts into statements, removing comments and collapsing whitespace. */
+    /** Splits SQL texts into statements, which keep their comments and lines. */
     static List<SqlTemplate> parse(SqlTokenizer tokenizer, List<String> texts) {
         return texts.stream()
                 .map(text -> new SqlTemplate(tokenizer, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text))
                 .flatMap(text -> text.splitStatements().stream())
-                .map(SqlTemplate::withoutCommentsAndIndent)
                 .toList();
     }
 

@@ -69,7 +69,7 @@ class StatementsIT extends StatementsContract {
                 "REPLACE INTO archive SELECT * FROM orders WHERE {chunk}",
                 "INSERT IGNORE INTO archive (SELECT * FROM orders WHERE {chunk})",
                 "INSERT INTO archive SELECT o.* FROM orders o JOIN users u ON u.id = o.customer WHERE o.{chunk} ON DUPLICATE KEY UPDATE total = o.total",
-                "INSERT INTO totals SELECT customer, SUM(total) FROM orders WHERE {chunk} GROUP BY customer"
+                "INSERT INTO totals SELECT customer, COALESCE(SUM(total), 0) FROM orders WHERE {chunk} GROUP BY customer"
                         + " ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)",
             })
     void check_ofMySql_isSilent(String statement) {

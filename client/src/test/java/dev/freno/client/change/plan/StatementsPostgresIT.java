@@ -78,7 +78,7 @@ class StatementsPostgresIT extends StatementsContract {
                 "INSERT INTO archive SELECT * FROM orders WHERE {chunk}; DELETE FROM orders WHERE {chunk}",
                 "SET LOCAL synchronous_commit = off; DELETE FROM orders WHERE {chunk}",
                 "INSERT INTO archive SELECT * FROM orders WHERE {chunk} ON CONFLICT (id) DO UPDATE SET total = excluded.total",
-                "INSERT INTO totals SELECT customer, SUM(total) FROM orders WHERE {chunk} GROUP BY customer"
+                "INSERT INTO totals SELECT customer, COALESCE(SUM(total), 0) FROM orders WHERE {chunk} GROUP BY customer"
                         + " ON CONFLICT (customer) DO UPDATE SET total = totals.total + excluded.total",
             })
     void check_ofPostgresql_isSilent(String statement) {

@@ -10,6 +10,7 @@ import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlTokenizer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -228,6 +229,47 @@ abstract class ScriptContract {
         assertThat(countRows("orders WHERE total < 50")).isPositive();
     }
 
+    /** Returns an upsert into totals that adds to the stored value, or else ignores a duplicate. */
+    private String upsert(String select, boolean adds) throws SQLException {
+        if (SqlTokenizer.of(connection).isPostgres) {
+            return "INSERT INTO totals " + select + " ON CONFLICT (id) DO "
+                    + (adds ? "UPDATE SET total = totals.total + EXCLUDED.total" : "NOTHING");
+        }
+        return adds
+                ? "INSERT INTO totals " + select + " ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)"
+                : "INSERT IGNORE INTO totals " + select;
+    }
+
+    @Test
+    void sortedCopyRunsOnlyIfTheOrderIsThatOfTheChunksOrCannotMatter() throws SQLException {
+        assertNoAdvice(upsert("SELECT customer, id FROM orders ORDER BY id DESC", false), "same key is kept");
+        assertNoAdvice(upsert("SELECT customer, total AS id FROM orders ORDER BY id", false), "same key is kept");
+        assertSameAsPlain(upsert("SELECT customer, id FROM orders o ORDER BY o.id", false));
+        assertSameAsPlain("INSERT INTO old_orders SELECT * FROM orders ORDER BY total DESC");
+
+        executeSql("CREATE TABLE ranks (place SERIAL PRIMARY KEY, total INT)");
+        assertNoAdvice("INSERT INTO ranks (total) SELECT total FROM orders ORDER BY total", "which value in place");
+    }
+
+    @Test
+    void addingUpsertRunsOnlyIfTheSumsOfTheChunksAddUp() throws SQLException {
+        executeSql("UPDATE orders SET total = NULL WHERE id < 100");
+        String select = "SELECT customer, %s FROM orders GROUP BY customer";
+
+        assertNoAdvice(upsert(select.formatted("SUM(total)"), true), "Write COALESCE(SUM(total), 0)");
+        assertNoAdvice(upsert(select.formatted("COALESCE(SUM(total / 7.0), 0)"), true), "rounded");
+        assertNoAdvice(upsert("SELECT MIN(id), COUNT(*) FROM orders GROUP BY customer", true), "not added up");
+        for (String sum : List.of("COALESCE(SUM(total), 0)", "SUM(COALESCE(total, 0))", "SUM(id)", "COUNT(total)")) {
+            assertSameAsPlain(upsert(select.formatted(sum), true));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"STDDEV_POP(total)", "1 + BIT_OR(total)", "(SELECT MAX(o.total))"})
+    void copyWithAnAggregateIsRefused(String aggregate) {
+        assertNoAdvice("INSERT INTO totals SELECT 1, " + aggregate + " FROM orders o", "an aggregate");
+    }
+
     @Test
     void options_withAnAlias_findTheTable() throws SQLException {
         assertSameAsPlain(
@@ -316,6 +358,18 @@ abstract class ScriptContract {
             })
     void refusal_whenNoStatementWouldBeAccepted_hasNoAdvice(String script, String cause) {
         assertNoAdvice(script, cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WITH bad AS (SELECT customer FROM items) DELETE FROM orders WHERE customer IN (SELECT customer FROM bad)",
+                "DELETE FROM orders WHER id = 99"
+            })
+    void statementThatTheServerRejectsGetsTheServersError(String script) {
+        assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(() -> run(scriptTask(script)))
+                .satisfies(error -> assertThat(error.getSQLState()).startsWith("42"));
     }
 
     @Test

@@ -210,6 +210,16 @@ class ScriptPostgresIT extends ScriptContract {
 
     /** The constant row was inserted once for each chunk. */
     @Test
+    void userDefinedAggregateIsRefusedButASetReturningFunctionRuns() throws SQLException {
+        executeSql("CREATE AGGREGATE biggest (int) (SFUNC = int4larger, STYPE = int)");
+
+        assertNoAdvice("INSERT INTO totals SELECT 1, biggest(total) FROM orders", "an aggregate");
+        assertNoAdvice("INSERT INTO totals SELECT 1, o.count FROM orders o", "an aggregate");
+        assertNoAdvice("INSERT INTO totals SELECT generate_series(1, biggest(id)), 1 FROM orders", "an aggregate");
+        assertSameAsPlain("INSERT INTO totals SELECT id * 2 + generate_series(0, 1), total FROM orders");
+    }
+
+    @Test
     void insert_withAConstantBranchOfAUnion_isRefused() {
         assertNoAdvice(
                 "INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");

@@ -1,0 +1,45 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.SqlTemplate;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Lets the server check a statement's syntax, names and privileges, without executing the statement. freno does that
+ * for the user's own text before any rewrite, because a rewrite can turn a wrong statement into a valid one: in a
+ * subquery, a misspelt column of a {@code WITH} query would bind to the outer table.
+ */
+final class ServerCheck {
+    /** MySQL's error for a subquery on the table being changed. A job can still run such a statement, in two steps. */
+    private static final int READS_TARGET_IN_MYSQL = 1093;
+
+    private ServerCheck() {}
+
+    /** Throws the server's error if the server rejects the statement. {@code {chunk}} counts as {@code TRUE}. */
+    static void requireValid(Connection connection, SqlTemplate statement) throws SQLException {
+        String sql = statement.replacePlaceholders(alias -> "TRUE");
+        try {
+            explainOrPrepare(connection, sql);
+        } catch (SQLException rejected) {
+            if (rejected.getErrorCode() != READS_TARGET_IN_MYSQL) {
+                throw rejected;
+            }
+        }
+    }
+
+    private static void explainOrPrepare(Connection connection, String sql) throws SQLException {
+        try {
+            Sql.execute(connection, Dialect.of(connection).explainPrefix() + sql);
+        } catch (SQLException rejected) {
+            if (rejected.getErrorCode() != SqlFailure.NO_EXPLAIN_IN_MYSQL) {
+                throw rejected;
+            }
+            // The account may use a view, but not see its plan. PREPARE resolves the names without that right.
+            Sql.execute(connection, "PREPARE freno_check FROM ?", sql);
+            Sql.execute(connection, "DEALLOCATE PREPARE freno_check");
+        }
+    }
+}

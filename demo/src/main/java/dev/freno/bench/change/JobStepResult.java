@@ -19,12 +19,18 @@ sealed interface JobStepResult {
             implements JobStepResult {}
 
     /**
-     * The command has exited with status 1 and one of freno's own error messages.
+     * The command has exited with status 1, because freno has refused the statements.
      *
      * @param advice the arguments of the suggested replacement command; empty if there is no suggestion
      */
     record Refused(String message, List<String> advice) implements JobStepResult {}
 
-    /** The command has ended with a database error, or has crashed. */
+    /** The command has exited with status 1, because freno has found that resuming or continuing is not safe. */
+    record Stopped(String message) implements JobStepResult {}
+
+    /** The command has ended with a database error. */
     record Failed(String message) implements JobStepResult {}
+
+    /** The command has ended with an exception that is neither a refusal nor a database error. */
+    record Crashed(String message) implements JobStepResult {}
 }

@@ -19,7 +19,7 @@ import java.util.Set;
  * Executes one test case: runs the job step by step, injects events between the steps, and follows the command's advice
  * when the job stops. Throws a {@link BulkJobGuarantee.Violation} if the job violates a guarantee.
  */
-final class JobTestCaseRunner implements AutoCloseable {
+final class JobTestCaseRunner implements TestCaseRun {
     private static final int MAX_STEPS = 600;
 
     /** The maximum number of interruptions per job, so that the job can finish. Concurrent writes are not limited. */
@@ -56,20 +56,6 @@ final class JobTestCaseRunner implements AutoCloseable {
     private JobOutcome outcome = JobOutcome.DONE;
     private String refusal = "";
     private Optional<String> keptRowsStatement = Optional.empty();
-
-    /** The ways in which a test job can end without violating a guarantee. */
-    enum JobOutcome {
-        /** The job has ended with exit status 0. */
-        DONE,
-        /**
-         * The job has exited with status 1, because freno could not delete some rows, or verify that they still match.
-         */
-        KEPT_ROWS,
-        /** The job has stopped halfway with status 1, because continuing could have lost or duplicated rows. */
-        GAVE_UP,
-        /** The job was refused with status 1 before it changed a row. */
-        REFUSED
-    }
 
     /** One simulated process of {@code freno change}. */
     private final class SimulatedJobProcess {
@@ -115,7 +101,8 @@ final class JobTestCaseRunner implements AutoCloseable {
         return new BulkJobVerifier(job, server);
     }
 
-    JobOutcome runCase() throws SQLException {
+    @Override
+    public JobOutcome runCase() throws SQLException {
         if (job.events().contains(JobDisturbance.EARLIER_JOB)) {
             runJobAsOtherDatabaseUser();
         }
@@ -134,21 +121,28 @@ final class JobTestCaseRunner implements AutoCloseable {
         return outcome;
     }
 
-    /** Returns the log of the test case's steps and events so far, one per line. */
-    List<String> eventLog() {
+    @Override
+    public String describeJob() {
+        return job.toString();
+    }
+
+    @Override
+    public List<String> eventLog() {
         return story;
     }
 
-    Set<JobDisturbance> injectedDisturbances() {
+    @Override
+    public Set<JobDisturbance> injectedDisturbances() {
         return played;
     }
 
-    int changedOrderCount() {
-        return check.changedOrderCount();
+    @Override
+    public boolean hasChangedRows() {
+        return check.changedOrderCount() > 0;
     }
 
-    /** Returns the error message with which freno refused or abandoned the job. */
-    String refusalMessage() {
+    @Override
+    public String refusalMessage() {
         return refusal;
     }
 
@@ -247,10 +241,13 @@ final class JobTestCaseRunner implements AutoCloseable {
             }
             case JobStepResult.Refused(String message, List<String> advice) -> {
                 if (!runSuggestedCommand(run, advice)) {
-                    verifyErrorWasExpected(run, message, true);
+                    verifyErrorWasExpected(run, message, progress);
                 }
             }
-            case JobStepResult.Failed(String message) -> verifyErrorWasExpected(run, message, false);
+            case JobStepResult.Stopped(String message) -> verifyErrorWasExpected(run, message, progress);
+            case JobStepResult.Failed(String message) -> verifyErrorWasExpected(run, message, progress);
+            case JobStepResult.Crashed(String message) ->
+                throw BulkJobGuarantee.TRUE_REPORT.newViolation("crashed", message);
         }
     }
 
@@ -407,7 +404,7 @@ final class JobTestCaseRunner implements AutoCloseable {
                 StepwiseJobRunner advised =
                         new StepwiseJobRunner(advice, jobName, typedNanos, job.chunkRows(), network)) {
             JobStepResult first = advised.runNextStep();
-            if (first instanceof JobStepResult.Refused || first instanceof JobStepResult.Failed) {
+            if (!(first instanceof JobStepResult.Running || first instanceof JobStepResult.Finished)) {
                 throw BulkJobGuarantee.TRUE_REPORT.newViolation("advised a command that it refuses", first);
             }
         }
@@ -421,8 +418,10 @@ final class JobTestCaseRunner implements AutoCloseable {
     }
 
     /** Verifies that a job had a valid reason to end with an error, and follows the advice in the error message. */
-    private void verifyErrorWasExpected(SimulatedJobProcess run, String message, boolean isOwnMessage)
+    private void verifyErrorWasExpected(SimulatedJobProcess run, String message, JobStepResult end)
             throws SQLException {
+        boolean isRefused = end instanceof JobStepResult.Refused;
+        boolean isOwnMessage = isRefused || end instanceof JobStepResult.Stopped;
         closeJobProcess(run);
         if (isOwnMessage
                 && played.contains(JobDisturbance.RELOAD)
@@ -443,7 +442,7 @@ final class JobTestCaseRunner implements AutoCloseable {
         boolean isFirstOfTenant = started.stream()
                 .noneMatch(other -> other.tenant.equals(run.tenant) && other.engine.wasJobAccepted() && other != run);
         boolean isCommitUnknown = run.network.faultCount() > 0 && !run.engine.hasCheckpoint();
-        if (isOwnMessage && !hasChangedRows && (isFirstOfTenant || check.changedOrderCount() == 0)) {
+        if (isRefused && !hasChangedRows && (isFirstOfTenant || check.changedOrderCount() == 0)) {
             outcome = check.changedOrderCount() == 0 ? JobOutcome.REFUSED : JobOutcome.GAVE_UP;
         } else if (job.isAllowedToFail() || isCommitUnknown) {
             outcome = JobOutcome.GAVE_UP;

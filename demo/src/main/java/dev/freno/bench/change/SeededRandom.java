@@ -24,12 +24,16 @@ final class SeededRandom {
         return choices.get(random.nextInt(choices.size()));
     }
 
+    String pickLine(String lines) {
+        return pickElement(lines.lines().toList());
+    }
+
     /**
      * Picks a random line of the templates, and replaces each {@code ~} by a number from 10 to 89, and each {@code ?}
      * by a number from 1 to 5.
      */
     String pickTemplateAndFillInNumbers(String templates) {
-        return pickElement(templates.lines().toList())
+        return pickLine(templates)
                 .replace("~", Integer.toString(nextIntBetween(10, 89)))
                 .replace("?", Integer.toString(nextIntBetween(1, 5)));
     }

@@ -7,6 +7,7 @@ import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
 import dev.freno.client.change.sql.JobConnectionFactory;
+import dev.freno.client.change.sql.JobStoppedException;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TableRowCount;
@@ -89,12 +90,10 @@ final class StepwiseJobRunner implements AutoCloseable {
             throw new IllegalStateException("the simulated run never waits", interrupted);
         } catch (RefusedException refusal) {
             return new JobStepResult.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
-        } catch (NumberFormatException crash) {
-            return new JobStepResult.Failed(crash.toString());
-        } catch (IllegalArgumentException | IllegalStateException refusal) {
-            return new JobStepResult.Refused(String.valueOf(refusal.getMessage()), List.of());
+        } catch (JobStoppedException stop) {
+            return new JobStepResult.Stopped(String.valueOf(stop.getMessage()));
         } catch (RuntimeException crash) {
-            return new JobStepResult.Failed(crash + " at " + crash.getStackTrace()[0]);
+            return new JobStepResult.Crashed(crash + " at " + crash.getStackTrace()[0]);
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Administrator access to one database of an {@link TestDatabaseServer}, for setting up and inspecting the test tables. */
@@ -64,28 +66,39 @@ final class TestDatabase implements AutoCloseable {
         deleteAllRows();
     }
 
-    private void createTables(TestSchema schema) throws SQLException {
+    /** Drops all tables, views and routines. On PostgreSQL, {@link TestAccount#OWNER} owns the new, empty schemas. */
+    void dropAllObjects() throws SQLException {
         installed = null;
         addedIndexes = 0;
+        for (String schema : List.of(ScenarioDatabase.OTHER_SCHEMA, isPostgres ? "public" : name)) {
+            execute(
+                    isPostgres
+                            ? List.of(
+                                    "drop schema if exists " + schema + " cascade",
+                                    "create schema " + schema + " authorization " + TestAccount.OWNER.userName())
+                            : List.of("drop database if exists " + schema, "create database " + schema));
+        }
+        if (!isPostgres) {
+            execute(connection, "use " + name);
+        } else if (++installations % INSTALLATIONS_PER_VACUUM == 0) {
+            // Dead rows in PostgreSQL's catalog would slow down all later test cases.
+            execute(connection, "vacuum");
+        }
+    }
+
+    private void createTables(TestSchema schema) throws SQLException {
+        dropAllObjects();
         String creators = TestAccount.COLLEAGUE.userName() + ", " + TestAccount.NEIGHBOUR.userName();
         String writers = creators + ", " + TestAccount.GUEST.userName();
         if (isPostgres) {
-            execute(List.of(
-                    "drop schema public cascade",
-                    "create schema public authorization " + TestAccount.OWNER.userName(),
-                    "set role " + TestAccount.OWNER.userName()));
+            execute(connection, "set role " + TestAccount.OWNER.userName());
             execute(schema.createStatements());
             execute(List.of(
                     "grant usage on schema public to " + writers,
                     "grant create on schema public to " + creators,
                     "grant select, insert, update, delete on all tables in schema public to " + writers,
                     "reset role"));
-            if (++installations % INSTALLATIONS_PER_VACUUM == 0) {
-                // Dead rows in PostgreSQL's catalog would slow down all later test cases.
-                execute(connection, "vacuum");
-            }
         } else {
-            execute(List.of("drop database " + name, "create database " + name, "use " + name));
             execute(schema.createStatements());
             for (String table : TestSchema.TABLES) {
                 execute(connection, "grant select, insert, update, delete on " + table + " to " + writers);
@@ -167,11 +180,46 @@ final class TestDatabase implements AutoCloseable {
         return texts;
     }
 
+    void deleteCheckpoints() throws SQLException {
+        execute(checkpointTables().stream().map(table -> "delete from " + table).toList());
+    }
+
+    /** Returns the {@code INSERT} statements that restore the current rows of these tables and of freno's own. */
+    List<String> dumpTablesAndCheckpoints(List<String> tables) throws SQLException {
+        List<String> inserts = new ArrayList<>();
+        for (String table :
+                Stream.concat(tables.stream(), checkpointTables().stream()).toList()) {
+            for (TableRow row : queryRows("select * from " + table)) {
+                inserts.add(row.values().values().stream()
+                        .map(this::formatLiteral)
+                        .collect(Collectors.joining(", ", "insert into " + table + " values (", ")")));
+            }
+        }
+        return inserts;
+    }
+
+    private String formatLiteral(String value) {
+        String escaped = (isPostgres ? value : value.replace("\\", "\\\\")).replace("'", "''");
+        return value.equals(TableRow.NULL) ? value : "'" + escaped + "'";
+    }
+
+    boolean isAnySessionWaitingForLock() throws SQLException {
+        String query = isPostgres
+                ? "select 1 from pg_locks where not granted"
+                : "show global status where variable_name = 'Innodb_row_lock_current_waits' and value > 0";
+        return !queryRows(query).isEmpty();
+    }
+
     private List<String> checkpointTables() throws SQLException {
         String query = isPostgres
                 ? "select relname from pg_class where relkind = 'r' and relname like 'freno%'"
                 : "show tables like 'freno%'";
-        return queryRows(query).stream()
+        return queryColumn(connection, query);
+    }
+
+    /** Returns the values of a query with one column. */
+    static List<String> queryColumn(Connection connection, String query) throws SQLException {
+        return queryRows(connection, query).stream()
                 .flatMap(row -> row.values().values().stream())
                 .toList();
     }
@@ -182,7 +230,11 @@ final class TestDatabase implements AutoCloseable {
         return numbered;
     }
 
-    private List<TableRow> queryRows(String query) throws SQLException {
+    List<TableRow> queryRows(String query) throws SQLException {
+        return queryRows(connection, query);
+    }
+
+    static List<TableRow> queryRows(Connection connection, String query) throws SQLException {
         List<TableRow> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(query)) {

@@ -70,6 +70,7 @@ final class TestDatabaseServer implements AutoCloseable {
                 MariaDbCluster cluster = MariaDbCluster.start(TestClusterConfig.ofReplicas(0)
                         .withSetting("innodb-flush-method", "nosync")
                         .withSetting("innodb-doublewrite", "OFF")
+                        .withSetting("innodb-file-per-table", "OFF")
                         .withSetting("innodb-stats-auto-recalc", "OFF")
                         .withSetting("debug-no-sync", "ON"));
                 cluster.heartbeatWriter().pause();
@@ -81,6 +82,7 @@ final class TestDatabaseServer implements AutoCloseable {
                         1,
                         "--innodb-flush-method=nosync",
                         "--innodb-doublewrite=OFF",
+                        "--innodb-file-per-table=OFF",
                         "--innodb-stats-auto-recalc=OFF",
                         "--innodb-buffer-pool-size=64M",
                         "--innodb-log-writer-threads=OFF",
@@ -113,6 +115,8 @@ final class TestDatabaseServer implements AutoCloseable {
                 "create database shop",
                 "create database untouched",
                 "grant all on shop.* to " + TestAccount.OWNER.userName(),
+                "grant all on " + ScenarioDatabase.OTHER_SCHEMA + ".* to " + TestAccount.OWNER.userName(),
+                "set global log_bin_trust_function_creators = 1",
                 "grant create, select, insert, update, delete on shop.freno_jobs to "
                         + TestAccount.COLLEAGUE.userName(),
                 "set global innodb_lock_wait_timeout = 1, global lock_wait_timeout = 1");
@@ -123,6 +127,20 @@ final class TestDatabaseServer implements AutoCloseable {
                 ? "jdbc:postgresql://%s/%s?sslmode=disable"
                 : "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true";
         return DriverManager.getConnection(url.formatted(server.address(), database), user, "");
+    }
+
+    /** Opens a new connection to the database {@code shop}, which the caller closes. */
+    Connection connect(TestAccount account) throws SQLException {
+        return connect(account.userName(), "shop");
+    }
+
+    DatabaseProduct product() {
+        return kind;
+    }
+
+    /** Returns the server's host and port, separated by a colon. */
+    String address() {
+        return server.address();
     }
 
     /** Returns the database {@code shop}, in which the tested jobs run. */
@@ -140,7 +158,7 @@ final class TestDatabaseServer implements AutoCloseable {
      */
     Connection acquireConnection(TestAccount account) throws SQLException {
         Connection reused = idleConnections(account).poll();
-        return reused != null ? reused : connect(account.userName(), "shop");
+        return reused != null ? reused : connect(account);
     }
 
     /** Takes back a connection. The connection's transaction and locks are released before this method returns. */

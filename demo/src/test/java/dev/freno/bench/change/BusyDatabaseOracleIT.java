@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,18 +27,14 @@ class BusyDatabaseOracleIT {
     }
 
     static void runJobs(DatabaseProduct kind, int jobs) throws SQLException {
-        try (BulkJobFuzzer oracle = new BulkJobFuzzer(kind, Path.of(System.getProperty("mysql.root", "/")))) {
-            List<String> violations = new ArrayList<>();
-            for (long seed : LongStream.concat(
-                            LongStream.rangeClosed(1, jobs), LongStream.of(SEED_OF_A_FALSE_CONDITION))
-                    .toArray()) {
-                BulkJobFuzzer.TestCaseResult result = oracle.run(seed);
-                if (result.isViolation()) {
-                    violations.add(result.caseLog());
-                }
-            }
-            assertThat(violations).isEmpty();
-            assertThat(oracle.haveEnoughJobsFinished()).as(oracle.summary()).isTrue();
+        try (BulkJobFuzzer oracle = new BulkJobFuzzer(kind, Path.of(System.getProperty("mysql.root", "/")), _ -> {})) {
+            JobTally tally = oracle.runGeneratedJobs(
+                    TestJobKind.DISTURBED,
+                    LongStream.concat(LongStream.rangeClosed(1, jobs), LongStream.of(SEED_OF_A_FALSE_CONDITION)));
+            assertThat(tally.violationLogs()).isEmpty();
+            assertThat(tally.haveEnoughJobsFinished(TestJobKind.DISTURBED))
+                    .as(tally.summary())
+                    .isTrue();
         }
     }
 }

@@ -1,0 +1,102 @@
+package dev.freno.bench.change;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Generates the statements that freno rewrites to make each chunk cheaper: deletes of duplicates with {@code GROUP BY}
+ * or a window, {@code NOT IN}, and joins. The groups span chunks, and the grouping columns contain NULL.
+ */
+final class DuplicatesAndJoinsGenerator {
+    /** GROUPS stands for the grouping columns, and {@code ~} and {@code ?} for random numbers. */
+    private static final String JOBS = """
+            delete from logins where id not in (select id from (select min(id) as id from logins group by GROUPS) kept)
+            delete from logins where id not in (select id from (select max(id) as id from logins where score > ~ group by GROUPS) kept)
+            delete from logins where id not in (select id from (select max(id) as id from logins group by GROUPS having count(*) > 1) kept)
+            delete from logins where score not in (select top from (select max(score) as top from logins group by GROUPS) kept)
+            delete from logins where score < ~ and id not in (select id from (select min(id) as id from logins group by GROUPS) kept)
+            delete from logins where id in (select id from (select min(id) as id from logins group by GROUPS having count(*) > 1) firsts)
+            delete from logins where mail in (select mail from (select mail from logins group by GROUPS, mail having count(*) > 1) doubled)
+            delete from logins where id in (select id from (select id, row_number() over (partition by GROUPS order by id) as place from logins) ranked where place > 1)
+            delete from logins where id in (select id from (select id, row_number() over (partition by GROUPS order by score desc, id) as place from logins) ranked where place > ?)
+            delete from logins where id in (select id from (select id, row_number() over (partition by GROUPS order by id) as place from logins where score > ~) ranked where place = 2)
+            delete from logins where id in (select id from (select id, rank() over (partition by GROUPS order by score) as place, count(*) over () as size from logins) ranked where place * 9 > size)
+            delete from logins where id in (select id from (select id, count(*) over (partition by GROUPS) as size from logins) counted where size > 2)
+            delete from logins where id in (select id from (select id, score - lag(score) over (partition by GROUPS order by id) as gain from logins) compared where gain < 0)
+            update logins set times = times + 1 where id not in (select id from (select min(id) as id from logins group by GROUPS) kept)
+            update logins set times = times + 1, mail = null where id in (select id from (select id, row_number() over (partition by GROUPS order by id) as place from logins) ranked where place > 1)
+            delete from logins where usr not in (select id from users where level > ?)
+            delete from users where id not in (select usr from logins where score > ~)
+            delete from users where id not in (select usr from logins where usr is not null and score > ~)
+            update users set times = times + 1 where id in (select usr from logins group by usr having sum(score) > ~ * 2)
+            """;
+
+    private static final String POSTGRES_JOBS = """
+            delete from logins where id not in (select min(id) from logins group by GROUPS)
+            delete from logins where id not in (select distinct on (GROUPS) id from logins order by GROUPS, score desc, id)
+            delete from logins where (usr, score) not in (select usr, max(score) from logins where usr > 0 and score > 0 group by usr)
+            with ranked as (select id, row_number() over (partition by GROUPS order by id desc) as place from logins) delete from logins where id in (select id from ranked where place > 1)
+            with ranked as (select id, row_number() over (partition by GROUPS order by id) as place from logins) delete from logins l using ranked r where r.id = l.id and r.place > 1
+            delete from logins l using logins other where other.mail = l.mail and other.id < l.id
+            delete from logins l using (select mail, min(id) as id from logins group by mail having count(*) > 1) kept where kept.mail = l.mail and kept.id <> l.id
+            delete from logins l using (select usr, avg(score) as mean from logins group by usr) usual where usual.usr = l.usr and l.score < usual.mean
+            delete from logins l using users u where u.id = l.usr and u.level > ?
+            delete from users u using logins l where u.id = l.usr and l.score > ~
+            update logins l set times = l.times + u.level from users u where u.id = l.usr
+            update users u set times = u.times + s.size from (select usr, count(*) as size from logins group by usr) s where s.usr = u.id
+            update logins l set times = s.size from (select mail, count(*) as size from logins group by mail) s where s.mail = l.mail
+            update logins l set times = r.place from (select id, row_number() over (partition by GROUPS order by id) as place from logins) r where r.id = l.id
+            """;
+
+    private static final String MYSQL_JOBS = """
+            delete l from logins l join logins other on other.mail = l.mail and other.id < l.id
+            delete l from logins l, logins other where other.mail <=> l.mail and other.score > l.score
+            delete l from logins l join (select mail, min(id) as id from logins group by mail having count(*) > 1) kept on kept.mail = l.mail where kept.id <> l.id
+            delete l from logins l left join (select max(id) as id from logins group by GROUPS) kept on kept.id = l.id where kept.id is null
+            delete l from logins l join (select id, row_number() over (partition by GROUPS order by id) as place from logins) r using (id) where r.place > 1
+            delete l from logins l join (select usr, avg(score) as mean from logins group by usr) usual on usual.usr = l.usr where l.score < usual.mean
+            delete l from logins l join users u on u.id = l.usr where u.level > ?
+            delete u from users u left join logins l on u.id = l.usr and l.score > ~ where l.id is null
+            delete u, l from users u left join logins l on u.id = l.usr where u.level > ?
+            update logins l join users u on u.id = l.usr set l.times = l.times + u.level where true
+            update users u left join (select usr, count(*) as size from logins group by usr) s on s.usr = u.id set u.times = u.times + coalesce(s.size, 100) where true
+            update logins l join (select mail, count(*) as size from logins group by mail) s on s.mail = l.mail set l.times = s.size where true
+            update logins l join (select id, row_number() over (partition by GROUPS order by id) as place from logins) r using (id) set l.times = r.place where true
+            """;
+
+    private static final String GROUPS = "mail\nusr\nusr, mail\nlower(mail)";
+    private static final String INDEXES = "mail\nusr\nusr, mail\nmail, usr, score";
+
+    /** MySQL's default collation puts "a" and "A" into one group, and PostgreSQL's does not. */
+    private static final List<String> MAILS = List.of("'a'", "'A'", "'b'", "'b'", "'c'", "'d'", "'e'", "null");
+
+    private DuplicatesAndJoinsGenerator() {}
+
+    static Scenario generate(boolean isPostgres, SeededRandom schemaDice, SeededRandom dice) {
+        List<String> schema = new ArrayList<>(List.of(
+                "create table users (id int primary key, level int, times int)",
+                "create table logins (id int primary key, usr int, mail varchar(9), score int, times int)"));
+        if (!schemaDice.chanceOneIn(4)) {
+            schema.add("create index by_group on logins (" + schemaDice.pickLine(INDEXES) + ")");
+        }
+        List<String> rows = List.of(
+                Scenario.insertRows("users", 9, id -> id + ", " + dice.nextIntBetween(1, 7) + ", 0"),
+                Scenario.insertRows(
+                        "logins",
+                        dice.nextIntBetween(20, 30),
+                        id -> String.join(
+                                ", ",
+                                Integer.toString(id),
+                                pickNumberOrNull(dice, 7),
+                                dice.pickElement(MAILS),
+                                pickNumberOrNull(dice, 99),
+                                "0")));
+        String job = dice.pickTemplateAndFillInNumbers(JOBS + (isPostgres ? POSTGRES_JOBS : MYSQL_JOBS))
+                .replace("GROUPS", dice.pickLine(GROUPS));
+        return Scenario.ofSql(schema, rows, job, dice.nextIntBetween(3, 6));
+    }
+
+    private static String pickNumberOrNull(SeededRandom dice, int most) {
+        return dice.chanceOneIn(12) ? "null" : Integer.toString(dice.nextIntBetween(1, most));
+    }
+}

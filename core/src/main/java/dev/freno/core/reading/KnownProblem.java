@@ -69,7 +69,7 @@ public enum KnownProblem {
                     + " that session, or end it with `kill`."),
     DELAYED(
             "The replica is configured for delayed replication.",
-            "Leave the delayed replica out: at once with `freno skip-host`, and permanently with" + " `IgnoreHosts`."),
+            "Leave the delayed replica out: at once with `freno skip-host`, and permanently with `--ignore`, or with `IgnoreHosts` in a configuration file."),
     REPLAY_PAUSED(
             "The standby has paused WAL replay.",
             "If the standby's log reports that a setting is too low, raise that setting and restart the"
@@ -100,8 +100,13 @@ public enum KnownProblem {
     TWO_POSSIBLE_PRIMARIES(
             "Either of the two servers named in the message may be the primary.",
             "Find out which server your applications write to, and leave the other one out with `freno"
-                    + " skip-host`. If checks are still refused, or if this topology is permanent, set `Primary`"
-                    + " to the server that your applications write to."),
+                    + " skip-host`. If checks are still refused after a promotion, run `reset replica all` on the new"
+                    + " primary. If this topology is permanent, set `Primary` in a configuration file."),
+    FORMER_PRIMARY_DOWN(
+            "The server is down, and another server accepts writes and may have replaced it as the primary.",
+            "If your applications now write to the other server, leave this one out with `freno skip-host`, and run"
+                    + " `reset replica all` on the new primary. Start the former primary only with `read_only` on,"
+                    + " or both will accept writes."),
     PRIMARY_CHANGED(
             "The replica has just switched to another primary, or has just started to replicate.",
             "Wait a few seconds, until freno has measured the replica's lag again."),
@@ -113,7 +118,8 @@ public enum KnownProblem {
             "The replica's primary does not answer, so freno cannot tell whether the replica has all"
                     + " transactions.",
             "Check that the primary is running and not overloaded, and that freno can reach it. If the"
-                    + " primary has failed, start it again or promote a replica."),
+                    + " primary has failed, start it again or promote a replica. On MySQL and MariaDB, a promotion"
+                    + " includes `reset replica all`."),
     PRIMARY_RESET(
             "The primary no longer has some transactions that it has sent to the replica, as after"
                     + " `RESET BINARY LOGS AND GTIDS` or a restore on the primary.",
@@ -124,6 +130,16 @@ public enum KnownProblem {
             "The server is starting or shutting down.",
             "Wait until the server is running again. If jobs can do without it, leave it out with"
                     + " `freno skip-host`."),
+    STANDBY_MISSING(
+            "A standby that was connected to the primary is no longer connected.",
+            "Start the standby, or look for the reason in its log. Until it is back, jobs can continue without it:"
+                    + " `freno skip-host`. If it has been retired, renamed or promoted, run `freno forget-host`."),
+    STANDBY_OF_SLOT_MISSING(
+            "The primary has a physical replication slot that freno has never seen in use, so a standby may be cut"
+                    + " off.",
+            "Start the slot's standby, or look for the reason in its log. Until it is back, jobs can continue"
+                    + " without it: `freno skip-host`. If nothing needs the slot any more, drop it, which frees the"
+                    + " disk space: `select pg_drop_replication_slot('…')`."),
     AURORA_READER(
             "The address leads to an Aurora reader, through which freno cannot measure the other readers.",
             "Give freno the cluster endpoint, which always leads to the writer. During a failover, wait until that"

@@ -6,6 +6,7 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreKind.MetricDefaults;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +79,12 @@ record PostgresSettings(
     @Override
     public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
         return new StoreConnector(
-                new PostgresLogin(this, deadline, moments), queries, slotBytes, new ConcurrentHashMap<>(), moments);
+                new PostgresLogin(this, deadline, moments),
+                queries,
+                slotBytes,
+                new ConcurrentHashMap<>(),
+                new AtomicReference<>(),
+                moments);
     }
 
     /**
@@ -85,16 +92,26 @@ record PostgresSettings(
      *
      * @param consumersByCluster the state of each cluster's slots and standbys, by system identifier. It is kept across
      *     connections, failovers and reloads
+     * @param savedStandbys holds the argument of {@link #useKnownStandbys} once that method has been called
      */
     record StoreConnector(
             PostgresLogin login,
             List<PostgresMetricQuery> queries,
             double slotBytes,
             ConcurrentMap<String, WalConsumerMonitor> consumersByCluster,
+            AtomicReference<@Nullable AtomicReference<KnownStandbys>> savedStandbys,
             TimeSource moments)
             implements DatabaseConnector {
         WalConsumerMonitor walConsumersOfCluster(String cluster) {
-            return consumersByCluster.computeIfAbsent(cluster, first -> new WalConsumerMonitor(slotBytes, moments));
+            WalConsumerMonitor consumers =
+                    consumersByCluster.computeIfAbsent(cluster, first -> new WalConsumerMonitor(slotBytes, moments));
+            consumers.standbyLagReader().useKnownStandbys(savedStandbys.get());
+            return consumers;
+        }
+
+        @Override
+        public void useKnownStandbys(AtomicReference<KnownStandbys> standbys) {
+            savedStandbys.set(standbys);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.position.PrimaryPositionHistory;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
@@ -10,18 +11,22 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerStandby;
+import dev.freno.server.stores.postgresql.WalSenderTracker.WalSender;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +58,8 @@ final class StandbyLagReader {
      */
     private static final String STANDBYS = """
             select application_name, host(client_addr),
-              replay_lsn - '0/0', state is null, flush_lsn - '0/0', pid, reply_time
+              replay_lsn - '0/0', state is null, flush_lsn - '0/0', pid, reply_time,
+              greatest(backend_start, reply_time) >= max(backend_start) over (partition by application_name, client_addr)
             from pg_stat_replication
             where (state is null or replay_lsn is not null)
               and pid in (select pid from pg_stat_activity where datid is null)
@@ -75,6 +81,27 @@ final class StandbyLagReader {
             from pg_control_system()
             """;
 
+    /**
+     * Tests whether the primary has been a standby whose {@code primary_conninfo} does not show its name. A primary that
+     * starts a new timeline by a point-in-time recovery has not been a standby.
+     */
+    private static final String WAS_STANDBY_OF_UNKNOWN_NAME = """
+            select (pg_last_wal_receive_lsn() is not null or conninfo <> '') and conninfo not like '%application_name=%'
+            from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo) settings
+            """;
+
+    /** Reads the physical slots that have been used or have reserved WAL, and whether a client streams from each. */
+    private static final String PHYSICAL_SLOTS = """
+            select slot_name, active_pid in (select pid from pg_stat_replication
+                where state = 'streaming' or replay_lsn is not null)
+            from pg_get_replication_slots() where slot_type = 'physical' and not temporary and wal_status is not null
+            """;
+
+    private static final long SLOTS_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A connected standby confirms new WAL within this time, even while its replay is paused. */
+    private static final double CONFIRMATION_SECONDS = 0.5;
+
     /** The largest expected size of a WAL record. */
     private static final long RECORD_BYTES = 4 * WalFlushTracker.WAL_PAGE_BYTES;
 
@@ -93,8 +120,16 @@ final class StandbyLagReader {
     private String systemIdAndTimeline = "";
     /** The primary's latest flush position that was at the end of a WAL record rather than at a page boundary. */
     private long recordEnd;
-    /** When each standby was last seen connected to the primary. */
-    private final Map<InstanceKey, Long> connectedNanos = new HashMap<>();
+
+    private final ExpectedStandbys expected = new ExpectedStandbys();
+
+    /** The standbys as host discovery saves them; null in a store with a list of hosts. */
+    private volatile @Nullable AtomicReference<KnownStandbys> savedStandbys;
+
+    /** Whether a client streams from each physical slot. Read only if host discovery must find all standbys. */
+    private Map<String, Boolean> isInUseBySlot = Map.of();
+
+    private volatile long nextSlotsNanos = Long.MIN_VALUE;
 
     StandbyLagReader(TimeSource moments) {
         this.moments = moments;
@@ -102,7 +137,7 @@ final class StandbyLagReader {
 
     synchronized void inheritStateFrom(StandbyLagReader before) {
         synchronized (before) {
-            connectedNanos.putAll(before.connectedNanos);
+            expected.inheritStateFrom(before.expected);
             senders.inheritStateFrom(before.senders);
             // Copy the recorded WAL positions of the primary instead of sharing them, because the old store instance
             // keeps updating them until the configuration reload has finished.
@@ -112,25 +147,79 @@ final class StandbyLagReader {
         }
     }
 
+    void useKnownStandbys(@Nullable AtomicReference<KnownStandbys> standbys) {
+        savedStandbys = standbys;
+    }
+
     /** Reads the lag of each standby in seconds from the primary. */
     Map<InstanceKey, StandbyOrSlotReading> queryLags(
             SqlConnection primary, long askedNanos, DisconnectPolicy disconnectPolicy) throws SQLException {
+        if (savedStandbys != null && askedNanos >= nextSlotsNanos) {
+            recordPhysicalSlots(primary.query(PHYSICAL_SLOTS, Integer.MAX_VALUE));
+            nextSlotsNanos = askedNanos + SLOTS_INTERVAL_NANOS;
+        }
         // Read the primary's position first, so that a standby that has caught up is at or past that position.
         QueryResult position = primary.query(POSITION);
-        return computeLags(position, primary.query(STANDBYS), askedNanos, disconnectPolicy);
+        boolean wasStandbyOfUnknownName = mayHavePromotedStandby(position)
+                && "t".equals(primary.query(WAS_STANDBY_OF_UNKNOWN_NAME).firstRowText(0));
+        return computeLags(position, wasStandbyOfUnknownName, primary.query(STANDBYS), askedNanos, disconnectPolicy);
+    }
+
+    synchronized void recordPhysicalSlots(QueryResult slots) {
+        isInUseBySlot = slots.rows().stream()
+                .collect(Collectors.toUnmodifiableMap(slot -> String.valueOf(slot[0]), slot -> "t".equals(slot[1])));
+    }
+
+    private synchronized boolean mayHavePromotedStandby(QueryResult position) {
+        AtomicReference<KnownStandbys> saved = savedStandbys;
+        KnownStandbys known = saved == null ? expected.toKnownStandbys() : Objects.requireNonNull(saved.get());
+        return !known.names().isEmpty() && !known.systemIdAndTimeline().equals(timelineOf(position));
+    }
+
+    private static String timelineOf(QueryResult position) {
+        return position.firstRowText(0) + "/" + position.firstRowText(1);
     }
 
     synchronized Map<InstanceKey, StandbyOrSlotReading> computeLags(
-            QueryResult position, QueryResult standbys, long askedNanos, DisconnectPolicy disconnectPolicy) {
+            QueryResult position,
+            boolean wasStandbyOfUnknownName,
+            QueryResult standbys,
+            long askedNanos,
+            DisconnectPolicy disconnectPolicy) {
+        long written = recordPrimaryPosition(position, askedNanos);
+        if (standbys.rows().stream().anyMatch(standby -> "t".equals(standby[3]))) {
+            String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
+            return Map.of(
+                    new InstanceKey("standbys", InstanceKey.NO_PORT),
+                    new StandbyOrSlotReading(new Failure(ProbeFailureKind.AUTH, why, askedNanos), false));
+        }
+        List<WalSender> live = senders.findLiveSenders(
+                standbys.rows().stream().map(StandbyLagReader::parseSender).toList(), askedNanos);
+        Map<InstanceKey, StandbyOrSlotReading> lags = new HashMap<>();
+        for (@Nullable Object[] standby : standbys.rows()) {
+            if (!isReplacedSender(standby, live, askedNanos)) {
+                long replayed = effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written);
+                // If several standbys have the same name, the worst lag counts.
+                lags.merge(
+                        standbyName(standby[0], standby[1]),
+                        new StandbyOrSlotReading(computeLag(walPosition(replayed), askedNanos), false),
+                        (one, other) -> lagSeconds(one.reading()) > lagSeconds(other.reading()) ? one : other);
+            }
+        }
         @Nullable Object[] primary = position.rows().getFirst();
-        String latest = primary[0] + "/" + primary[1];
-        if (!latest.equals(systemIdAndTimeline)) {
+        FormerStandby formerStandby = new FormerStandby(standbyName(primary[3], primary[4]), wasStandbyOfUnknownName);
+        lags.putAll(findMissingStandbys(live, formerStandby, askedNanos, disconnectPolicy));
+        return lags;
+    }
+
+    /** Records the primary's WAL position, and returns its flush LSN. */
+    private long recordPrimaryPosition(QueryResult position, long askedNanos) {
+        @Nullable Object[] primary = position.rows().getFirst();
+        if (!timelineOf(position).equals(systemIdAndTimeline)) {
             clock = new PrimaryPositionHistory();
             commits = new WalFlushTracker();
-            systemIdAndTimeline = latest;
+            systemIdAndTimeline = timelineOf(position);
             recordEnd = 0;
-            decrementExpectedStandbyCount(
-                    standbyName(primary[3], primary[4])); // a newly promoted primary is no longer expected as a standby
         }
         long written = parseLong(primary[2]);
         recordEnd = written % WalFlushTracker.WAL_PAGE_BYTES == 0 ? recordEnd : written;
@@ -141,56 +230,68 @@ final class StandbyLagReader {
                 (long) Double.parseDouble(String.valueOf(primary[7])),
                 askedNanos);
         clock.recordPosition(walPosition(written), askedNanos, completeNanos);
-        Map<InstanceKey, StandbyOrSlotReading> lags = new HashMap<>();
-        List<WalSenderTracker.WalSender> connected = new ArrayList<>();
-        for (@Nullable Object[] standby : standbys.rows()) {
-            if ("t".equals(standby[3])) {
-                String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
-                return Map.of(
-                        new InstanceKey("standbys", InstanceKey.NO_PORT),
-                        new StandbyOrSlotReading(new Failure(ProbeFailureKind.AUTH, why, askedNanos), false));
-            }
-            InstanceKey name = standbyName(standby[0], standby[1]);
-            connected.add(new WalSenderTracker.WalSender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
-            MetricReading lag = computeLag(
-                    walPosition(effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written)), askedNanos);
-            // If several standbys have the same name, the worst lag counts.
-            lags.merge(
-                    name,
-                    new StandbyOrSlotReading(lag, false),
-                    (one, other) -> lagSeconds(one) > lagSeconds(other) ? one : other);
-        }
-        Set<InstanceKey> present = new HashSet<>();
-        senders.countStandbys(connected, askedNanos)
-                .forEach((name, count) -> LongStream.rangeClosed(1, count)
-                        .forEach(number -> present.add(disambiguateStandbyName(name, number))));
-        present.forEach(name -> connectedNanos.put(name, askedNanos));
-        if (disconnectPolicy == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
-            connectedNanos.values().removeIf(last -> askedNanos - last > DISCONNECT_RETENTION.toNanos());
-        }
-        connectedNanos.forEach((name, lastNanos) -> {
-            if (!present.contains(name)) {
-                lags.put(name, disconnectedStandbyReading(lastNanos, askedNanos, disconnectPolicy));
-            }
-        });
-        return lags;
+        return written;
+    }
+
+    private static WalSender parseSender(@Nullable Object[] standby) {
+        return new WalSender(
+                standbyName(standby[0], standby[1]),
+                String.valueOf(standby[1]),
+                String.valueOf(standby[5]),
+                String.valueOf(standby[6]),
+                "t".equals(standby[7]));
     }
 
     /**
-     * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
-     * {@code standby.db.no2}.
+     * Returns whether a row is the dead WAL sender of a standby that has reconnected, as after a loss of power. Silence
+     * alone does not show that, because a second standby of the same name replies only every ten seconds while the
+     * primary is idle. So the sender must also have left WAL unconfirmed.
      */
-    private static InstanceKey disambiguateStandbyName(InstanceKey name, long number) {
-        return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
+    private boolean isReplacedSender(@Nullable Object[] standby, List<WalSender> live, long askedNanos) {
+        WalSender sender = parseSender(standby);
+        return !live.contains(sender)
+                && live.stream()
+                        .anyMatch(other -> other.name().equals(sender.name())
+                                && other.address().equals(sender.address()))
+                && lagSeconds(computeLag(walPosition(parseLong(standby[4])), askedNanos)) > CONFIRMATION_SECONDS;
     }
 
-    /** Reduces by one the number of standbys with this name that are expected in {@code pg_stat_replication}. */
-    private void decrementExpectedStandbyCount(InstanceKey name) {
-        long last = 1;
-        while (connectedNanos.containsKey(disambiguateStandbyName(name, last + 1))) {
-            last++;
+    /** Returns a reading for each standby that is not connected, and for each physical slot of an unknown standby. */
+    private Map<InstanceKey, StandbyOrSlotReading> findMissingStandbys(
+            List<WalSender> live, FormerStandby primary, long askedNanos, DisconnectPolicy disconnectPolicy) {
+        AtomicReference<KnownStandbys> saved = savedStandbys;
+        KnownStandbys known = saved == null ? null : saved.get();
+        if (known != null) {
+            expected.adopt(known, systemIdAndTimeline, askedNanos);
         }
-        connectedNanos.remove(disambiguateStandbyName(name, last));
+        if (expected.isNewTimeline(systemIdAndTimeline)) {
+            expected.recordPromotion(systemIdAndTimeline, primary);
+        }
+        if (disconnectPolicy == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
+            expected.forgetStandbysLastSeenBefore(askedNanos - DISCONNECT_RETENTION.toNanos());
+        }
+        Set<InstanceKey> connected = new HashSet<>();
+        Map<InstanceKey, Long> counts = new HashMap<>();
+        live.forEach(sender -> connected.add(
+                ExpectedStandbys.numberedName(sender.name(), counts.merge(sender.name(), 1L, Long::sum))));
+        Map<InstanceKey, StandbyOrSlotReading> missing = new HashMap<>();
+        expected.findMissing(connected, systemIdAndTimeline, askedNanos)
+                .forEach((name, lastNanos) ->
+                        missing.put(name, disconnectedStandbyReading(lastNanos, askedNanos, disconnectPolicy)));
+        if (saved != null && known != null) {
+            ReadingExplanation why = new ReadingExplanation(
+                    "is a physical replication slot whose standby is not connected",
+                    KnownProblem.STANDBY_OF_SLOT_MISSING);
+            for (String slot : expected.findUnexplainedSlots(isInUseBySlot)) {
+                missing.put(
+                        new InstanceKey("slot." + slot, InstanceKey.NO_PORT),
+                        new StandbyOrSlotReading(
+                                new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false));
+            }
+            // If an operator has just forgotten a standby, the next probe adopts that change.
+            saved.compareAndSet(known, expected.toKnownStandbys());
+        }
+        return missing;
     }
 
     /**
@@ -206,8 +307,8 @@ final class StandbyLagReader {
         return new InstanceKey("standby." + name.replaceFirst("-+$", ""), InstanceKey.NO_PORT);
     }
 
-    private static double lagSeconds(StandbyOrSlotReading standby) {
-        return standby.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
+    private static double lagSeconds(MetricReading lag) {
+        return lag instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
     }
 
     /**
@@ -253,8 +354,7 @@ final class StandbyLagReader {
         double seconds = (askedNanos - lastNanos) / NANOS_PER_SECOND;
         String since = "has not been connected to the primary for " + WalConsumerMonitor.formatDuration(seconds);
         if (disconnectPolicy == DisconnectPolicy.HOLDS_UNTIL_SKIPPED) {
-            String why = since + ", and holds jobs until it is back or skipped";
-            return new StandbyOrSlotReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+            return missingStandbyFailure(since + ", and holds jobs until it is back or skipped", askedNanos);
         }
         if (seconds >= DISCONNECT_GRACE.toSeconds()) {
             return new StandbyOrSlotReading(
@@ -263,6 +363,12 @@ final class StandbyLagReader {
         }
         String why = since + ", and can hold jobs until "
                 + WalConsumerMonitor.formatFutureTimeUtc(DISCONNECT_GRACE.toSeconds() - seconds, moments);
-        return new StandbyOrSlotReading(new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+        return missingStandbyFailure(why, askedNanos);
+    }
+
+    private static StandbyOrSlotReading missingStandbyFailure(String why, long askedNanos) {
+        ReadingExplanation explanation = new ReadingExplanation(why, KnownProblem.STANDBY_MISSING);
+        return new StandbyOrSlotReading(
+                new Failure(ProbeFailureKind.REPLICATION_BROKEN, explanation, askedNanos), false);
     }
 }

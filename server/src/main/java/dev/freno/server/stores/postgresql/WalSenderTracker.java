@@ -4,7 +4,6 @@ import dev.freno.core.store.InstanceKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * Counts the standbys behind the rows of {@code pg_stat_replication} that have one name, so that freno notices if one
@@ -19,20 +18,32 @@ import java.util.stream.Collectors;
 final class WalSenderTracker {
     private Map<String, SenderActivity> byPid = Map.of();
 
-    /** One row of {@code pg_stat_replication}. */
-    record WalSender(InstanceKey name, String pid, String replyTime) {}
+    /**
+     * One row of {@code pg_stat_replication}.
+     *
+     * @param hasRepliedSinceNewestStart whether {@code reply_time} is later than the start of all other senders of this
+     *     name and address. That compares the clocks of two machines, so it is used only for a row that is new to freno
+     */
+    record WalSender(
+            InstanceKey name, String address, String pid, String replyTime, boolean hasRepliedSinceNewestStart) {}
 
     private record SenderActivity(WalSender sender, long appearedNanos, long repliedNanos) {}
 
-    /** Returns, for each standby name in {@code pg_stat_replication}, how many standbys are known to be connected. */
-    Map<InstanceKey, Long> countStandbys(List<WalSender> senders, long probedNanos) {
+    /** Returns the senders whose standbys are known to be connected. */
+    List<WalSender> findLiveSenders(List<WalSender> senders, long probedNanos) {
         Map<String, SenderActivity> latest = new HashMap<>();
         Map<InstanceKey, Long> newestNanos = new HashMap<>();
         for (WalSender sender : senders) {
             SenderActivity earlier = byPid.get(sender.pid());
-            SenderActivity activity = earlier != null && earlier.sender().equals(sender)
-                    ? earlier
-                    : new SenderActivity(sender, earlier == null ? probedNanos : earlier.appearedNanos(), probedNanos);
+            SenderActivity activity = earlier == null
+                    ? new SenderActivity(
+                            sender, probedNanos, sender.hasRepliedSinceNewestStart() ? probedNanos : Long.MIN_VALUE)
+                    : new SenderActivity(
+                            sender,
+                            earlier.appearedNanos(),
+                            earlier.sender().replyTime().equals(sender.replyTime())
+                                    ? earlier.repliedNanos()
+                                    : probedNanos);
             latest.put(sender.pid(), activity);
             newestNanos.merge(sender.name(), activity.appearedNanos(), Math::max);
         }
@@ -40,7 +51,8 @@ final class WalSenderTracker {
         return latest.values().stream()
                 .filter(activity -> activity.repliedNanos()
                         >= newestNanos.getOrDefault(activity.sender().name(), probedNanos))
-                .collect(Collectors.groupingBy(activity -> activity.sender().name(), Collectors.counting()));
+                .map(SenderActivity::sender)
+                .toList();
     }
 
     /**

@@ -7,11 +7,16 @@ import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.QueryResult;
+import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +28,15 @@ class StandbyLagReaderTest {
 
     private StandbyLagReader.DisconnectPolicy lost = StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE;
 
+    private boolean wasStandbyOfUnknownName;
+
     /** Of the primary {@code db1}, with one standby. */
     private Map<InstanceKey, StandbyOrSlotReading> read(
             int second, String timeline, long written, String name, String address, long replayed) {
         return standbys.computeLags(
                 primary(timeline, written, written, "1:1:"),
-                table(name, address, "" + replayed, "f", "" + replayed, address, "1"),
+                wasStandbyOfUnknownName,
+                table(name, address, "" + replayed, "f", "" + replayed, address, "1", "t"),
                 START + Duration.ofSeconds(second).toNanos(),
                 lost);
     }
@@ -41,7 +49,8 @@ class StandbyLagReaderTest {
     private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
         Map<InstanceKey, StandbyOrSlotReading> lags = standbys.computeLags(
                 primary("1", written, logEnd, transactions),
-                table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1"),
+                wasStandbyOfUnknownName,
+                table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1", "t"),
                 START + Duration.ofMillis(millis).toNanos(),
                 lost);
         return ((Value) lags.get(standby("db2")).reading()).value();
@@ -127,10 +136,11 @@ class StandbyLagReaderTest {
         List<@Nullable Object[]> rows = new ArrayList<>();
         for (String sender : senders) {
             String[] pidAndReply = sender.split(" ", 2);
-            rows.add(new Object[] {"db", "10.0.0.2", "10", "f", "10", pidAndReply[0], pidAndReply[1]});
+            rows.add(new Object[] {"db", "10.0.0.2", "10", "f", "10", pidAndReply[0], pidAndReply[1], "t"});
         }
         return standbys.computeLags(
                 primary("1", 10, 10, "1:1:"),
+                wasStandbyOfUnknownName,
                 new QueryResult(List.of(), rows, rows.size()),
                 START + Duration.ofSeconds(second).toNanos(),
                 lost);
@@ -157,5 +167,109 @@ class StandbyLagReaderTest {
     void read_afterAFailover_doesNotMissTheNewPrimary() {
         assertThat(read(0, "1", 10, "17/main", "10.0.0.1", 10)).containsOnlyKeys(standby("10.0.0.1"));
         assertThat(read(5, "2", 20, "17/main", "10.0.0.3", 20)).containsOnlyKeys(standby("10.0.0.3"));
+    }
+
+    /**
+     * Reads a primary at the address 10.0.0.1. Each sender is given as its name, pid, reply_time, flush LSN, replay LSN,
+     * and whether it has replied since the newest sender of its name started.
+     */
+    private Map<InstanceKey, StandbyOrSlotReading> readPrimary(
+            int second, String timeline, long written, String... senders) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (String sender : senders) {
+            String[] cells = sender.split(" ", -1);
+            rows.add(new Object[] {cells[0], "10.0.0.2", cells[4], "f", cells[3], cells[1], cells[2], cells[5]});
+        }
+        return standbys.computeLags(
+                primary(timeline, written, written, "1:1:"),
+                wasStandbyOfUnknownName,
+                new QueryResult(List.of(), rows, rows.size()),
+                START + Duration.ofSeconds(second).toNanos(),
+                lost);
+    }
+
+    private static double lagOf(Map<InstanceKey, StandbyOrSlotReading> lags, String name) {
+        return lags.get(standby(name)).reading() instanceof Value lag ? lag.value() : Double.POSITIVE_INFINITY;
+    }
+
+    private AtomicReference<KnownStandbys> restore(String timeline, String... names) {
+        AtomicReference<KnownStandbys> saved = new AtomicReference<>(new KnownStandbys(
+                timeline, Stream.of(names).map(StandbyLagReaderTest::standby).collect(Collectors.toSet()), Set.of()));
+        standbys.useKnownStandbys(saved);
+        return saved;
+    }
+
+    @Test
+    void deadSenderOfAStandbyThatHasReconnected_isNoLag() {
+        readPrimary(0, "1", 10, "db 7 a 10 10 t");
+        readPrimary(1, "1", 20, "db 7 a 10 10 t");
+        assertThat(lagOf(readPrimary(5, "1", 30, "db 7 a 10 10 f", "db 8 b 30 30 t"), "db"))
+                .isZero();
+    }
+
+    @Test
+    void deadSenderThatFrenoFindsAtItsStart_isNoSecondStandby() {
+        assertThat(lagOf(readPrimary(0, "1", 30, "db 7 a 10 10 f", "db 8 b 30 30 t"), "db"))
+                .isZero();
+        assertThat(readPrimary(60, "1", 30, "db 8 c 30 30 t")).containsOnlyKeys(standby("db"));
+    }
+
+    @Test
+    void silentStandbyThatHasReceivedEverything_stillCountsWhenANamesakeConnects() {
+        readPrimary(0, "1", 10, "db 7 a 10 10 t");
+        readPrimary(1, "1", 20, "db 7 b 20 10 t");
+        assertThat(lagOf(readPrimary(5, "1", 20, "db 7 b 20 10 f", "db 8 c 20 20 t"), "db"))
+                .isEqualTo(5);
+    }
+
+    @Test
+    void promotedStandbyOfUnknownName_isTheOneThatDoesNotReconnect() {
+        readPrimary(0, "1", 10, "b 7 a 10 10 t", "c 8 a 10 10 t");
+        wasStandbyOfUnknownName = true;
+        assertThat(readPrimary(1, "2", 20)).containsOnlyKeys(standby("b"), standby("c"));
+        assertThat(readPrimary(2, "2", 20, "c 9 a 20 20 t")).containsOnlyKeys(standby("c"));
+        assertThat(lagOf(readPrimary(3, "2", 20), "c")).isInfinite();
+    }
+
+    @Test
+    void newTimelineOfAPrimaryThatWasNoStandby_stillMissesItsStandby() {
+        readPrimary(0, "1", 10, "b 7 a 10 10 t");
+        assertThat(lagOf(readPrimary(1, "2", 20), "b")).isInfinite();
+    }
+
+    @Test
+    void promotionWhileFrenoWasStopped_isRecognisedFromTheSavedStandbys() {
+        AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
+        wasStandbyOfUnknownName = true;
+        readPrimary(0, "2", 20);
+        assertThat(saved.get().systemIdAndTimeline()).isEqualTo("7/1");
+        readPrimary(1, "2", 20, "c 9 a 20 20 t");
+        assertThat(saved.get()).isEqualTo(new KnownStandbys("7/2", Set.of(standby("c")), Set.of()));
+    }
+
+    @Test
+    void forgettingThePromotedStandby_leavesTheOtherOneMissing() {
+        AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
+        wasStandbyOfUnknownName = true;
+        readPrimary(0, "2", 20);
+        saved.set(new KnownStandbys("7/1", Set.of(standby("c")), Set.of()));
+        assertThat(readPrimary(1, "2", 20)).containsOnlyKeys(standby("c"));
+    }
+
+    @Test
+    void savedStandbysOfAnotherCluster_areNotExpected() {
+        restore("77/1", "b");
+        assertThat(readPrimary(0, "1", 10)).isEmpty();
+    }
+
+    @Test
+    void inactivePhysicalSlot_holdsJobsUnlessFrenoHasSeenItsClient() {
+        restore("");
+        standbys.recordPhysicalSlots(table("archive", "f"));
+        assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(new InstanceKey("slot.archive", InstanceKey.NO_PORT));
+        standbys.recordPhysicalSlots(table("archive", "t"));
+        assertThat(readPrimary(1, "1", 10)).isEmpty();
+        standbys.recordPhysicalSlots(table("archive", "f"));
+        assertThat(readPrimary(2, "1", 10)).isEmpty();
     }
 }

@@ -1,0 +1,134 @@
+package dev.freno.server.stores.postgresql;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.KnownStandbys;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The standbys that freno expects in {@code pg_stat_replication}: all that it has seen there, except the one that has
+ * been promoted since. Not thread-safe.
+ */
+final class ExpectedStandbys {
+    /** When each standby was last seen connected to the primary, or was restored after a restart of freno. */
+    private final Map<InstanceKey, Long> connectedNanos = new HashMap<>();
+
+    private final Set<String> usedSlots = new HashSet<>();
+
+    /** The primary's system identifier and timeline. After a promotion, it changes once the promoted standby is known. */
+    private String systemIdAndTimeline = "";
+
+    /** The standbys of which one is the new primary, because none has reconnected since the promotion; else null. */
+    private @Nullable Set<InstanceKey> promotionCandidates;
+
+    /**
+     * What a primary reports about its past as a standby.
+     *
+     * @param probableName the name that its settings would give it as a standby
+     * @param wasStandbyOfUnknownName whether it has been a standby, and {@code primary_conninfo} has no name for it
+     */
+    record FormerStandby(InstanceKey probableName, boolean wasStandbyOfUnknownName) {}
+
+    /**
+     * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
+     * {@code standby.db.no2}.
+     */
+    static InstanceKey numberedName(InstanceKey name, long number) {
+        return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
+    }
+
+    void inheritStateFrom(ExpectedStandbys before) {
+        connectedNanos.putAll(before.connectedNanos);
+        usedSlots.addAll(before.usedSlots);
+        systemIdAndTimeline = before.systemIdAndTimeline;
+        promotionCandidates = before.promotionCandidates == null ? null : new HashSet<>(before.promotionCandidates);
+    }
+
+    /** Adopts the standbys that host discovery has saved: some may be from before a restart, others forgotten. */
+    void adopt(KnownStandbys saved, String primaryTimeline, long nowNanos) {
+        String systemId = primaryTimeline.substring(0, primaryTimeline.indexOf('/') + 1);
+        KnownStandbys known = saved.systemIdAndTimeline().startsWith(systemId) ? saved : KnownStandbys.NONE;
+        systemIdAndTimeline = known.systemIdAndTimeline();
+        if (promotionCandidates != null && !known.names().containsAll(promotionCandidates)) {
+            // The operator may have forgotten the promoted standby, so the remaining ones are really missing.
+            finishPromotion(primaryTimeline);
+        }
+        connectedNanos.keySet().retainAll(known.names());
+        known.names().forEach(name -> connectedNanos.putIfAbsent(name, nowNanos));
+        usedSlots.clear();
+        usedSlots.addAll(known.usedSlots());
+    }
+
+    KnownStandbys toKnownStandbys() {
+        return new KnownStandbys(systemIdAndTimeline, connectedNanos.keySet(), usedSlots);
+    }
+
+    /** Returns whether the primary is on a new timeline, so that {@link #recordPromotion} must be called. */
+    boolean isNewTimeline(String primaryTimeline) {
+        return promotionCandidates == null && !primaryTimeline.equals(systemIdAndTimeline);
+    }
+
+    /**
+     * Stops expecting the standby that has become the primary. Its name cannot always be derived from its settings: an
+     * unnamed standby is named after its own address, but freno may now reach it at a floating address. In that case,
+     * the new primary is the only standby that does not reconnect.
+     */
+    void recordPromotion(String primaryTimeline, FormerStandby primary) {
+        long last = 1;
+        while (connectedNanos.containsKey(numberedName(primary.probableName(), last + 1))) {
+            last++;
+        }
+        boolean isIdentified = connectedNanos.remove(numberedName(primary.probableName(), last)) != null;
+        if (isIdentified || !primary.wasStandbyOfUnknownName()) {
+            finishPromotion(primaryTimeline);
+        } else {
+            promotionCandidates = new HashSet<>(connectedNanos.keySet());
+        }
+    }
+
+    private void finishPromotion(String primaryTimeline) {
+        systemIdAndTimeline = primaryTimeline;
+        promotionCandidates = null;
+    }
+
+    /** Records the standbys that are connected now, and returns when each of the others was last connected. */
+    Map<InstanceKey, Long> findMissing(Set<InstanceKey> connected, String primaryTimeline, long nowNanos) {
+        connected.forEach(name -> connectedNanos.put(name, nowNanos));
+        Set<InstanceKey> candidates = promotionCandidates;
+        if (candidates != null) {
+            candidates.removeAll(connected);
+            if (candidates.size() <= 1) {
+                connectedNanos.keySet().removeAll(candidates);
+                finishPromotion(primaryTimeline);
+            }
+        }
+        Map<InstanceKey, Long> missing = new HashMap<>(connectedNanos);
+        missing.keySet().removeAll(connected);
+        return missing;
+    }
+
+    void forgetStandbysLastSeenBefore(long nanos) {
+        connectedNanos.values().removeIf(last -> last < nanos);
+    }
+
+    /**
+     * Records the primary's physical replication slots, and returns those that freno has never seen in use. The client
+     * of any other slot is either expected under its own name, or is no standby, like {@code pg_receivewal}.
+     *
+     * @param isInUseBySlot whether a client streams from each slot now
+     */
+    Set<String> findUnexplainedSlots(Map<String, Boolean> isInUseBySlot) {
+        usedSlots.retainAll(isInUseBySlot.keySet());
+        isInUseBySlot.forEach((slot, isInUse) -> {
+            if (isInUse) {
+                usedSlots.add(slot);
+            }
+        });
+        Set<String> unexplained = new HashSet<>(isInUseBySlot.keySet());
+        unexplained.removeAll(usedSlots);
+        return unexplained;
+    }
+}

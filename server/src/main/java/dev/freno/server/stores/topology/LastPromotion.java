@@ -2,6 +2,7 @@ package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.ReplicationPosition;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerStatus.Timeline;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,20 @@ record LastPromotion(
      * The address, id and position of the current or a former primary.
      *
      * @param position the primary's position when the topology was last computed; null if it has reported none
+     * @param timeline the timeline of a PostgreSQL primary; null for MySQL and MariaDB
      */
     record PrimarySnapshot(
-            InstanceKey address, String id, @Nullable ReplicationPosition position) {
+            InstanceKey address,
+            String id,
+            @Nullable ReplicationPosition position,
+            @Nullable Timeline timeline) {
         static PrimarySnapshot of(ObservedServer server) {
+            ServerStatus state = server.replicationStatus();
             return new PrimarySnapshot(
-                    server.address(), server.serverId(), server.writeHistory().position());
+                    server.address(),
+                    server.serverId(),
+                    server.writeHistory().position(),
+                    state == null ? null : state.timeline());
         }
     }
 
@@ -49,10 +58,15 @@ record LastPromotion(
         if (primary == null || (last != null && primary.serverId().equals(last.id()))) {
             return new LastPromotion(last, previous);
         }
+        PrimarySnapshot latest = PrimarySnapshot.of(primary);
+        if (last != null && last.timeline() != null && last.timeline().equals(latest.timeline())) {
+            // A PostgreSQL server gets a new id with each restart, but only a promotion starts a new timeline.
+            return new LastPromotion(latest, previous);
+        }
         // A second writable primary means a failover only if the previous primary has lost its role. A store with two
         // shards has two primaries at once.
         boolean isReplaced = last != null
                 && (!roles.isPrimaryWithoutLag(last.address()) || last.address().equals(primary.address()));
-        return new LastPromotion(PrimarySnapshot.of(primary), isReplaced ? last : null);
+        return new LastPromotion(latest, isReplaced ? last : null);
     }
 }

@@ -244,7 +244,9 @@ final class TopologyDiagnoser {
         if (previous == null || primary == null || !roles.isPrimary(primary.address())) {
             return Optional.empty();
         }
-        String detail = primary.address() + " has replaced " + previous.address();
+        String detail = primary.address().equals(previous.address())
+                ? "a promoted server has replaced the former primary at " + primary.address()
+                : primary.address() + " has replaced " + previous.address();
         ReplicationPosition old = previous.position();
         ReplicationPosition latest = primary.writeHistory().position();
         boolean hasLostTransactions = old != null

@@ -2,9 +2,11 @@ package dev.freno.server.stores;
 
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.Moment;
@@ -60,6 +62,14 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
     /** @param overestimateSeconds the number of seconds by which the measured lag may be too high */
     private HostReading annotateReadings(HostReading host, double overestimateSeconds, Moment now) {
         return switch (host.reading()) {
+            case Failure failure
+            when failure.cause() == null && isFormerPrimaryThatIsDown(host.host()) ->
+                withReading(
+                        host,
+                        new Failure(
+                                failure.kind(),
+                                new ReadingExplanation(failure.detail(), KnownProblem.FORMER_PRIMARY_DOWN),
+                                failure.atNanos()));
             case Failure failure -> {
                 String advice = adviceForFailure(host.host(), now);
                 yield advice == null
@@ -79,6 +89,11 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
             case Value value -> host;
             case null -> host;
         };
+    }
+
+    private boolean isFormerPrimaryThatIsDown(InstanceKey host) {
+        ProbedServer server = servers.probedServers().get(host);
+        return server != null && servers.topology().isFormerPrimaryThatIsDown(server, servers.clusterServers());
     }
 
     private static HostReading withReading(HostReading host, @Nullable MetricReading latest) {

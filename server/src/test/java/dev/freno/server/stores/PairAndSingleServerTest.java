@@ -1,5 +1,6 @@
 package dev.freno.server.stores;
 
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.Interruption;
 import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
@@ -80,6 +81,8 @@ class PairAndSingleServerTest {
         cluster.startWatchingDiscovered(primary, replica);
         primary.shutDown();
         replica.stopReplica().resetReplicaAll().becomeWritablePrimary();
+        cluster.expectRefused();
+        cluster.expectAdviceFor(KnownProblem.FORMER_PRIMARY_DOWN);
         cluster.interruptFreno();
         cluster.expectRefused();
         cluster.skipHost(primary);
@@ -93,6 +96,7 @@ class PairAndSingleServerTest {
         cluster.advanceMillis(1_500);
         replica.stopReplica().becomeWritablePrimary().write();
         cluster.expectRefused();
+        cluster.expectAdviceFor(KnownProblem.FORMER_PRIMARY_DOWN);
         cluster.skipHost(primary);
         cluster.interruptFreno();
         cluster.expectAllowed();

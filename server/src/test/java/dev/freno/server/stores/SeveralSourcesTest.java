@@ -82,4 +82,25 @@ class SeveralSourcesTest extends ThreeServerFixture {
         store.advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites()).isFalse();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyReplicaOfADiscoveredPrimary_isNotComparedWithTheOtherDatabase(boolean isOffAtTheStart) {
+        Runnable world = store.world;
+        setup.findsAllReplicas = true;
+        restart();
+        store.world = world;
+        if (isOffAtTheStart) {
+            stops(true);
+        }
+        store.addUnlistedServer(other).listHosts(primary, one).advanceTime(Duration.ofSeconds(2));
+        stops(true);
+        store.advanceTime(Duration.ofSeconds(3));
+        assertThat(store.allowsWrites()).isTrue();
+        assertThat(store.store.replicationRoles().primaries()).containsOnlyKeys(primary.address);
+
+        store.world = () -> primary.position = GtidSet.parse("id1:1-" + ++written, false);
+        store.advanceTime(Duration.ofSeconds(2));
+        assertThat(store.allowsWrites()).isFalse();
+    }
 }

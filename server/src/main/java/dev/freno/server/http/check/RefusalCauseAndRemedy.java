@@ -158,7 +158,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case NOT_A_REPLICA ->
                 new RefusalCauseAndRemedy(
                         "The server does not replicate from another one.",
-                        "If the server has just been promoted, the refusal ends when a replica replicates from it."
+                        "If the server has just been promoted, the refusal ends when a replica replicates from it, or when"
+                                + " you have left out all other servers with `freno skip-host`."
                                 + " If it has been the primary all along, add its replicas to the store's hosts, and"
                                 + " set `\"Ask\": \"replicas\"` for the metric. If it should be a replica, start its"
                                 + " replication. A server without replicas needs a metric other than the lag.");

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,11 +191,33 @@ public final class Topology {
         store.servers().forEach((address, server) -> {
             ServerStatus state = server.replicationStatus();
             if (state != null && !isSkippedSecondPrimary(store, server)) {
-                states.put(address, server.isConnected() ? state : withoutOutdatedConnections(store, state));
+                ServerStatus current = server.isConnected() ? state : withoutOutdatedConnections(store, state);
+                states.put(address, withoutChannelsFromOtherClusters(store, current));
             }
         });
         inferSourcesOfRelaysRefusingLogin(store, states);
         return states;
+    }
+
+    /**
+     * Removes a multi-source replica's channels from servers that host discovery has not found in this cluster, as when
+     * a warehouse also collects another team's data. Jobs of this store do not write to those servers.
+     */
+    private static ServerStatus withoutChannelsFromOtherClusters(ClusterServers store, ServerStatus replica) {
+        if (!store.findsAllReplicas() || replica.sources().size() < 2 || replica.view() != null) {
+            return replica;
+        }
+        Set<String> unmatchedIds = store.listed().stream()
+                .filter(host ->
+                        replica.sources().stream().map(SourceChannel::address).noneMatch(host::equals))
+                .flatMap(host -> Stream.ofNullable(store.findByAddress(host)))
+                .filter(ObservedServer::hasUniqueServerId)
+                .map(ObservedServer::serverId)
+                .collect(Collectors.toSet());
+        List<SourceChannel> own = replica.sources().stream()
+                .filter(channel -> store.hosts().contains(channel.address()) || unmatchedIds.contains(channel.id()))
+                .toList();
+        return own.isEmpty() ? replica : replica.withReplicationChannels(own);
     }
 
     /**
@@ -445,6 +468,23 @@ public final class Topology {
      */
     public boolean wasReplacedByPromotion(InstanceKey server) {
         return replaced.contains(server);
+    }
+
+    /**
+     * Returns whether a MySQL server that is down was the primary, and another server accepts writes in its place. To
+     * start such a server as it was would cause a split brain.
+     */
+    public boolean isFormerPrimaryThatIsDown(ObservedServer server, ClusterServers store) {
+        if (!server.isUnreachable() || !server.replicationChannels().isEmpty()) {
+            return false;
+        }
+        return store.countedServers().stream()
+                .filter(other -> other.isMySqlWithoutGaleraOrGroup() && other.acceptsWrites())
+                .anyMatch(other -> other.replicationChannels().isEmpty()
+                        ? server.isMySqlWithoutGaleraOrGroup()
+                                && (!roles.isPrimary(server.address()) || replaced.contains(server.address()))
+                        : store.hasChannelTo(other, server)
+                                && (roles.isPrimary(other.address()) || conflicts.containsKey(other.address())));
     }
 
     /** Returns whether freno has evidence that a server was promoted, even if other evidence contradicts it. */

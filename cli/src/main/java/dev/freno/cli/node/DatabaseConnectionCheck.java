@@ -1,6 +1,7 @@
 package dev.freno.cli.node;
 
 import dev.freno.core.reading.HostReading;
+import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.server.EmbeddedNode;
@@ -43,6 +44,8 @@ final class DatabaseConnectionCheck {
         return store.inventory().hosts() > 0
                 && store.hosts().stream()
                         .flatMap(List::stream)
+                        // A MySQL primary has no lag, so there is no value to wait for.
+                        .filter(host -> host.status() != HostStatus.PRIMARY || host.reading() != null)
                         .allMatch(host -> host.reading() instanceof MetricReading.Value);
     }
 
@@ -68,8 +71,8 @@ final class DatabaseConnectionCheck {
         if (hosts > 0 && failures.isEmpty()) {
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
-        if (store.unlistedStandbysWarning() != null) {
-            out.println("warning: " + name + ": " + store.unlistedStandbysWarning());
+        if (store.unlistedReplicasWarning() != null) {
+            out.println("warning: " + name + ": " + store.unlistedReplicasWarning());
         }
         return hosts > 0 && failures.isEmpty();
     }

@@ -2,6 +2,8 @@ package dev.freno.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.Features;
@@ -9,6 +11,8 @@ import dev.freno.server.config.ConfigLoader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A configuration with a wrong password was "fine", and nobody knew before jobs waited. */
@@ -31,11 +35,47 @@ class DatabaseConnectionCheckIT {
                 ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
         assertThat(isFine).isFalse();
         assertThat(out.toString().lines())
+                .filteredOn(line -> !line.startsWith("warning: mysql/fine"))
                 .hasSize(3)
                 .anyMatch("mysql/fine: 1 server answers"::equals)
                 .anyMatch(line -> line.startsWith("error: mysql/closed: " + replica + ": access denied")
                         && line.contains("Correct 'User' and 'Password'"))
                 .anyMatch(line -> line.startsWith("error: mysql/misspelt: no-such-name.invalid:3306")
                         && line.contains("unknown name"));
+    }
+
+    private static String checkHosts(DatabaseAccount account, DatabaseServer... hosts) throws InterruptedException {
+        String stores = """
+                {"MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 60,
+                  "Clusters": {"shop": {"StaticHostsSettings": {"Hosts": [%s]}}}}}""".formatted(
+                        account.name(),
+                        account.password(),
+                        Stream.of(hosts).map(host -> '"' + host.address() + '"').collect(Collectors.joining(", ")));
+        StringWriter out = new StringWriter();
+        boolean isFine = DatabaseConnectionCheck.run(
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+        assertThat(isFine).as(out.toString()).isTrue();
+        return out.toString();
+    }
+
+    @Test
+    void replicaThatThePrimaryListsAndTheStoreDoesNot_getsAWarning() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        long unlistedId = lab.replica(1).queryLong("select @@server_id");
+
+        assertThat(checkHosts(lab.rootUser(), lab.primary(), lab.replica(0)))
+                .contains("warning: mysql/shop: " + lab.primary().address()
+                        + " has replicas that the store does not list")
+                .contains("server_id " + unlistedId);
+        assertThat(checkHosts(lab.rootUser(), lab.primary(), lab.replica(0), lab.replica(1)))
+                .doesNotContain("warning");
+    }
+
+    @Test
+    void unlistedReplica_isCountedIfTheAccountMayNotListReplicas() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+
+        assertThat(checkHosts(lab.probeUser(), lab.replica(0)))
+                .containsPattern("warning: mysql/shop: .* sends its binary log to \\d clients, and the store lists 1");
     }
 }

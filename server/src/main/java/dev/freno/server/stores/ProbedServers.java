@@ -270,6 +270,15 @@ final class ProbedServers {
                 && !Collections.disjoint(roles().primariesOf().getOrDefault(server, Set.of()), listed);
     }
 
+    /** Returns whether a server has this system identifier, or has not reported any. */
+    boolean mayBeInPostgresCluster(String cluster, InstanceKey server) {
+        ProbedServer probed = probedServers.get(server);
+        ServerStatus state = probed == null ? null : probed.replicationStatus();
+        return state == null
+                || state.timeline() == null
+                || state.timeline().cluster().equals(cluster);
+    }
+
     // The methods below schedule probes.
 
     /** Returns whether a server is probed for a metric, which depends on the server's replication role. */

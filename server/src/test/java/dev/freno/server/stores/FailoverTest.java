@@ -764,11 +764,11 @@ class FailoverTest extends ThreeServerFixture {
                         lag -> assertThat(lag.note())
                                 .asString()
                                 .startsWith("it feeds 2 standbys, and the store lists 1"));
-        assertThat(report().unlistedStandbysWarning()).startsWith("db:1 feeds 2 standbys, and the store lists 1");
+        assertThat(report().unlistedReplicasWarning()).startsWith("db:1 feeds 2 standbys, and the store lists 1");
         setup.ignored = List.of("db:3");
         restart();
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        assertThat(report().unlistedStandbysWarning())
+        assertThat(report().unlistedReplicasWarning())
                 .as("a standby that is ignored is known")
                 .isNull();
     }

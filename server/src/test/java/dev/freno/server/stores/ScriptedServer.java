@@ -162,7 +162,7 @@ class ScriptedServer {
                                 null,
                                 view)
                         .withHostName(machine)
-                        .withReplicas(new ReportedReplicas(standbys, false));
+                        .withReplicas(ReportedReplicas.ofCount(standbys));
                 afterAnswer();
                 return answer;
             }

@@ -293,7 +293,7 @@ public final class StoreJsonRenderer {
                 .filter(reading -> reading instanceof MetricReading.Value value && value.mayJump())
                 .map(reading -> "its lag is what " + ((MetricReading.Value) reading).note())
                 .findFirst()
-                .orElse(report.unlistedStandbysWarning());
+                .orElse(report.unlistedReplicasWarning());
     }
 
     /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */

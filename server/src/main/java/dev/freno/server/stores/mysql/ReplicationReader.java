@@ -40,6 +40,8 @@ final class ReplicationReader {
     private final boolean isPrimaryConfigured;
     private final TimeSource moments;
     private final ParsedPositionCache positions = new ParsedPositionCache();
+    private final ConnectedReplicasReader connectedReplicas;
+    private boolean wasProbedAsPrimary;
     private @Nullable ClusterKind cluster;
     private long clusterNanos;
 
@@ -76,6 +78,7 @@ final class ReplicationReader {
         this.filteredDomains = filteredDomains;
         this.isPrimaryConfigured = isPrimaryConfigured;
         this.moments = moments;
+        this.connectedReplicas = new ConnectedReplicasReader(connection, dialect);
     }
 
     /**
@@ -111,7 +114,10 @@ final class ReplicationReader {
             }
         }
         positionOnlyQuery = null;
-        ServerStatus latest = readFullStatus().withReplicas(new ReportedReplicas(0, cluster == ClusterKind.AURORA));
+        ServerStatus full = readFullStatus();
+        boolean mayBePrimary = full.applied() == null || wasProbedAsPrimary;
+        ReportedReplicas replicas = mayBePrimary ? connectedReplicas.readReplicas(now) : ReportedReplicas.NONE;
+        ServerStatus latest = full.withReplicas(replicas.withAuroraMySql(cluster == ClusterKind.AURORA));
         state = latest;
         fullStatusNanos = now;
         return latest;
@@ -305,6 +311,7 @@ final class ReplicationReader {
 
     /** Reads a primary's write position and its {@code read_only} setting. */
     WritePosition readPrimaryWritePosition() throws SQLException {
+        wasProbedAsPrimary = true;
         if (clusterKind() == ClusterKind.GALERA) {
             ReplicationPosition galera = GaleraNodeReader.readPosition(connection);
             String readOnly = connection.query("select @@global.read_only").firstRowText(0);

@@ -175,7 +175,7 @@ final class WalStatusReader {
         Timeline term = new Timeline(true, position.timeline(), cluster);
         return new ServerStatus(
                         id, List.of(), position, false, readOnlyState.toExplanation(), null, term, written, null)
-                .withReplicas(new ReportedReplicas((int) parseLong(primarySettings[2]), false));
+                .withReplicas(ReportedReplicas.ofCount((int) parseLong(primarySettings[2])));
     }
 
     private @Nullable Object @Nullable [] queryFirstRow(String sql) throws SQLException {

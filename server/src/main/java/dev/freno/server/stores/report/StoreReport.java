@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
  * @param failingSinceNanos for each metric, the failing hosts and the start of each failure, in monotonic nanoseconds
  * @param refusal since when this store or a required store has refused writes
- * @param unlistedStandbysWarning a warning about primaries with standbys that the store does not list; null for none
+ * @param unlistedReplicasWarning a warning about primaries with replicas that the store does not list; null for none
  * @param diagnosis the replication situation; null if no metric of the store depends on the roles of its servers
  * @param replicationSources the servers that the hosts replicate from, which the store need not list
  */
@@ -48,7 +48,7 @@ public record StoreReport(
         Set<StoreKey> unhealthyElsewhere,
         List<Map<InstanceKey, Long>> failingSinceNanos,
         WriteRefusalPeriod refusal,
-        @Nullable String unlistedStandbysWarning,
+        @Nullable String unlistedReplicasWarning,
         @Nullable TopologyDiagnosis diagnosis,
         Set<InstanceKey> replicationSources) {
     private static final long NEVER_STALE = Long.MAX_VALUE / 2;
@@ -96,7 +96,7 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unlistedStandbysWarning,
+                unlistedReplicasWarning,
                 situation,
                 sources);
     }
@@ -112,7 +112,7 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unlistedStandbysWarning,
+                unlistedReplicasWarning,
                 diagnosis,
                 replicationSources);
     }
@@ -134,7 +134,7 @@ public record StoreReport(
                 unhealthy,
                 failingSinceNanos,
                 refusal.earliestOf(requiredRefusal),
-                unlistedStandbysWarning,
+                unlistedReplicasWarning,
                 diagnosis,
                 replicationSources);
     }
@@ -172,7 +172,7 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unlistedStandbysWarning,
+                unlistedReplicasWarning,
                 diagnosis,
                 replicationSources);
     }

@@ -1,0 +1,103 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.topology.ReportedReplicas;
+import dev.freno.server.stores.topology.ReportedReplicas.ListedReplica;
+import dev.freno.server.stores.topology.ServerStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns of replicas that a primary reports and the store does not list, such as one that was added after the
+ * configuration was written. The warning changes no answer to a check. Guarded by the store's lock.
+ */
+record UnlistedReplicas(StoreConfig config, ProbedServers servers) {
+    /** Returns a warning that names each primary with unlisted replicas; null if there is none. */
+    @Nullable String describeAll() {
+        List<String> warnings = new ArrayList<>();
+        for (InstanceKey address :
+                servers.roles().primaries().keySet().stream().sorted().toList()) {
+            ProbedServer primary = servers.probedServers().get(address);
+            ServerStatus state = primary == null ? null : primary.replicationStatus();
+            String warning = state == null
+                    ? null
+                    : state.timeline() == null
+                            ? describeMySqlReplicas(address, state)
+                            : describeStandbys(address, state);
+            if (warning != null) {
+                warnings.add(address + " " + warning);
+            }
+        }
+        return warnings.isEmpty() ? null : String.join("; ", warnings);
+    }
+
+    /**
+     * Returns a warning if a PostgreSQL primary has more standbys than the store lists, and no metric measures the
+     * unlisted standbys; otherwise null.
+     */
+    @Nullable String describeStandbys(InstanceKey primary, ServerStatus state) {
+        ServerStatus.Timeline timeline = state.timeline();
+        long listedStandbys = servers.hosts().stream()
+                .filter(other -> !other.equals(primary)
+                        && timeline != null
+                        && servers.mayBeInPostgresCluster(timeline.cluster(), other))
+                .count();
+        boolean isWatched = config.databaseMetrics().stream()
+                .anyMatch(metric -> metric.name().equals("standbys"));
+        return state.replicas().count() <= listedStandbys || isWatched
+                ? null
+                : "feeds " + state.replicas().count() + " standbys, and the store lists " + listedStandbys
+                        + ", so the lag of the others is not watched: list all, or add the metric standbys";
+    }
+
+    /**
+     * Compares a MySQL primary's replicas with a fixed list of hosts. The pool of a proxy is not compared, because it
+     * leaves out replicas on purpose, such as those for backups.
+     */
+    private @Nullable String describeMySqlReplicas(InstanceKey primary, ServerStatus state) {
+        if (!(config.source() instanceof HostDiscoverySettings.StaticList)
+                || config.source().findsAllReplicas()) {
+            return null;
+        }
+        ReportedReplicas replicas = state.replicas();
+        Set<String> probedIds = servers.probedServers().values().stream()
+                .map(ProbedServer::serverId)
+                .filter(id -> !id.isEmpty() && !id.equals(state.id()))
+                .collect(Collectors.toSet());
+        // freno cannot read the id of a host that is ignored or unreachable, so each such host may be any replica.
+        long unidentifiedHosts = servers.hosts().stream()
+                .filter(host -> !host.equals(primary))
+                .map(servers.probedServers()::get)
+                .filter(server -> server == null || server.serverId().isEmpty())
+                .count();
+        if (replicas.listed().isEmpty()) {
+            long listedReplicas = probedIds.size() + unidentifiedHosts;
+            return replicas.count() <= listedReplicas
+                    ? null
+                    : "sends its binary log to " + replicas.count() + " clients, and the store lists " + listedReplicas
+                            + " replicas. If the others are replicas, their lag is not watched: list them";
+        }
+        List<String> unknown = replicas.listed().stream()
+                .filter(replica -> !probedIds.contains(replica.id()))
+                .map(UnlistedReplicas::describeReplica)
+                .toList();
+        return unknown.size() <= unidentifiedHosts
+                ? null
+                : "has replicas that the store does not list, so their lag is not watched: "
+                        + (unidentifiedHosts == 0 ? "" : (unknown.size() - unidentifiedHosts) + " of ")
+                        + String.join(", ", unknown)
+                        + ". Add them to Hosts, and also to IgnoreHosts if jobs need not wait for them";
+    }
+
+    private static String describeReplica(ListedReplica replica) {
+        // report_host can be any text, which must not reach a terminal.
+        return replica.reportedHost().matches("[\\w.:-]{1,253}")
+                ? replica.reportedHost() + ":" + replica.port() + " (server_id " + replica.serverId() + ")"
+                : "server_id " + replica.serverId();
+    }
+}

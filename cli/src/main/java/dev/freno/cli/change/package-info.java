@@ -7,7 +7,8 @@
  * <ol>
  *   <li>{@code ChangeRun} logs in, and starts {@code WatchedDatabase}, a node in this process that watches the replicas.
  *   <li>{@code JobList} checks all statements, and makes a job of each.
- *   <li>{@code ChunkLoop} runs a job chunk by chunk, and waits for the node's permission between chunks. Meanwhile,
+ *   <li>The engine's {@code ChangeRunner} runs the jobs chunk by chunk, and {@code StepReporter} waits for the node's
+ *       permission between chunks. Meanwhile,
  *       {@code BackgroundRowCounter} counts the matching rows, and {@code ProgressPrinter} shows the progress.
  *   <li>At 06:00, {@code RunMonitor} sets the {@code StopSwitch}. That ends a wait at once, and {@code
  *       StatementCanceller} ends a slow statement on the server.

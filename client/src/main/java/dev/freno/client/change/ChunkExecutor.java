@@ -99,7 +99,11 @@ final class ChunkExecutor {
         long listedRows =
                 earlierCheckpoint == null ? 0 : earlierCheckpoint.position().estimatedRows();
         if (earlierCheckpoint == null && strategy.mustCollectKeysFirst()) {
-            MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()));
+            MatchingKeys search = MatchingKeys.read(
+                    transactions,
+                    plan,
+                    Objects.requireNonNull(plan.matching()),
+                    strategy.chunkSql().groupColumns());
             parts = search.parts();
             listedRows = search.rows();
             list = new KeyListMetadata("freno list " + run, parts.size(), 0, 0, search.checksum());
@@ -108,7 +112,7 @@ final class ChunkExecutor {
                 ? strategy.chunker(size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkTransaction writer = new ChunkTransaction(
-                transactions, planned, strategy.writer(list != null, storage.refusalIfStillMatching()));
+                transactions, planned, strategy.chunkSql(), strategy.writer(list != null, storage.refusalIfStillMatching()));
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {

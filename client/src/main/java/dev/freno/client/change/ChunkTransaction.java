@@ -3,6 +3,7 @@ package dev.freno.client.change;
 import dev.freno.client.change.chunk.CandidateFilter;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.LockFirstChunkWriter;
+import dev.freno.client.change.cost.ChunkSql;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.ChunkRows;
@@ -37,6 +38,7 @@ final class ChunkTransaction {
 
     private final TransactionRunner transactions;
     private final ChangePlan plan;
+    private final ChunkSql sql;
     private final ChunkWriter writer;
     private final CandidateFilter filter;
     private final SchemaGuard schema;
@@ -53,13 +55,14 @@ final class ChunkTransaction {
 
     private boolean hasLockTimeout = true;
 
-    ChunkTransaction(TransactionRunner transactions, PlannedJob planned, ChunkWriter writer) {
+    ChunkTransaction(TransactionRunner transactions, PlannedJob planned, ChunkSql sql, ChunkWriter writer) {
         this.schema = planned.schema();
         this.canRollBack = planned.canRollBack();
         this.transactions = transactions;
         this.plan = planned.plan();
+        this.sql = sql;
         this.writer = writer;
-        this.filter = new CandidateFilter(transactions, plan);
+        this.filter = new CandidateFilter(transactions, plan, sql);
         this.needsRepeatableRead = writer.needsRepeatableRead();
 
         // Such a job keeps a parent that has a child row, or deletes the child first, once it can see that row.
@@ -83,6 +86,7 @@ final class ChunkTransaction {
             transactions.beginChunk(
                     hasLockTimeout ? TransactionPurpose.CHANGE : TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT,
                     chosen.needsRepeatableRead());
+            sql.prepareTransaction(transactions.connection());
             if (!canRollBack) {
                 transactions.requireWritableServer();
                 schema.confirm(transactions.connection(), false);

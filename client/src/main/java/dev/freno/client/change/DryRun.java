@@ -117,7 +117,7 @@ final class DryRun {
 
     /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */
     private Chunker createKeyListChunker() throws SQLException {
-        MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()));
+        MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()), List.of());
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
         int parts = search.parts().size();
         for (int part = 0; part < parts; part++) {

@@ -235,7 +235,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
                     .isEmpty();
 
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> MatchingKeys.read(transactions, plan, plan.matching(), 500))
+                    .isThrownBy(() -> MatchingKeys.read(transactions, plan, plan.matching(), List.of(), 500))
                     .withMessageContainingAll("too many for a key list", "into a table of their own");
         } finally {
             transactions.disconnect();

@@ -1,5 +1,6 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.cost.ChunkSql;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
@@ -25,11 +26,13 @@ public final class CandidateFilter {
 
     private final TransactionRunner transactions;
     private final ChangePlan plan;
+    private final ChunkSql sql;
     private int chunksToFilter;
 
-    public CandidateFilter(TransactionRunner transactions, ChangePlan plan) {
+    public CandidateFilter(TransactionRunner transactions, ChangePlan plan, ChunkSql sql) {
         this.transactions = transactions;
         this.plan = plan;
+        this.sql = sql;
     }
 
     public void recordLockConflict() {
@@ -48,7 +51,7 @@ public final class CandidateFilter {
             return candidates;
         }
         chunksToFilter = Math.max(0, chunksToFilter - 1);
-        RowSelector selector = new RowSelector(plan, matching, true);
+        RowSelector selector = new RowSelector(plan, matching, sql, true);
         List<RowKey> keys = transactions.runReadOnly(
                 TransactionPurpose.CHANGE,
                 connection -> selector.selectMatchingRows(connection, matching.where(), candidates));

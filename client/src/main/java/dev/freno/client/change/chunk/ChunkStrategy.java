@@ -1,5 +1,6 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.cost.ChunkSql;
 import dev.freno.client.change.keyless.KeylessStrategy;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
@@ -35,13 +36,20 @@ public final class ChunkStrategy {
     private final Dialect dialect;
     private final ChangePlan plan;
     private final TableKey key;
+    private final ChunkSql sql;
 
-    public ChunkStrategy(TransactionRunner transactions, ChangePlan plan) {
+    public ChunkStrategy(TransactionRunner transactions, ChangePlan plan) throws SQLException {
         this.transactions = transactions;
         this.connection = transactions.connection();
         this.dialect = transactions.dialect();
         this.plan = plan;
         this.key = plan.key();
+        this.sql = transactions.runReadOnly(
+                TransactionPurpose.SEARCH, open -> new ChunkSql(open, transactions.dialect(), plan));
+    }
+
+    public ChunkSql chunkSql() {
+        return sql;
     }
 
     /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
@@ -141,7 +149,7 @@ public final class ChunkStrategy {
         }
         ChangeWithWhereClause matching = plan.matching();
         if (matching == null) {
-            return new StatementChunkWriter(plan, plan.statements());
+            return new StatementChunkWriter(plan, sql.statements());
         }
         ConditionAnalysis analysis = matching.analysis();
         boolean locksFirst = hasKeyList
@@ -155,9 +163,9 @@ public final class ChunkStrategy {
                 || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
                 || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));
         if (!locksFirst) {
-            return new StatementChunkWriter(plan, plan.statements());
+            return new StatementChunkWriter(plan, sql.statements());
         }
-        RowSelector selector = new RowSelector(plan, matching, dialect.canLockRows(connection, key.table()));
+        RowSelector selector = new RowSelector(plan, matching, sql, dialect.canLockRows(connection, key.table()));
         LockingChunkWriter writer = new LockingChunkWriter(dialect, plan, matching, selector, refusalIfStillMatching);
         return hasKeyList ? new KeyListChunkWriter(transactions, plan, matching, selector, writer) : writer;
     }

@@ -40,25 +40,37 @@ public record MatchingKeys(
     /**
      * Reads the keys of all matching rows, in a separate transaction.
      *
+     * @param groupColumns the columns by which to sort the keys, so that each chunk touches few groups; can be empty
      * @throws RefusedException if too many rows match
      */
-    public static MatchingKeys read(TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching)
+    public static MatchingKeys read(
+            TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching, List<String> groupColumns)
             throws SQLException {
-        return read(transactions, plan, matching, (long) (Runtime.getRuntime().maxMemory() * MAX_HEAP_FRACTION));
+        return read(transactions, plan, matching, groupColumns, (long)
+                (Runtime.getRuntime().maxMemory() * MAX_HEAP_FRACTION));
     }
 
     /** Reads the keys of all matching rows, and fails if the keys need more than {@code maxBytes} of memory. */
     public static MatchingKeys read(
-            TransactionRunner transactions, ChangePlan plan, ChangeWithWhereClause matching, long maxBytes)
+            TransactionRunner transactions,
+            ChangePlan plan,
+            ChangeWithWhereClause matching,
+            List<String> groupColumns,
+            long maxBytes)
             throws SQLException {
         transactions.begin(TransactionPurpose.SEARCH, true);
         Connection connection = transactions.connection();
-        // Sort descending: in a self-referencing table, child rows usually have higher keys than their parents, and
-        // must be deleted first.
-        String order = matching.hasChildren()
-                ? " ORDER BY "
-                        + String.join(" DESC, ", plan.key().of(matching.alias()).columnNames()) + " DESC"
-                : "";
+        boolean needsChildrenFirst = matching.hasChildren()
+                && transactions
+                        .dialect()
+                        .hasRestrictingSelfReference(connection, plan.key().table());
+        List<String> sortKeys = new ArrayList<>(needsChildrenFirst ? List.of() : groupColumns);
+        if (matching.hasChildren()) {
+            // Sort descending: in a self-referencing table, child rows usually have higher keys than their parents, and
+            // must be deleted first.
+            plan.key().of(matching.alias()).columnNames().forEach(column -> sortKeys.add(column + " DESC"));
+        }
+        String order = sortKeys.isEmpty() ? "" : " ORDER BY " + String.join(", ", sortKeys);
         // The explicit LIMIT also overrides MySQL's sql_select_limit, which would silently truncate the result.
         String select = plan.selectKeysSql("(" + matching.where() + ")") + order + " LIMIT " + (MAX_ROWS + 1);
         List<String> parts = new ArrayList<>();

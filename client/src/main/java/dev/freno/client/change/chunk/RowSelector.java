@@ -1,5 +1,6 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.cost.ChunkSql;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.client.change.sql.ChunkRows;
@@ -29,6 +30,7 @@ import java.util.List;
 public final class RowSelector {
     private final ChangePlan plan;
     private final ChangeWithWhereClause matching;
+    private final ChunkSql sql;
     private final boolean canLock;
 
     /**
@@ -38,9 +40,10 @@ public final class RowSelector {
      *     {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another session has changed, or has
      *     inserted a child row for
      */
-    public RowSelector(ChangePlan plan, ChangeWithWhereClause matching, boolean canLock) {
+    public RowSelector(ChangePlan plan, ChangeWithWhereClause matching, ChunkSql sql, boolean canLock) {
         this.plan = plan;
         this.matching = matching;
+        this.sql = sql;
         this.canLock = canLock;
     }
 
@@ -92,11 +95,10 @@ public final class RowSelector {
         if (locked.isEmpty()) {
             return true;
         }
-        Condition rows = plan.key().of(matching.alias()).chunkCondition(new ChunkRows.ByKeys(locked));
+        Condition rows = sql.matchingRowsOfChunk(condition, new ChunkRows.ByKeys(locked));
         Sql.execute(
                 connection,
-                "SET @freno_matches = (SELECT COUNT(*) FROM " + matching.from() + " WHERE (" + condition + ") AND "
-                        + rows.sql() + ")",
+                "SET @freno_matches = (SELECT COUNT(*) FROM " + matching.from() + " WHERE " + rows.sql() + ")",
                 rows.values().toArray());
         return Long.parseLong(Sql.queryString(connection, "SELECT @freno_matches")) == locked.size();
     }
@@ -120,10 +122,9 @@ public final class RowSelector {
 
     private List<RowKey> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)
             throws SQLException {
-        Condition rows = plan.key().of(matching.alias()).chunkCondition(candidates);
+        Condition rows = sql.matchingRowsOfChunk(condition, candidates);
         // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
-        String select =
-                plan.selectKeysSql("(" + condition + ") AND " + rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
+        String select = plan.selectKeysSql(rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
         List<RowKey> keys = new ArrayList<>();
         try (PreparedStatement statement =
                         Sql.prepare(connection, select, rows.values().toArray());

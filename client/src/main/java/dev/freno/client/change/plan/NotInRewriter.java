@@ -25,7 +25,10 @@ public final class NotInRewriter {
         ParsedQuery query = new ParsedQuery(condition.of("SELECT 1 WHERE " + condition), 0);
         ParsedQuery rewritten = rewrite(
                 query,
-                inner -> inner.findKeyword(inner.tail, inner.end, "LIMIT", "FETCH", "OFFSET", "FOR") == inner.end);
+                inner -> inner.findKeyword(inner.tail, inner.end, "LIMIT", "FETCH", "OFFSET", "FOR") == inner.end
+                        // A subquery with {chunk} is already limited to the rows that one chunk needs.
+                        && inner.sql.chunkPlaceholderIndexes().stream()
+                                .noneMatch(at -> inner.verb < at && at < inner.end));
         return rewritten.equals(query) ? condition.toString() : rewritten.whereCondition();
     }
 

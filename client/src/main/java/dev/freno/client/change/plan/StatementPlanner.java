@@ -74,7 +74,7 @@ final class StatementPlanner {
         }
         List<SqlTemplate> executed = new ArrayList<>();
         for (SqlTemplate statement : statements) {
-            executed.add(rewriteToAvoidFullScans(connection, dialect, statement, key));
+            executed.add(rewriteToAvoidFullScans(statement));
         }
         return new ChangePlan(key, executed, tables, null);
     }
@@ -110,16 +110,8 @@ final class StatementPlanner {
         return statement.changedTables().size() > 1 ? key.table() : StatementCheck.changedTable(statement);
     }
 
-    /**
-     * Rewrites a statement so that each chunk avoids a full table scan. Restricts a joined {@code GROUP BY} subquery to
-     * the chunk, or converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax.
-     */
-    private static SqlTemplate rewriteToAvoidFullScans(
-            Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) {
-        JoinAnalysis joins = JoinAnalysis.of(connection, dialect, statement, key);
-        if (joins != null) {
-            return joins.pushChunkFilterIntoGroupBy();
-        }
+    /** Converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax, so that a chunk avoids a table scan. */
+    private static SqlTemplate rewriteToAvoidFullScans(SqlTemplate statement) {
         if (statement.isPostgres() || !statement.tokenEquals(0, "DELETE") || !statement.tokenEquals(1, "FROM")) {
             return statement;
         }

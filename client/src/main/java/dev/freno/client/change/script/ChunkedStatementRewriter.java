@@ -1,5 +1,7 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.cost.ChunkCostProbe;
+import dev.freno.client.change.cost.ReversedJoin;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.plan.NotInRewriter;
@@ -34,18 +36,12 @@ import org.jspecify.annotations.Nullable;
  * first, and returns the first task that can be planned against the database's catalog.
  */
 final class ChunkedStatementRewriter {
-    /**
-     * MySQL's error for {@code EXPLAIN} on a view without the {@code SHOW VIEW} privilege. The statement itself can
-     * still run.
-     */
-    static final int HIDDEN_VIEW_IN_MYSQL = 1345;
-
     private final Connection connection;
     private final Dialect dialect;
     private final boolean childrenFirst;
 
-    /** A task that can run in chunks, together with its plan. */
-    record PlannedTask(ChangeTask task, ChangePlan plan) {}
+    /** A task that can run in chunks, together with its plan and the warnings about its cost. */
+    record PlannedTask(ChangeTask task, ChangePlan plan, List<String> warnings) {}
 
     ChunkedStatementRewriter(Connection connection, boolean childrenFirst) throws SQLException {
         this.childrenFirst = childrenFirst;
@@ -450,17 +446,41 @@ final class ChunkedStatementRewriter {
         return "";
     }
 
-    /** Returns the first task that can be planned. If none can, throws the error of the first task. */
-    PlannedTask planFirstUsableCandidate(List<ChangeTask> tasks) throws SQLException {
+    /**
+     * Returns the first task that can be planned, or a cheaper form of it. If none can be planned, throws the error of
+     * the first task.
+     */
+    PlannedTask planFirstUsableCandidate(SqlTemplate statement, List<ChangeTask> tasks) throws SQLException {
         RefusedException firstRefusal = null;
         for (ChangeTask task : tasks) {
             try {
-                return new PlannedTask(task, planTask(task));
+                return chooseDirectionOfJoin(statement, task, planTask(task));
             } catch (RefusedException refused) {
                 firstRefusal = firstRefusal == null ? refused : firstRefusal;
             }
         }
         throw Objects.requireNonNull(firstRefusal);
+    }
+
+    /** Replaces a task whose chunks read too many rows by a {@link ReversedJoin}, if that one's chunks do not. */
+    private PlannedTask chooseDirectionOfJoin(SqlTemplate statement, ChangeTask task, ChangePlan plan)
+            throws SQLException {
+        PlannedTask usual = new PlannedTask(task, plan, ChunkCostProbe.findWarnings(connection, plan));
+        if (usual.warnings().isEmpty() || plan.statements().size() > 1) {
+            return usual;
+        }
+        for (ChangeTask reversed : ReversedJoin.findTasks(connection, statement, plan)) {
+            try {
+                ChangePlan other = planTask(reversed);
+                if (ReversedJoin.canShareCheckpoint(plan, other)
+                        && ChunkCostProbe.findWarnings(connection, other).isEmpty()) {
+                    return new PlannedTask(reversed.withCheckpointOf(task), other, List.of());
+                }
+            } catch (RefusedException refused) {
+                // This form would have another result, for example because a trigger changes the other table.
+            }
+        }
+        return usual;
     }
 
     /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */

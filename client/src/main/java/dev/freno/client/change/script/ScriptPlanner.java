@@ -1,6 +1,7 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.checkpoint.JobsTable;
+import dev.freno.client.change.cost.ChunkCostProbe;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.plan.UncopiedChildRowsException;
@@ -197,6 +198,9 @@ final class ScriptPlanner {
     /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
     private void planJob(int start, int end, List<SqlTemplate> newSettings) throws SQLException {
         applySettings(newSettings);
+        if (isAdvice && (jobs.isEmpty() || !newSettings.isEmpty())) {
+            LoopAdvice.requireSimpleStatements(connection(), statements, start);
+        }
         SqlTemplate first = CteInliner.inline(statements.get(start));
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
         ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
@@ -215,10 +219,10 @@ final class ScriptPlanner {
                     ? List.of(splitter.createArchiveMoveTask(first, last))
                     : splitter.findChunkingCandidates(last);
             task = splits.get(0);
-            ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(splits);
+            ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(last, splits);
             task = split.task();
             plan = split.plan();
-            warnings = new TableScanCheck(connection()).warnings(split.plan());
+            warnings = split.warnings();
         } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
@@ -327,7 +331,7 @@ final class ScriptPlanner {
 
     /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
     private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
-        List<String> warnings = new ArrayList<>(new TableScanCheck(connection()).warnings(plan));
+        List<String> warnings = new ArrayList<>(ChunkCostProbe.findWarnings(connection(), plan));
         if (StatementSafetyChecks.containsBatchLimit(plain)) {
             warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
                     + " loop, remove it");

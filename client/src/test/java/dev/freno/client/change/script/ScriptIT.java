@@ -169,7 +169,7 @@ class ScriptIT extends ScriptContract {
         assertThat(warnings(scriptTask(grouped.formatted("unindexed"))))
                 .singleElement()
                 .asString()
-                .contains("each chunk reads all of events", "ALTER TABLE events ADD INDEX (unindexed)");
+                .contains("each chunk reads many rows", "ALTER TABLE `events` ADD INDEX (`unindexed`)");
         assertThat(warnings(scriptTask(
                         "DELETE FROM events WHERE indexed IN (SELECT id FROM orders WHERE total < 50 AND {chunk})",
                         "DELETE FROM orders WHERE total < 50 AND {chunk}")))

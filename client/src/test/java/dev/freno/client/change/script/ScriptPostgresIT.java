@@ -202,7 +202,7 @@ class ScriptPostgresIT extends ScriptContract {
         assertThat(warnings(scriptTask(grouped.formatted("unindexed"))))
                 .singleElement()
                 .asString()
-                .contains("each chunk reads all of events", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
+                .contains("each chunk reads many rows", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
         String unused = "id NOT IN (SELECT indexed FROM events)";
         assertThat(warnings(scriptTask("DELETE FROM orders WHERE " + unused))).isEmpty();
         assertThat(warnings(new ChangeTask.Delete("orders", unused, null))).isEmpty();

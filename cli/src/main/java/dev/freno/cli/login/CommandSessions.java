@@ -93,6 +93,8 @@ final class CommandSessions {
         }
         try {
             return server.kind() == DatabaseProduct.MYSQL ? openMySql(server, login) : openPostgres(server, login);
+        } catch (SQLException refused) {
+            throw ProtectionErrors.clarify(refused, server);
         } catch (IOException unreachable) {
             throw new SQLNonTransientConnectionException(
                     "cannot connect to " + (server.socket() == null ? server.server() + ": " : "")

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,10 @@ final class DatabaseServerFinder {
         DatabaseUrl replica = null;
         for (DatabaseUrl server : servers) {
             DatabaseUrl reached = search.trySocketAndTcpLogin(server);
+            if (reached == null && search.mayRetryWithoutTls(server)) {
+                search.failures.removeLast();
+                reached = search.trySocketAndTcpLogin(server.withSetting("sslMode", TlsModes.DISABLE));
+            }
             if (reached != null && (servers.size() == 1 || isPrimary(reached))) {
                 return reached;
             }
@@ -53,6 +58,15 @@ final class DatabaseServerFinder {
             throw search.combineLoginFailures();
         }
         return replica;
+    }
+
+    /** Whether an optional TLS handshake has just failed with a server for which an option file has {@code skip-ssl}. */
+    private boolean mayRetryWithoutTls(DatabaseUrl server) {
+        return !server.setting(DatabaseUrl.SKIP_SSL).isEmpty()
+                && server.tlsSetting().equals(TlsModes.PREFER)
+                && server.setting("tls-version").isEmpty()
+                && !failures.isEmpty()
+                && SqlConnection.findCause(failures.getLast(), SSLException.class) != null;
     }
 
     private SQLException combineLoginFailures() {
@@ -149,6 +163,11 @@ final class DatabaseServerFinder {
                 .anyMatch(type -> SqlConnection.findCause(failure, type) != null);
     }
 
+    static boolean isUnknownDatabase(SQLException failure) {
+        return failure.getErrorCode() == UNKNOWN_DATABASE_IN_MYSQL
+                || UNKNOWN_DATABASE_IN_POSTGRESQL.equals(failure.getSQLState());
+    }
+
     /** The result of looking for a database name on the default PostgreSQL server or the default MySQL server. */
     private enum DatabaseLookup {
         NO_SERVER,
@@ -207,9 +226,7 @@ final class DatabaseServerFinder {
             if (isUnreachable(failure)) {
                 return DatabaseLookup.NO_SERVER;
             }
-            boolean isUnknown = failure.getErrorCode() == UNKNOWN_DATABASE_IN_MYSQL
-                    || UNKNOWN_DATABASE_IN_POSTGRESQL.equals(failure.getSQLState());
-            return isUnknown ? DatabaseLookup.NO_SUCH_DATABASE : DatabaseLookup.POSSIBLE;
+            return isUnknownDatabase(failure) ? DatabaseLookup.NO_SUCH_DATABASE : DatabaseLookup.POSSIBLE;
         }
     }
 

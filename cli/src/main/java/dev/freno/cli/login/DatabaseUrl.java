@@ -34,6 +34,9 @@ public record DatabaseUrl(
     /** The setting that keeps all servers of an address such as {@code db1,db2} in the address of one of them. */
     private static final String LISTED_SERVERS = "listedServers";
 
+    /** The setting that records {@code skip-ssl} in an option file, which {@code mariadb} obeys and {@code mysql} ignores. */
+    static final String SKIP_SSL = "skipSsl";
+
     private static final String LOCALHOST = "localhost";
 
     /** The database product: MySQL or PostgreSQL. MariaDB counts as MySQL. */

@@ -1,6 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
+import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.server.net.SqlConnection;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -20,6 +22,13 @@ import javax.net.ssl.SSLException;
 final class LoginErrors {
     /** The SQLSTATE with which PostgreSQL's driver reports that the server requires a password, and none was given. */
     private static final String NO_PASSWORD = "08004";
+
+    private static final int DATABASE_DENIED_IN_MYSQL = 1044;
+    private static final int MAX_LISTED = 10;
+
+    private static final String MYSQL_DATABASES = "SELECT schema_name FROM information_schema.schemata"
+            + " WHERE schema_name NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')";
+    private static final String POSTGRES_DATABASES = "SELECT datname FROM pg_database WHERE NOT datistemplate";
 
     private static final Pattern UNKNOWN_ROLE = Pattern.compile("role \".*\" does not exist");
 
@@ -37,7 +46,7 @@ final class LoginErrors {
     private static boolean isPasswordError(SQLException failure) {
         String message = String.valueOf(failure.getMessage());
         if (NO_PASSWORD.equals(failure.getSQLState())) {
-            return message.contains("password");
+            return message.contains("password") && !message.contains("require_auth") && !message.contains("clear text");
         }
         return Database.isLoginRefused(failure)
                 && !REFUSED_WITHOUT_PASSWORD.matcher(message).find();
@@ -56,6 +65,10 @@ final class LoginErrors {
     }
 
     static String explain(DatabaseUrl url, SQLException failure, List<String> statements) {
+        Optional<String> wrongKind = WrongServerKind.describe(url, failure);
+        if (wrongKind.isPresent()) {
+            return wrongKind.get();
+        }
         List<String> lines = new ArrayList<>();
         failedAttempts(failure)
                 .map(attempt ->
@@ -71,17 +84,19 @@ final class LoginErrors {
                     + " address");
         }
         if (needsPassword(failure)) {
-            lines.add("The password comes from " + url.kind().describePasswordSources());
-            if (url.kind() == DatabaseProduct.MYSQL) {
-                lines.addAll(describeIgnoredOptionFiles(
-                        LoginResolver.fromProcessEnvironment().home()));
-            }
+            lines.addAll(describePasswordSource(url));
         }
         if (url.kind() == DatabaseProduct.MYSQL
                 && url.isTlsOptional()
                 && SqlConnection.findCause(failure, SSLException.class) != null) {
-            lines.add("The server offers TLS, but the handshake failed. If the server has nothing newer than TLS 1.1,"
-                    + " ssl-mode=DISABLED in the address or in ~/.my.cnf connects without encryption");
+            lines.add(
+                    url.setting("tls-version").isEmpty()
+                            ? "The server offers TLS, but the handshake failed. If the server has nothing newer than TLS"
+                                    + " 1.1, ssl-mode=DISABLED in the address or in ~/.my.cnf connects without encryption"
+                            : "The server offers TLS, but perhaps not with tls-version=" + url.setting("tls-version"));
+        }
+        if (isUnknownOrDeniedDatabase(url, failure)) {
+            lines.addAll(describeVisibleDatabases(url, failure));
         }
         List<String> grants =
                 GrantStatements.isPermissionError(failure) ? suggestGrants(url, failure, statements) : List.of();
@@ -92,15 +107,56 @@ final class LoginErrors {
         return String.join("\n", lines);
     }
 
-    private static List<String> describeIgnoredOptionFiles(Path home) {
-        List<String> notes = new ArrayList<>();
-        if (FilePermissions.isWorldWritable(home.resolve(".my.cnf"))) {
-            notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
+    private static List<String> describePasswordSource(DatabaseUrl url) {
+        LoginOrigin origin = url.origin();
+        List<String> lines = new ArrayList<>();
+        if (url.password().isEmpty()) {
+            lines.add("freno has found no stored password for " + url.user() + ". Put it into "
+                    + url.kind().describePasswordSources());
+        } else if (url.setting("password").isEmpty()) {
+            lines.add("The password comes from " + url.setting("passfile"));
+        } else if (origin != null) {
+            boolean isFromPrompt =
+                    origin.settings().getOrDefault("password", "").isEmpty();
+            lines.add("The password comes from "
+                    + (isFromPrompt ? "the prompt" : origin.passwordSource().replaceFirst("^password in ", "")));
         }
-        if (Files.exists(home.resolve(".mylogin.cnf"))) {
-            notes.add("freno does not read ~/.mylogin.cnf, the file of mysql_config_editor");
+        if (origin != null && url.kind() == DatabaseProduct.MYSQL) {
+            Path loginPathFile = MySqlLoginPathFile.locate(origin.resolver());
+            if (Files.exists(loginPathFile)) {
+                lines.add("freno takes no password from " + loginPathFile + ", the file of mysql_config_editor");
+            }
         }
-        return notes;
+        return lines;
+    }
+
+    /** MySQL reports a misspelt database as denied, unless the account has a privilege on all databases. */
+    private static boolean isUnknownOrDeniedDatabase(DatabaseUrl url, SQLException failure) {
+        return DatabaseServerFinder.isUnknownDatabase(failure)
+                || (failure.getErrorCode() == DATABASE_DENIED_IN_MYSQL
+                        && String.valueOf(failure.getMessage()).endsWith("'" + url.database() + "'"));
+    }
+
+    private static List<String> describeVisibleDatabases(DatabaseUrl url, SQLException failure) {
+        boolean isMySql = url.kind() == DatabaseProduct.MYSQL;
+        List<String> names;
+        try (Connection connection = connectTo(url, isMySql ? "" : "postgres")) {
+            names = Sql.queryColumn(
+                    connection,
+                    (isMySql ? MYSQL_DATABASES : POSTGRES_DATABASES) + " ORDER BY 1 LIMIT " + (MAX_LISTED + 1));
+        } catch (SQLException refused) {
+            names = List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        if (!DatabaseServerFinder.isUnknownDatabase(failure) && !names.contains(url.database())) {
+            lines.add("Either there is no database '" + url.database() + "', or the account has no right on it");
+        }
+        if (!names.isEmpty()) {
+            lines.add("The account can see these databases: "
+                    + String.join(", ", names.subList(0, Math.min(names.size(), MAX_LISTED)))
+                    + (names.size() > MAX_LISTED ? ", …" : ""));
+        }
+        return lines;
     }
 
     /**
@@ -109,14 +165,18 @@ final class LoginErrors {
      */
     private static List<String> suggestGrants(DatabaseUrl url, SQLException failure, List<String> statements) {
         for (String database : List.of(url.database(), url.kind() == DatabaseProduct.MYSQL ? "" : "postgres")) {
-            try (Connection connection = new Database(DatabaseServerFinder.findServer(
-                            url.withSetting("password", url.password()).withSetting("dbname", database)))
-                    .connect()) {
+            try (Connection connection = connectTo(url, database)) {
                 return new GrantStatements(connection, url, statements).grantsToFixError(failure);
             } catch (SQLException refused) {
                 // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.
             }
         }
         return List.of();
+    }
+
+    /** Connects to another database with the job's password, whose line in {@code .pgpass} may name the job's database. */
+    private static Connection connectTo(DatabaseUrl url, String database) throws SQLException {
+        DatabaseUrl withPassword = url.servers().size() == 1 ? url.withSetting("password", url.password()) : url;
+        return new Database(DatabaseServerFinder.findServer(withPassword.withSetting("dbname", database))).connect();
     }
 }

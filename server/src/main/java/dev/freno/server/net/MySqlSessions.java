@@ -35,6 +35,9 @@ import org.mariadb.jdbc.plugin.TlsSocketPlugin;
  * {@code LOAD DATA LOCAL} is off, and the server cannot redirect a session to another server.
  */
 public final class MySqlSessions {
+    /** The error for a certificate that neither an authority nor the account's password has authenticated. */
+    public static final String UNTRUSTED_CERTIFICATE = "no trusted authority has signed the server's certificate";
+
     /**
      * The authentication plugins that hide the password from an eavesdropper. With {@code caching_sha2_password}, an
      * impostor can still get it: the driver sends the password, encrypted by TLS or by the server's key, to any server
@@ -103,7 +106,7 @@ public final class MySqlSessions {
             return setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
         } catch (SQLException refused) {
             socket.closeQuietly();
-            throw refused;
+            throw removeUnsafeAdvice(refused);
         } catch (IOException broken) {
             socket.closeQuietly();
             throw new SQLException(broken.getMessage(), "08000", broken);
@@ -111,6 +114,16 @@ public final class MySqlSessions {
             socket.closeQuietly();
             throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
         }
+    }
+
+    /** Replaces the driver's errors that advise turning off the check of the certificate or of its host name. */
+    private static SQLException removeUnsafeAdvice(SQLException refused) {
+        String message = String.valueOf(refused.getMessage());
+        if (message.contains("sslMode=trust") || message.contains("when certificates are not explicitly passed")) {
+            return new SQLException(UNTRUSTED_CERTIFICATE, "08000", new SSLException(UNTRUSTED_CERTIFICATE));
+        }
+        int advice = message.indexOf("\nThis verification can be disabled");
+        return advice < 0 ? refused : new SQLException(message.substring(0, advice), refused.getSQLState());
     }
 
     private static Connection connectWithoutSetup(Configuration options) throws SQLException {

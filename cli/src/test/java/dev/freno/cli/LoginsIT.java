@@ -209,7 +209,7 @@ class LoginsIT {
                 .isEqualTo("127.0.0.1");
         assertThat(logins.errorMessageOf("user=job dbname=shop"))
                 .contains("Peer authentication failed", "sudo -u job")
-                .doesNotContain("The password comes from");
+                .doesNotContain("password");
     }
 
     /** The usual result of sudo without -u postgres. freno asked for a password. */
@@ -218,7 +218,7 @@ class LoginsIT {
         linkPostgresSocket();
         assertThat(logins.errorMessageOf("user=missing dbname=shop"))
                 .contains("role \"missing\" does not exist", "sudo -u postgres")
-                .doesNotContain("The password comes from");
+                .doesNotContain("password");
     }
 
     /** Ctrl-C interrupts the job's thread, and a channel of the JDK would close in the middle of a commit. */
@@ -270,7 +270,8 @@ class LoginsIT {
         openProbeSession(logins.logIn(address)).close();
 
         logins.writeMyCnf("user=job", "password=secret", "ssl-ca=" + certificates.unrelatedAuthority());
-        assertThat(logins.errorMessageOf(address)).contains("certification path");
+        assertThat(logins.errorMessageOf(address))
+                .contains("not signed by an authority in " + certificates.unrelatedAuthority(), "ssl-ca=FILE");
         assertThatExceptionOfType(ServerException.class)
                 .isThrownBy(() -> openProbeSession(new Database(logins.resolveDatabaseUrl(address))))
                 .withMessageContaining("TLS failed");
@@ -289,7 +290,7 @@ class LoginsIT {
         openProbeSession(database).close();
         assertThat(logins.errorMessageOf(address + "?ssl-ca="
                         + mariaDb.certificates().orElseThrow().authority()))
-                .contains("ssl not enabled in the server");
+                .contains("the server does not offer it");
     }
 
     /** The job got in with a key store, and the node that watches for it did not. */
@@ -318,7 +319,7 @@ class LoginsIT {
         Files.copy(certificates.serverKey(), directory.resolve("postgresql.key"));
         String address = "hostaddr=127.0.0.1 user=localhost dbname=shop sslmode=verify-full host=";
         openProbeSession(logins.logIn(address + "localhost")).close();
-        assertThat(logins.errorMessageOf(address + "other.invalid")).contains("other.invalid could not be verified");
+        assertThat(logins.errorMessageOf(address + "other.invalid")).contains("not for the host other.invalid");
     }
 
     /** The account may only log in without TLS, and with the password in clear, as with LDAP. */
@@ -354,6 +355,69 @@ class LoginsIT {
         logins.writeMyCnf("user=rotated", "password=new");
         openProbeSession(database).close();
         assertThat(query(database, "SELECT CURRENT_USER()")).isEqualTo("rotated@%");
+    }
+
+    @Test
+    void aWrongPasswordIsReportedWithItsSource() throws IOException {
+        String inMariaDb = "mysql://job@" + mariaDb.primary().address() + "/shop";
+        assertThat(logins.errorMessageOf(inMariaDb)).contains("no stored password for job");
+        logins.environment.put("MYSQL_PWD", "wrong");
+        assertThat(logins.errorMessageOf(inMariaDb)).endsWith("The password comes from MYSQL_PWD");
+        logins.writeMyCnf("password=wrong");
+        assertThat(logins.errorMessageOf(inMariaDb)).endsWith("The password comes from " + home.resolve(".my.cnf"));
+        logins.environment.put("DATABASE_URL", inMariaDb.replace("job@", "job:wrong@"));
+        assertThat(logins.errorMessageOf("")).endsWith("The password comes from DATABASE_URL");
+        Path passwords = Files.writeString(home.resolve(".pgpass"), "*:*:*:job:wrong");
+        assertThat(logins.errorMessageOf("postgresql://job@127.0.0.1/shop"))
+                .endsWith("The password comes from " + passwords);
+    }
+
+    @Test
+    void theOtherKindOfServerOnAPortIsNamed() {
+        for (String mode : List.of("prefer", "disable")) {
+            assertThat(logins.errorMessageOf(
+                            "postgresql://job@" + mariaDb.primary().address() + "/shop?sslmode=" + mode))
+                    .contains("is MySQL or MariaDB", "mysql://");
+        }
+        assertThat(logins.errorMessageOf("mysql://job@" + postgres.primary().address() + "/shop?connect_timeout=1"))
+                .contains("is PostgreSQL", "postgresql://");
+    }
+
+    @Test
+    void aMisspeltDatabaseIsReportedWithTheDatabasesThatExist() throws IOException {
+        logins.writeMyCnf("user=job", "password=secret");
+        assertThat(logins.errorMessageOf("mysql://" + mariaDb.primary().address() + "/shopp"))
+                .contains("there is no database 'shopp'", "these databases: shop");
+        logins.environment.put("PGPASSWORD", "secret");
+        assertThat(logins.errorMessageOf("postgresql://job@127.0.0.1/shopp"))
+                .contains("does not exist", "these databases: postgres, shop");
+    }
+
+    /** The driver advised sslMode=trust, which checks nothing. */
+    @Test
+    void aMissingAuthorityIsReportedWithoutAdviceToCheckNothing() throws IOException {
+        // Without a password, MariaDB 11.4 cannot authenticate its certificate through the account either.
+        mariaDb.primary().execute("create user passwordless", "grant select on shop.* to passwordless");
+        logins.writeMyCnf("user=passwordless", "ssl-verify-server-cert");
+        assertThat(logins.errorMessageOf("mysql://" + mariaDb.primary().address() + "/shop"))
+                .contains("not signed by a public authority", "ssl-ca=FILE")
+                .doesNotContain("sslMode");
+    }
+
+    /** mysql ignores skip-ssl, so freno tries TLS first. Java has turned off the only TLS version of this server. */
+    @Test
+    void skipSslLetsFrenoInWhereTheTlsHandshakeFails() throws IOException, SQLException, ServerException {
+        try (MariaDbCluster old =
+                MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withTls().withSetting("tls-version", "TLSv1.1"))) {
+            String address =
+                    "mysql://" + old.rootUser().name() + "@" + old.primary().address() + "/mysql";
+            logins.environment.put("MYSQL_PWD", old.rootUser().password());
+            assertThat(logins.errorMessageOf(address)).contains("the handshake failed");
+            logins.writeMyCnf("skip-ssl");
+            Database database = logins.logIn(address);
+            assertThat(query(database, MARIADB_CIPHER)).isEmpty();
+            openProbeSession(database).close();
+        }
     }
 
     /** Executes each GRANT that an error prints until the statements succeed, and returns those GRANTs. */

@@ -7,16 +7,20 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathChecker;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,11 +56,42 @@ final class CertificateAuthorities {
         }
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
         parameters.setRevocationEnabled(!revocationLists.isEmpty());
+        parameters.addCertPathChecker(new RevokedOnAnyList(revocationLists));
         parameters.addCertStore(
                 CertStore.getInstance("Collection", new CollectionCertStoreParameters(revocationLists)));
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(new CertPathTrustManagerParameters(parameters));
         return factory.getTrustManagers()[0];
+    }
+
+    /** Rejects a certificate that any list names. Of several current lists of one issuer, Java reads only one. */
+    private static final class RevokedOnAnyList extends PKIXCertPathChecker {
+        private final List<CRL> revocationLists;
+
+        RevokedOnAnyList(List<CRL> revocationLists) {
+            this.revocationLists = revocationLists;
+        }
+
+        @Override
+        public void check(Certificate certificate, Collection<String> extensions) throws CertPathValidatorException {
+            if (revocationLists.stream().anyMatch(list -> list.isRevoked(certificate))) {
+                throw new CertPathValidatorException(
+                        "the certificate has been revoked", null, null, -1, BasicReason.REVOKED);
+            }
+        }
+
+        @Override
+        public void init(boolean forward) {}
+
+        @Override
+        public boolean isForwardCheckingSupported() {
+            return false;
+        }
+
+        @Override
+        public Set<String> getSupportedExtensions() {
+            return Set.of();
+        }
     }
 
     private static boolean isCurrent(X509Certificate certificate) {

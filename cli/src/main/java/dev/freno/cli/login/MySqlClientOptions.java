@@ -44,12 +44,12 @@ final class MySqlClientOptions {
             if (SWITCHES.contains(option.name()) && !option.value().matches("true|false")) {
                 collector.refuse(option.describe() + " must be ON or OFF");
             }
-            boolean impliesTls = IMPLYING_TLS.contains(option.name())
-                    ? !option.value().isEmpty()
-                    : option.name().equals(VERIFY) && option.value().equals("true");
-            if (impliesTls && value(SSL).equals("false")) {
+            if (IMPLYING_TLS.contains(option.name()) && !option.value().isEmpty() && skipsTls()) {
                 lastByName.put(SSL, option.with(SSL, "true"));
             }
+        }
+        if (skipsTls() && value(VERIFY).equals("true")) {
+            collector.warn("skip-ssl contradicts " + VERIFY + ", so freno uses TLS and checks the certificate");
         }
         unknown.values().forEach(option -> reportUnknown(option, collector));
     }
@@ -106,6 +106,10 @@ final class MySqlClientOptions {
         return option == null ? "" : option.value();
     }
 
+    boolean skipsTls() {
+        return value(SSL).equals("false");
+    }
+
     private boolean hasAuthority() {
         return !value("ssl-ca").isEmpty() || !value("ssl-capath").isEmpty();
     }
@@ -116,13 +120,7 @@ final class MySqlClientOptions {
 
     /** Whether the options state a TLS mode, and do not only imply one by naming a certificate. */
     boolean statesTlsMode() {
-        return lastByName.containsKey(SSL_MODE) || value(SSL).equals("false");
-    }
-
-    /** Whether a client that lacks this option stops with "unknown option", because it has no prefix {@code loose-}. */
-    private boolean requiresSupportFor(String name) {
-        Option option = lastByName.get(name);
-        return option != null && !option.isLoose();
+        return lastByName.containsKey(SSL_MODE) || skipsTls();
     }
 
     private String tlsModeOfMySql() {
@@ -133,11 +131,11 @@ final class MySqlClientOptions {
     }
 
     private String tlsModeOfMariaDb() {
-        if (value(SSL).equals("false")) {
-            return TlsModes.DISABLE;
-        }
         if (value(VERIFY).equals("true")) {
             return TlsModes.VERIFY_FULL;
+        }
+        if (skipsTls()) {
+            return TlsModes.DISABLE;
         }
         if (hasAuthority()) {
             return TlsModes.VERIFY_CA;
@@ -146,22 +144,24 @@ final class MySqlClientOptions {
     }
 
     /**
-     * Returns the stricter of the TLS modes that the two clients would use. A client does not count if the files are
-     * written only for the other one: {@code mysql} stops at {@code skip-ssl}, and {@code mariadb} at {@code ssl-mode}.
+     * Returns the TLS mode for {@code mariadb}'s groups, or for a group that only freno reads. {@code mariadb} stops at
+     * {@code ssl-mode} without {@code loose-}, so such a group is written for {@code mysql}, and gets that mode.
+     */
+    String tlsModeOfGroups() {
+        Option mode = find(SSL_MODE);
+        if (mode == null) {
+            return tlsModeOfMariaDb();
+        }
+        return mode.isLoose() || hasMariaDbTlsSwitch()
+                ? TlsModes.stricter(DatabaseProduct.MYSQL, tlsModeOfMySql(), tlsModeOfMariaDb())
+                : tlsModeOfMySql();
+    }
+
+    /**
+     * Returns the stricter of the TLS modes that the two clients would use. {@code mysql} 8.4 ignores {@code skip-ssl}:
+     * it still encrypts if the server offers TLS, and still checks {@code ssl-ca}.
      */
     static String chooseTlsMode(MySqlClientOptions mysql, MySqlClientOptions mariadb) {
-        Option modeForMySql = mysql.find(SSL_MODE);
-        Option modeForMariaDb = mariadb.find(SSL_MODE);
-        boolean mySqlCounts =
-                modeForMySql != null || !(mysql.requiresSupportFor(SSL) || mysql.requiresSupportFor(VERIFY));
-        boolean mariaDbCounts = !mySqlCounts || mariadb.hasMariaDbTlsSwitch() || !mariadb.requiresSupportFor(SSL_MODE);
-        String mode = TlsModes.stricter(
-                DatabaseProduct.MYSQL,
-                mySqlCounts ? mysql.tlsModeOfMySql() : TlsModes.DISABLE,
-                mariaDbCounts ? mariadb.tlsModeOfMariaDb() : TlsModes.DISABLE);
-        // ssl-mode in a group such as [client-mariadb] works in neither client, but it still asks for a protection.
-        return modeForMariaDb == null || modeForMariaDb.equals(modeForMySql)
-                ? mode
-                : TlsModes.stricter(DatabaseProduct.MYSQL, mode, mariadb.tlsModeOfMySql());
+        return TlsModes.stricter(DatabaseProduct.MYSQL, mysql.tlsModeOfMySql(), mariadb.tlsModeOfGroups());
     }
 }

@@ -43,7 +43,7 @@ final class MySqlDefaults {
 
     private static final Set<String> SERVER_ADDRESS = Set.of("host", "port", "socket");
 
-    /** The options that become one TLS mode, and {@code connect-timeout}, which in a file is for the client's prompt. */
+    /** The options that become one TLS mode, and {@code connect-timeout}, which freno takes only from the address. */
     private static final Set<String> NOT_COPIED =
             Set.of(MySqlClientOptions.SSL, MySqlClientOptions.SSL_MODE, MySqlClientOptions.VERIFY, "connect-timeout");
 
@@ -74,6 +74,9 @@ final class MySqlDefaults {
         }
         collector.setDefault("user", login.systemUser());
         applyTlsMode(address, MySqlClientOptions.chooseTlsMode(mysql, mariadb));
+        if (mariadb.skipsTls() && !TlsFiles.hasMySqlTlsSetting(address)) {
+            collector.set(DatabaseUrl.SKIP_SSL, "true");
+        }
         if (collector.setting("dbname").isEmpty()) {
             collector.refuse("the address names no database, such as shop in mysql://job@db1/shop");
         }
@@ -131,6 +134,19 @@ final class MySqlDefaults {
     }
 
     private void reportConflicts(MySqlClientOptions mysql, MySqlClientOptions mariadb, DatabaseUrl address) {
+        for (Map.Entry<String, String> variable : VARIABLES) {
+            Option forMariaDb = mariadb.find(variable.getValue());
+            String forMySql = login.environmentVariable(variable.getKey());
+            if (forMariaDb != null
+                    && forMariaDb.name().matches("host|port")
+                    && mysql.find(forMariaDb.name()) == null
+                    && address.setting(forMariaDb.name()).isEmpty()
+                    && !forMySql.isEmpty()
+                    && !forMySql.equals(forMariaDb.value())) {
+                collector.warn("like mariadb, freno uses " + forMariaDb.describe() + ". mysql does not read ["
+                        + forMariaDb.group() + "], and would use " + variable.getKey());
+            }
+        }
         for (Option forMySql : mysql.all()) {
             Option forMariaDb = mariadb.find(forMySql.name());
             LoginOptions.KnownOption known =
@@ -199,7 +215,7 @@ final class MySqlDefaults {
         ofReplicas.refusals().forEach(collector::refuse);
         Map<String, String> settings = new HashMap<>(ofReplicas.settings());
         settings.keySet().removeAll(Set.of("host", "port", "socket", "protocol", "dbname"));
-        String mode = MySqlClientOptions.chooseTlsMode(group, group);
+        String mode = group.tlsModeOfGroups();
         if (group.statesTlsMode()) {
             settings.put("sslMode", mode);
         } else if (!mode.equals(TlsModes.PREFER) || settings.containsKey("mysqlcert")) {

@@ -62,6 +62,7 @@ final class PostgresDefaults {
         collector.setDefault("user", login.systemUser());
         collector.setDefault("dbname", collector.setting("user"));
         collector.setDefault("host", collector.setting("hostaddr"));
+        checkHostLists();
         addPasswordFile();
         addTlsFiles();
         checkTlsMode();
@@ -103,6 +104,20 @@ final class PostgresDefaults {
                         "options",
                         earlier + (earlier.isEmpty() ? "" : " ") + "-c " + variable.getValue() + "="
                                 + value.replaceAll("([\\\\\\s])", "\\\\$1"));
+            }
+        }
+    }
+
+    /** Like libpq, refuses to guess which port or {@code hostaddr} belongs to which host. */
+    private void checkHostLists() {
+        int hosts = collector.setting("host").split(",", -1).length;
+        for (String name : List.of("port", "hostaddr")) {
+            int values = collector.setting(name).split(",", -1).length;
+            boolean isForAllHosts =
+                    name.equals("port") ? values == 1 : collector.setting(name).isEmpty();
+            if (values != hosts && !isForAllHosts) {
+                collector.refuse(collector.describeSource(name) + " has " + values
+                        + " values, but the number of hosts is " + hosts);
             }
         }
     }

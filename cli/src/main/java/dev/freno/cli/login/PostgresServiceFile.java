@@ -1,5 +1,6 @@
 package dev.freno.cli.login;
 
+import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -51,9 +52,14 @@ final class PostgresServiceFile {
         if (parts.length == 1 || !name.matches("[\\w-]+")) {
             // Do not quote the line, which can be a password without its "=".
             throw new IllegalArgumentException(place + " is not of the form option=value, such as sslmode=verify-full");
-        } else if (name.equals("service")) {
-            throw new IllegalArgumentException(place + " names another service, which psql does not support either");
+        } else if (name.matches("service|requiressl")) {
+            throw new IllegalArgumentException(place + " has " + name + ", which psql rejects in a service file, too");
         } else {
+            LoginOptions.KnownOption option =
+                    LoginOptions.of(DatabaseProduct.POSTGRESQL).find(name, parts[1]);
+            if (option != null && !(option.isOfClient() && option.name().matches(parts[0] + "(=.*)?"))) {
+                collector.warn("psql rejects " + place + ", because libpq has no option '" + parts[0] + "'");
+            }
             collector.addOption(name, parts[1], name + " in " + file);
         }
     }

@@ -292,8 +292,9 @@ class LoginResolverTest {
         "ssl-ca=/ca.pem disable-ssl-verify-server-cert, VERIFY_CA, false",
         "ssl-ca=/ca.pem loose-ssl-mode=verify_identity, VERIFY_FULL, false",
         "ssl-ca=/ca.pem ssl-mode=PREFERRED, REQUIRED, true",
-        "ssl-ca=/ca.pem skip-ssl, DISABLED, false",
-        "ssl=0, DISABLED, false"
+        "ssl-ca=/ca.pem skip-ssl, VERIFY_CA, false",
+        "ssl=0, REQUIRED, true",
+        "ssl-mode=DISABLED, DISABLED, false"
     })
     void mySql_usesTlsAsMysqlDoes(String options, TlsSettings.Mode mode, boolean isOptional) throws IOException {
         DatabaseUrl url = withOptions("mysql://db1/shop", options);
@@ -337,7 +338,7 @@ class LoginResolverTest {
         "'', ssl-ca=/ca.pem loose-ssl-mode=DISABLED, VERIFY_CA",
         "'', ssl-mode=REQUIRED [client-mariadb] ssl-verify-server-cert, VERIFY_FULL",
         "'', [client-mariadb] ssl-mode=VERIFY_IDENTITY, VERIFY_FULL",
-        "'', ssl-verify, VERIFY_FULL",
+        "'', ssl-verify skip-ssl, VERIFY_FULL",
         "'', skip-ssl skip-ssl=0, REQUIRED",
         "?ssl-ca=/ca.pem, skip-ssl, VERIFY_CA",
         "?ssl=1, ssl-verify-server-cert, VERIFY_FULL",
@@ -356,7 +357,7 @@ class LoginResolverTest {
     @Test
     void anAuthorityForReplicasIsCheckedEvenIfThePrimaryHasNoTls() throws IOException {
         InstanceKey replica = new InstanceKey("db2", 3306);
-        assertThat(withOptions("mysql://db1/shop", "skip-ssl [freno-replica] ssl-ca=/ca.pem")
+        assertThat(withOptions("mysql://db1/shop", "ssl-mode=DISABLED [freno-replica] ssl-ca=/ca.pem")
                         .forServer(replica)
                         .tlsMode())
                 .isEqualTo(TlsSettings.Mode.VERIFY_CA);
@@ -416,6 +417,7 @@ class LoginResolverTest {
     @ParameterizedTest
     @CsvSource({
         "PGSSLCERTMODE, require",
+        "PGPORT, '5432,5433'",
         "PGGSSENCMODE, require",
         "PGMINPROTOCOLVERSION, 3.2",
         "PGSSLMINPROTOCOLVERSION, 1.3",

@@ -98,7 +98,8 @@ final class PostgresLogin {
         /** @param isEncrypted whether the server's first byte is the reply to an SSLRequest */
         ProtocolCheckingSocket(TimeSource moments, Duration timeout, boolean isEncrypted) {
             super(moments, timeout, MAX_ANSWER_BYTES);
-            this.expectedFirstBytes = isEncrypted ? "SNE" : "RENv";
+            // With sslnegotiation=direct, the first byte begins a TLS record: an alert (21) or the handshake (22).
+            this.expectedFirstBytes = isEncrypted ? "SNE\025\026" : "RENv";
         }
 
         @Override

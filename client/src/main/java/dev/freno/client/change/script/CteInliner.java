@@ -2,15 +2,28 @@ package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.TableReads;
 import dev.freno.client.change.sql.Catalog;
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.Expression;
+import dev.freno.client.change.syntax.Name;
+import dev.freno.client.change.syntax.Query;
+import dev.freno.client.change.syntax.QueryBody.Select;
+import dev.freno.client.change.syntax.QueryBody.SelectItem;
+import dev.freno.client.change.syntax.Span;
+import dev.freno.client.change.syntax.SqlParser;
+import dev.freno.client.change.syntax.SqlStatement;
+import dev.freno.client.change.syntax.TableSource.CteReference;
+import dev.freno.client.change.syntax.TableSource.Table;
+import dev.freno.client.change.syntax.With;
+import dev.freno.client.change.syntax.With.Cte;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Inlines common table expressions ({@code WITH}) as subqueries, so that a statement begins with {@code DELETE},
@@ -26,61 +39,152 @@ import java.util.regex.Pattern;
  * </ul>
  */
 final class CteInliner {
-    private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT");
-
-    private static final Pattern UPPER_CASE = Pattern.compile("[A-Z]");
-
     /** Limits the growth of a statement, which doubles in size with each query that uses the previous query twice. */
     private static final int MAX_GROWTH = 20;
 
-    /**
-     * One common table expression in a {@code WITH} clause.
-     *
-     * @param name the token index of the expression's name
-     * @param open the token index of the parenthesis before the expression's body
-     * @param end the token index after the expression's body
-     */
-    private record CteDefinition(int name, int open, int end) {}
+    private final SqlTemplate sql;
+    private final SqlStatement statement;
+    private final With with;
 
-    private CteInliner() {}
+    private CteInliner(SqlTemplate sql, SqlStatement statement, With with) {
+        this.sql = sql;
+        this.statement = statement;
+        this.with = with;
+    }
+
+    /** Returns null unless the statement, or the query of an {@code INSERT}, begins with {@code WITH}. */
+    private static @Nullable CteInliner of(SqlTemplate sql) {
+        if (!sql.isKeyword(0, Set.of("WITH", "INSERT", "REPLACE")) || sql.findKeyword(0, "WITH") == sql.tokens.size()) {
+            return null;
+        }
+        SqlStatement statement = SqlParser.parse(sql);
+        With with = statement.with() == null && statement instanceof SqlStatement.Insert insert
+                ? insert.source().with()
+                : statement.with();
+        return with == null ? null : new CteInliner(sql, statement, with);
+    }
 
     /**
-     * Inlines a statement's {@code WITH} clause. A statement without {@code WITH} is returned unchanged, and so is one
-     * with a data-modifying {@code WITH}, unless the main query only counts the changed rows.
+     * Inlines a statement's {@code WITH} clause, as far as the preconditions hold. A query that changes rows stays, and
+     * so do the queries after it, unless the main query only counts the changed rows.
      */
     static SqlTemplate inline(SqlTemplate statement) {
+        long maxLength = (long) statement.toString().length() * MAX_GROWTH;
         SqlTemplate sql = statement;
         while (true) {
-            int with = sql.findKeyword(0, "WITH");
-            List<CteDefinition> definitions =
-                    with < sql.findKeyword(0, "SELECT", "DELETE", "UPDATE") ? parseDefinitions(sql, with) : List.of();
-            if (definitions.isEmpty()) {
+            CteInliner clause = of(sql);
+            SqlTemplate next = clause == null ? null : clause.inlineNext(maxLength);
+            if (next == null) {
                 return sql;
             }
-            int main = definitions.get(definitions.size() - 1).end();
-            if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
-                return definitions.size() == 1 ? removeOuterSelectCount(sql, definitions.get(0)) : sql;
-            }
-            if (!namesKeepTheirMeaning(sql, with, definitions)) {
-                return sql;
-            }
-            if (sql.tokenEquals(with + 1, "RECURSIVE")
-                    || hasColumnList(sql, definitions)
-                    || readsTableShadowedByLaterCte(sql, definitions)
-                    || isSpelledInSeveralWays(sql, definitions)) {
-                return inlineWholeWithClause(sql, with, definitions);
-            }
-            CteDefinition first = definitions.get(0);
-            SqlTemplate replaced = replaceCteReferences(
-                    sql, first.end(), name(sql, first), sql.textOfTokenRange(first.open(), first.end()));
-            if (replaced.toString().length() > statement.toString().length() * MAX_GROWTH) {
-                return inlineWholeWithClause(sql, with, definitions);
-            }
-            sql = sql.of(
-                    definitions.size() == 1
-                            ? replaced.replaceTokens(with, main, "")
-                            : replaced.replaceTokens(first.name(), first.end() + 1, ""));
+            sql = next;
         }
+    }
+
+    /** Inlines the first query, or all queries at once; null if nothing can be inlined. */
+    private @Nullable SqlTemplate inlineNext(long maxLength) {
+        List<Cte> queries = with.queries();
+        Cte first = queries.get(0);
+        if (!(first.body() instanceof Query)) {
+            return queries.size() == 1 ? removeOuterSelectCount(first) : null;
+        }
+        if (!queries.stream().allMatch(this::canReplaceAllUses)) {
+            return null;
+        }
+        String subquery = sql.textOfTokenRange(
+                first.body().span().start() - 1, first.body().span().end() + 1);
+        List<CteReference> uses = usesOf(first);
+        if (with.isRecursive()
+                || queries.stream().anyMatch(query -> !query.columns().isEmpty() || hidesTableOfEarlierQuery(query))
+                || sql.toString().length() + (long) subquery.length() * uses.size() > maxLength) {
+            return inlineWholeClause();
+        }
+        SqlTemplate replaced = replaceUses(uses, use -> subquery);
+        return sql.of(
+                queries.size() == 1
+                        ? replaced.replaceTokens(
+                                with.span().start(), with.span().end(), "")
+                        : replaced.replaceTokens(
+                                first.span().start(), first.span().end() + 1, ""));
+    }
+
+    /** Copies the whole {@code WITH} clause into each place that uses it, as is needed for recursive queries. */
+    private @Nullable SqlTemplate inlineWholeClause() {
+        if (!with.queries().stream().allMatch(query -> query.body() instanceof Query)) {
+            return null;
+        }
+        List<CteReference> uses = with.queries().stream()
+                .flatMap(query -> usesOf(query).stream())
+                .filter(use -> !with.span().contains(use.span()))
+                .toList();
+        SqlTemplate replaced = replaceUses(
+                uses, use -> "(" + with.text() + " SELECT * FROM " + use.name().text() + ")");
+        return sql.of(replaced.replaceTokens(with.span().start(), with.span().end(), ""));
+    }
+
+    private List<CteReference> usesOf(Cte query) {
+        return statement.descendants(CteReference.class).stream()
+                .filter(use -> use.definition() == query.span().start())
+                .toList();
+    }
+
+    private SqlTemplate replaceUses(List<CteReference> uses, Function<CteReference, String> subquery) {
+        SqlTemplate replaced = sql;
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (CteReference use : uses.stream()
+                .sorted(Comparator.comparingInt(use -> -use.span().start()))
+                .toList()) {
+            Span name = use.name().span();
+            String alias = use.alias() == null ? " AS " + name.text() : "";
+            replaced = sql.of(replaced.replaceTokens(name.start(), name.end(), subquery.apply(use) + alias));
+        }
+        return replaced;
+    }
+
+    /**
+     * Returns whether a subquery can stand in each place that uses a query. It cannot after {@code TABLE} or
+     * {@code ONLY}, nor within an inner {@code WITH} that would hide one of the tables which this clause reads.
+     */
+    private boolean canReplaceAllUses(Cte query) {
+        List<CteReference> uses = usesOf(query);
+        for (CteReference use : uses) {
+            if (sql.isKeyword(use.name().span().start() - 1, Set.of("TABLE", "ONLY"))
+                    || use.span().start() != use.name().span().start()) {
+                return false;
+            }
+        }
+        for (SqlStatement inner : statement.descendants(SqlStatement.class)) {
+            With innerWith = inner.with();
+            if (innerWith != null
+                    && !innerWith.span().equals(with.span())
+                    && uses.stream().anyMatch(use -> inner.span().contains(use.span()))
+                    && innerWith.queries().stream()
+                            .anyMatch(hiding ->
+                                    namesReadBefore(innerWith).anyMatch(name -> mayBeSame(name, hiding.name())))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the tables and queries that this clause reads before the position of an inner clause. */
+    private Stream<Name> namesReadBefore(With inner) {
+        return Stream.concat(
+                        with.descendants(Table.class).stream().map(Table::name),
+                        with.descendants(CteReference.class).stream().map(CteReference::name))
+                .filter(name ->
+                        with.isRecursive() || name.span().start() < inner.span().start());
+    }
+
+    /** Returns whether an earlier query reads a real table of this query's name, which inlining would make ambiguous. */
+    private boolean hidesTableOfEarlierQuery(Cte query) {
+        return with.descendants(Table.class).stream()
+                .anyMatch(
+                        table -> table.span().start() < query.span().start() && mayBeSame(table.name(), query.name()));
+    }
+
+    private static boolean mayBeSame(Name table, Name query) {
+        return table.parts().size() == 1 && table.last().equalsIgnoreCase(query.last());
     }
 
     /**
@@ -88,19 +192,18 @@ final class CteInliner {
      * inlined query would be evaluated once. The server evaluates a {@code WITH} query once for all its uses.
      */
     static void requireSameResultWhenInlined(Catalog catalog, SqlTemplate sql) throws SQLException {
-        int with = sql.findKeyword(0, "WITH");
-        List<CteDefinition> definitions =
-                with < sql.findKeyword(0, "SELECT", "DELETE", "UPDATE") ? parseDefinitions(sql, with) : List.of();
-        for (CteDefinition definition : definitions) {
-            if (sql.isKeyword(definition.open() + 1, CHANGES) || isEvaluatedOnce(sql, definition, definitions)) {
-                continue;
-            }
-            TableReads reads =
-                    TableReads.of(catalog, sql.of(sql.textOfTokenRange(definition.open(), definition.end())));
-            if (reads.isNondeterministic()) {
+        CteInliner clause = of(sql);
+        if (clause == null) {
+            return;
+        }
+        for (Cte query : clause.with.queries()) {
+            if (query.body() instanceof Query
+                    && !clause.isEvaluatedOnce(query)
+                    && TableReads.of(catalog, sql.of("(" + query.body().text() + ")"))
+                            .isNondeterministic()) {
                 throw new RefusedException(
-                        RefusedException.Reason.UNKNOWN_EFFECTS,
-                        "the WITH query " + name(sql, definition)
+                        Reason.UNKNOWN_EFFECTS,
+                        "the WITH query " + query.name().text()
                                 + " can return other rows each time, and freno would have to evaluate it several times."
                                 + " First write its rows into a table of their own, and use that table");
             }
@@ -111,212 +214,55 @@ final class CteInliner {
      * Returns whether a query has at most one use, as the only table of an {@code INSERT}, of another such query, or of
      * {@code IN (SELECT … FROM name)}. In a join or a correlated subquery, it could be evaluated for each row.
      */
-    private static boolean isEvaluatedOnce(SqlTemplate sql, CteDefinition definition, List<CteDefinition> all) {
-        List<SqlTemplate.TableReference> uses = sql.tableReferences().stream()
-                .filter(use -> use.at() >= definition.end() && refersToCte(sql, use, name(sql, definition)))
+    private boolean isEvaluatedOnce(Cte query) {
+        List<CteReference> uses = usesOf(query).stream()
+                .filter(use -> !query.span().contains(use.span()))
                 .toList();
         if (uses.size() != 1) {
             return uses.isEmpty();
         }
-        ParsedQuery user = new ParsedQuery(sql, uses.get(0).enclosingQueryStart());
-        int open = sql.tokens.get(user.verb).group();
-        if (user.sources.size() != 1) {
-            return false;
-        }
-        for (CteDefinition later : all) {
-            if (later.open() == open) {
-                return isEvaluatedOnce(sql, later, all);
+        CteReference use = uses.get(0);
+        for (Cte later : with.queries()) {
+            if (later.span().start() > query.span().start()
+                    && later.body() instanceof Query body
+                    && readsOnly(body, use)) {
+                return isEvaluatedOnce(later);
             }
         }
-        return open < 0
-                || (sql.tokenEquals(open - 1, "IN")
-                        && user.where == user.end
-                        && !sql.tokenEquals(sql.enclosingQueryStart(open), "SELECT"));
-    }
-
-    /**
-     * Returns whether all uses of the queries can be replaced, and no inner {@code WITH} would hide a table that an
-     * inlined query reads. {@code TABLE name} cannot take a subquery.
-     */
-    private static boolean namesKeepTheirMeaning(SqlTemplate sql, int with, List<CteDefinition> definitions) {
-        List<SqlTemplate.TableReference> tables = sql.tableReferences();
-        for (CteDefinition definition : definitions) {
-            String name = name(sql, definition);
-            for (int i = with; i < sql.tokens.size() - 1; i++) {
-                if (sql.isKeyword(i, Set.of("TABLE")) && isSameName(sql, sql.textOfTokenRange(i + 1, i + 2), name)) {
-                    return false;
-                }
-            }
-            List<SqlTemplate.TableReference> read = tables.stream()
-                    .filter(table -> table.at() > definition.open() && table.at() < definition.end())
-                    .filter(table -> !isDefinedByInnerWith(sql, table.at(), table.table()))
-                    .toList();
-            boolean isCaptured = tables.stream()
-                    .filter(use -> use.at() >= definition.end() && refersToCte(sql, use, name))
-                    .anyMatch(
-                            use -> read.stream().anyMatch(table -> isDefinedByInnerWith(sql, use.at(), table.table())));
-            if (isCaptured) {
-                return false;
-            }
+        if (statement instanceof SqlStatement.Insert insert && readsOnly(insert.source(), use)) {
+            return true;
         }
-        return true;
+        Stream<SqlStatement> changes = Stream.concat(
+                        Stream.of(statement), with.queries().stream().map(Cte::body))
+                .filter(change -> !(change instanceof Query));
+        return changes.flatMap(change -> change.descendantsOutsideOfSubqueries(Expression.class).stream())
+                .flatMap(expression -> expression.subqueries().stream())
+                .anyMatch(subquery -> sql.tokenEquals(subquery.span().start() - 2, "IN")
+                        && readsOnly(subquery, use)
+                        && subquery.span().end() == use.span().end());
     }
 
-    /** Returns whether a {@code WITH} clause in parentheses defines a name, and that definition is visible at a token. */
-    private static boolean isDefinedByInnerWith(SqlTemplate sql, int token, String name) {
-        for (int open = sql.tokens.get(token).group();
-                open >= 0;
-                open = sql.tokens.get(open).group()) {
-            boolean isRecursive = sql.tokenEquals(open + 2, "RECURSIVE");
-            if (sql.tokenEquals(open + 1, "WITH")
-                    && parseDefinitions(sql, open + 1).stream()
-                            .anyMatch(inner ->
-                                    (isRecursive || inner.end() <= token) && isSameName(sql, name(sql, inner), name))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Compares two names as written. PostgreSQL folds an unquoted name to lower case. On MySQL, the answer is true for
-     * names that differ in case, although the server can distinguish them; see {@link #isSpelledInSeveralWays}.
-     */
-    private static boolean isSameName(SqlTemplate sql, String one, String other) {
-        return sql.of(one).tokens.size() == 1
-                && sql.of(other).tokens.size() == 1
-                && fold(sql, one).equals(fold(sql, other));
-    }
-
-    private static String fold(SqlTemplate sql, String name) {
-        String unquoted = sql.unquoteIdentifier(name);
-        if (!sql.isPostgres()) {
-            return unquoted.toLowerCase(Locale.ROOT);
-        }
-        // PostgreSQL folds only ASCII letters.
-        return name.startsWith("\"")
-                ? unquoted
-                : UPPER_CASE
-                        .matcher(unquoted)
-                        .replaceAll(letter -> letter.group().toLowerCase(Locale.ROOT));
-    }
-
-    /**
-     * Returns whether a MySQL statement has a table name that differs from a query's name only in case. Whether both
-     * mean the same depends on {@code lower_case_table_names}, so the server must resolve the name.
-     */
-    private static boolean isSpelledInSeveralWays(SqlTemplate sql, List<CteDefinition> definitions) {
-        return !sql.isPostgres()
-                && sql.tableReferences().stream()
-                        .anyMatch(use -> definitions.stream()
-                                .map(definition -> name(sql, definition))
-                                .anyMatch(name -> refersToCte(sql, use, name)
-                                        && !use.name().equals(sql.unquoteIdentifier(name))));
-    }
-
-    private static List<CteDefinition> parseDefinitions(SqlTemplate sql, int with) {
-        List<CteDefinition> definitions = new ArrayList<>();
-        int name = sql.tokenEquals(with + 1, "RECURSIVE") ? with + 2 : with + 1;
-        while (true) {
-            int open = sql.findKeyword(name, sql.tokens.get(with).group(), Set.of("AS")) + 1;
-            while (sql.isKeyword(open, Set.of("NOT", "MATERIALIZED"))) {
-                open++;
-            }
-            if (sql.qualifiedNameAt(name).isEmpty() || !sql.tokenEquals(open, "(")) {
-                return List.of();
-            }
-            int end = sql.findClosingParenthesis(open) + 1;
-            definitions.add(new CteDefinition(name, open, end));
-            if (!sql.tokenEquals(end, ",")) {
-                return definitions;
-            }
-            name = end + 1;
-        }
-    }
-
-    private static String name(SqlTemplate sql, CteDefinition definition) {
-        return sql.textOfTokenRange(definition.name(), definition.name() + 1);
-    }
-
-    private static boolean hasColumnList(SqlTemplate sql, List<CteDefinition> definitions) {
-        return definitions.stream().anyMatch(definition -> sql.tokenEquals(definition.name() + 1, "("));
-    }
-
-    /**
-     * Returns whether a common table expression reads a real table that has the name of a later expression. After
-     * inlining, that name would wrongly refer to the later expression.
-     */
-    private static boolean readsTableShadowedByLaterCte(SqlTemplate sql, List<CteDefinition> definitions) {
-        return definitions.stream()
-                .anyMatch(later -> sql.tableReferences().stream()
-                        .anyMatch(use -> use.at() > definitions.get(0).open()
-                                && use.at() < later.name()
-                                && refersToCte(sql, use, name(sql, later))));
-    }
-
-    /** Copies the whole {@code WITH} clause into each place that uses it, as is needed for recursive expressions. */
-    private static SqlTemplate inlineWholeWithClause(SqlTemplate sql, int with, List<CteDefinition> definitions) {
-        if (definitions.stream().anyMatch(definition -> sql.isKeyword(definition.open() + 1, CHANGES))) {
-            return sql;
-        }
-        int main = definitions.get(definitions.size() - 1).end();
-        List<String> names =
-                definitions.stream().map(definition -> name(sql, definition)).toList();
-        SqlTemplate replaced = sql;
-        List<SqlTemplate.TableReference> uses = sql.tableReferences();
-        for (int i = uses.size() - 1; i >= 0; i--) {
-            SqlTemplate.TableReference use = uses.get(i);
-            if (use.at() >= main && names.stream().anyMatch(name -> refersToCte(sql, use, name))) {
-                replaced = replaceCteReference(
-                        replaced, use, "(" + sql.textOfTokenRange(with, main) + " SELECT * FROM " + use.table() + ")");
-            }
-        }
-        return sql.of(replaced.replaceTokens(with, main, ""));
-    }
-
-    private static SqlTemplate replaceCteReferences(SqlTemplate sql, int from, String name, String subquery) {
-        SqlTemplate replaced = sql;
-        List<SqlTemplate.TableReference> uses = sql.tableReferences();
-        // Replace from the end, so that the indexes of earlier tokens stay valid.
-        for (int i = uses.size() - 1; i >= 0; i--) {
-            if (uses.get(i).at() >= from && refersToCte(sql, uses.get(i), name)) {
-                replaced = replaceCteReference(replaced, uses.get(i), subquery);
-            }
-        }
-        return replaced;
-    }
-
-    /**
-     * Returns whether a table reference means the named common table expression. The target of an {@code INSERT}, and
-     * on PostgreSQL of an {@code UPDATE} or {@code DELETE}, is always a real table.
-     */
-    private static boolean refersToCte(SqlTemplate sql, SqlTemplate.TableReference use, String name) {
-        int before = sql.tokenEquals(use.at() - 1, "ONLY") ? use.at() - 2 : use.at() - 1;
-        boolean isTarget = sql.tokenEquals(before, "INTO")
-                || (sql.isPostgres() && (sql.tokenEquals(before, "UPDATE") || sql.tokenEquals(before - 1, "DELETE")));
-        return !isTarget && isSameName(sql, use.table(), name) && !isDefinedByInnerWith(sql, use.at(), name);
-    }
-
-    private static SqlTemplate replaceCteReference(SqlTemplate sql, SqlTemplate.TableReference use, String subquery) {
-        boolean hasAlias = new ParsedQuery(sql, use.enclosingQueryStart())
-                .sources.stream()
-                        .anyMatch(source ->
-                                source.start() == use.at() && !source.alias().isEmpty());
-        return sql.of(sql.replaceTokens(use.at(), use.at() + 1, subquery + (hasAlias ? "" : " AS " + use.table())));
+    private static boolean readsOnly(Query query, CteReference use) {
+        return query.body() instanceof Select select && select.from().equals(List.of(use));
     }
 
     /**
      * Reduces {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} to the plain {@code DELETE} (or
-     * {@code UPDATE}), because freno prints the row count anyway.
+     * {@code UPDATE}), because freno prints the row count anyway. Returns null for other statements.
      */
-    private static SqlTemplate removeOuterSelectCount(SqlTemplate sql, CteDefinition change) {
-        String main = sql.textOfTokenRange(change.end(), sql.tokens.size());
-        boolean onlyCounts = main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+");
-        if (!onlyCounts || sql.tokenEquals(change.open() + 1, "INSERT")) {
-            return sql;
+    private @Nullable SqlTemplate removeOuterSelectCount(Cte change) {
+        String main = sql.textOfTokenRange(with.span().end(), sql.tokens.size());
+        List<SelectItem> returning = change.body() instanceof SqlStatement.Delete delete
+                ? delete.returning()
+                : change.body() instanceof SqlStatement.Update update ? update.returning() : List.of();
+        if (!main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+")
+                || returning.isEmpty()
+                // A function in RETURNING, such as pg_notify(), can have effects of its own.
+                || returning.stream().anyMatch(item -> !item.value().calls().isEmpty())) {
+            return null;
         }
-        ParsedQuery query = new ParsedQuery(sql, change.open() + 1);
-        return sql.of(sql.textOfTokenRange(query.verb, query.findKeyword(query.tail, query.end, "RETURNING")));
+        return sql.of(sql.textOfTokenRange(
+                change.body().span().start(), returning.get(0).span().start() - 1));
     }
 
     /**
@@ -325,32 +271,45 @@ final class CteInliner {
      * other statements.
      */
     static List<String> rewriteAsInsertAndDelete(SqlTemplate sql) {
-        List<CteDefinition> definitions = sql.tokenEquals(0, "WITH") ? parseDefinitions(sql, 0) : List.of();
-        if (definitions.size() != 1
-                || hasColumnList(sql, definitions)
-                || !sql.tokenEquals(definitions.get(0).open() + 1, "DELETE")) {
+        CteInliner clause = of(sql);
+        Cte gone = clause == null ? null : clause.with.queries().get(0);
+        if (clause == null
+                || gone == null
+                || clause.with.queries().size() != 1
+                || !gone.columns().isEmpty()
+                || !(gone.body() instanceof SqlStatement.Delete delete)
+                || !(clause.statement instanceof SqlStatement.Insert insert)
+                || !(insert.source().body() instanceof Select select)) {
             return List.of();
         }
-        CteDefinition gone = definitions.get(0);
-        ParsedQuery delete = new ParsedQuery(sql, gone.open() + 1);
-        SqlTemplate insert = sql.of(sql.textOfTokenRange(gone.end(), sql.tokens.size()));
-        ParsedQuery select = insert.tokenEquals(0, "INSERT") ? ChunkedStatementRewriter.findMainQuery(insert) : null;
-        if (select == null
-                || select.hasWhere()
-                || !select.fromClause().equals(name(sql, gone))
-                || delete.sources.size() != 1) {
+        List<CteReference> uses = clause.usesOf(gone);
+        Expression where = delete.where();
+        if (where == null
+                || delete.factors().size() != 1
+                || delete.returning().isEmpty()
+                || select.items().isEmpty()
+                || uses.size() != 1
+                || !readsOnly(insert.source(), uses.get(0))
+                || select.span().end() != uses.get(0).name().span().end()) {
             return List.of();
         }
-        ParsedQuery.TokenRange list = new ParsedQuery.TokenRange(
-                select.verb + 1, select.sources.get(0).start() - 1);
-        String returned = sql.textOfTokenRange(delete.tail + 1, delete.end);
-        String selected = insert.textOfTokenRange(list.start(), list.end());
+        String returned = textOf(delete.returning());
+        String selected = textOf(select.items());
         if (!returned.equals("*") && !selected.equals("*")) {
             return List.of();
         }
-        String rows = " FROM " + delete.fromClause() + " WHERE " + delete.whereCondition();
-        return List.of(
-                insert.replaceTokens(list.start(), select.tail, (selected.equals("*") ? returned : selected) + rows),
-                "DELETE" + rows);
+        String rows = " FROM " + delete.from().get(0).text() + " WHERE " + where.text();
+        SqlTemplate copy = sql.of(sql.replaceTokens(
+                select.items().get(0).span().start(),
+                select.span().end(),
+                (selected.equals("*") ? returned : selected) + rows));
+        return List.of(copy.replaceTokens(0, clause.with.span().end(), ""), "DELETE" + rows);
+    }
+
+    private static String textOf(List<SelectItem> items) {
+        Span first = items.get(0).span();
+        return first.source()
+                .textOfTokenRange(
+                        first.start(), items.get(items.size() - 1).span().end());
     }
 }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.StepResult;
+import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.script.Script;
+import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RowKey;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -197,6 +200,44 @@ abstract class CostContract {
             })
     void subqueryThatCannotBeLimitedKeepsItsResult(String condition) throws SQLException {
         runAndCompareWithPlain("DELETE FROM visits WHERE id < 300 AND " + condition);
+    }
+
+    @Test
+    void generatedConditionsMatchTheSameRowsOfAChunkInTheirLimitedForm() throws SQLException {
+        executeSql(
+                "CREATE TABLE mixed (id INT PRIMARY KEY, a INT, b INT, c INT NOT NULL, word VARCHAR(9))",
+                "CREATE INDEX mixed_a ON mixed (a, b)",
+                "INSERT INTO mixed SELECT n, NULLIF(n * n % 23, 4), NULLIF(n % 4, 3), n % 7,"
+                        + " CASE WHEN n % 9 > 0 THEN CONCAT('w', n % 17) END FROM digits");
+        GeneratedConditions conditions = new GeneratedConditions(Long.getLong("cost.seed", 1));
+        int limited = 0;
+        try (Connection connection = connect()) {
+            Dialect dialect = Dialect.of(connection);
+            for (int i = 0; i < Integer.getInteger("cost.conditions", 100); i++) {
+                String condition = conditions.next();
+                connection.setAutoCommit(true);
+                ChangePlan plan = ChangePlan.of(connection, dialect, new ChangeTask.Delete("mixed", condition, null));
+                connection.setAutoCommit(false);
+                ChunkSql sql = new ChunkSql(connection, dialect, plan);
+                for (int after = 0; after < 120; after += 40) {
+                    ChunkRows rows = new ChunkRows.Range(RowKey.decode("" + after), RowKey.decode("" + (after + 6)));
+                    Sql.Condition inChunk =
+                            sql.matchingRowsOfChunk(plan.matching().where(), rows);
+                    limited += after == 0 && inChunk.values().size() > 2 ? 1 : 0;
+                    assertThat(Sql.queryColumn(
+                                    connection,
+                                    "SELECT id FROM mixed WHERE " + inChunk.sql() + " ORDER BY id",
+                                    inChunk.values().toArray()))
+                            .as("%s%nas %s", condition, inChunk.sql())
+                            .isEqualTo(Sql.queryColumn(
+                                    connection,
+                                    "SELECT id FROM mixed WHERE (" + condition + ") AND id > ? AND id <= ? ORDER BY id",
+                                    after,
+                                    after + 6));
+                }
+            }
+        }
+        assertThat(limited).as("conditions that have a limited form").isGreaterThan(15);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class ChunkCostProbe {
     /** The probes grow, so that a scan for each row is found before it is repeated a hundred times. */
     private static final List<Integer> PROBE_ROWS = List.of(1, 10, 100);
 
-    private static final int TIMEOUT_SECONDS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Counts index entries, too, because an index-only scan fetches no row. System catalogs have the lower OIDs. */
     private static final String POSTGRESQL_READS = "SELECT COALESCE(SUM(pg_stat_get_xact_tuples_returned(oid)), 0)"
@@ -119,7 +120,11 @@ public final class ChunkCostProbe {
             rowsOfAllTables += dialect.estimatedRows(connection, table);
         }
         RowKey last = key.queryLastKey(connection);
-        if (last == null) {
+        RowSelection query = parsed.descendants(RowSelection.class).stream()
+                .filter(selection -> selection.span().containsChunkPlaceholder())
+                .findFirst()
+                .orElse(null);
+        if (last == null || query == null) {
             return "";
         }
         long tableRows = key.estimatedRows(connection);
@@ -136,7 +141,7 @@ public final class ChunkCostProbe {
             }
         }
         for (Probe probe : probes) {
-            long reads = countReads(chunks, statement, parsed, probe.rows());
+            long reads = countReads(chunks, query, probe.rows());
             if (reads > FEW_READS
                     && (double) reads * tableRows / probe.size() > (double) MAX_PASSES * rowsOfAllTables) {
                 return String.format(
@@ -153,29 +158,36 @@ public final class ChunkCostProbe {
 
     private record Probe(ChunkRows rows, int size) {}
 
-    private long countReads(ChunkSql chunks, SqlTemplate statement, SqlStatement parsed, ChunkRows rows)
-            throws SQLException {
+    private long countReads(ChunkSql chunks, RowSelection query, ChunkRows rows) throws SQLException {
         long before = countRowsRead();
         Savepoint start = connection.setSavepoint();
-        try (PreparedStatement query = prepareQuery(chunks, statement, parsed, rows)) {
-            query.setQueryTimeout(TIMEOUT_SECONDS);
-            query.setMaxRows((int) FEW_READS);
-            query.execute();
+        try (PreparedStatement select = prepareSelect(chunks, query, rows)) {
+            select.execute();
         } catch (SQLException failed) {
             // After a timeout, the counters show how much was read until then. The job itself reports any other error.
-            connection.rollback(start);
         }
+        // On PostgreSQL, this also ends the short timeout.
+        connection.rollback(start);
         return countRowsRead() - before;
     }
 
-    /** Prepares a query that reads what the statement would read for a chunk. */
-    private PreparedStatement prepareQuery(ChunkSql chunks, SqlTemplate statement, SqlStatement parsed, ChunkRows rows)
-            throws SQLException {
-        ChangeWithWhereClause matching = plan.matching();
-        RowSelection query = parsed.descendants(RowSelection.class).stream()
-                .filter(selection -> selection.span().containsChunkPlaceholder())
-                .findFirst()
-                .orElseThrow();
+    /** Prepares a {@code SELECT} that reads what a query would read for a chunk, with a limit on its time and result. */
+    private PreparedStatement prepareSelect(ChunkSql chunks, RowSelection query, ChunkRows rows) throws SQLException {
+        SqlTemplate statement = query.span().source();
+        String select = "SELECT ";
+        if (tables.isPostgres) {
+            Sql.execute(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
+        } else if (connection.getMetaData().getDatabaseProductName().equals("MariaDB")) {
+            select = "SET STATEMENT max_statement_time = " + TIMEOUT.toSeconds() + " FOR SELECT ";
+        } else {
+            select = "SELECT /*+ MAX_EXECUTION_TIME(" + TIMEOUT.toMillis() + ") */ ";
+        }
+        String limit = " LIMIT " + FEW_READS;
+        if (query instanceof Select) {
+            String rest = statement.textOfTokenRange(
+                    query.span().start() + 1, query.span().end());
+            return plan.key().prepareChunkStatement(connection, select, statement.of(rest + limit), rows);
+        }
         List<String> values = new ArrayList<>(List.of("1"));
         if (query instanceof SqlStatement.Update update) {
             update.assignments().stream()
@@ -183,18 +195,24 @@ public final class ChunkCostProbe {
                             && !assignment.value().text().equalsIgnoreCase("DEFAULT"))
                     .forEach(assignment -> values.add(assignment.value().text()));
         }
-        String select = "SELECT " + String.join(", ", values) + " FROM "
+        String source = String.join(", ", values) + " FROM "
                 + query.from().stream().map(TableSource::text).collect(Collectors.joining(", ")) + " WHERE ";
+        ChangeWithWhereClause matching = plan.matching();
         if (matching != null) {
             Condition condition = chunks.matchingRowsOfChunk(matching.where(), rows);
+            String head = select + statement.of(source).replacePlaceholders(alias -> "");
             return Sql.prepare(
                     connection,
-                    statement.of(select).replacePlaceholders(alias -> "") + condition.sql(),
+                    head + condition.sql() + limit,
                     condition.values().toArray());
         }
         Expression where = query.where();
-        String sql = query instanceof Select ? query.text() : select + (where == null ? "TRUE" : where.text());
-        return plan.key().prepareChunkStatement(connection, "", statement.of(sql), rows);
+        return plan.key()
+                .prepareChunkStatement(
+                        connection,
+                        select,
+                        statement.of(source + (where == null ? "TRUE" : where.text()) + limit),
+                        rows);
     }
 
     private long countRowsRead() throws SQLException {

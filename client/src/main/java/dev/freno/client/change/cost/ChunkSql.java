@@ -8,6 +8,7 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.syntax.QueryBody.Select;
@@ -152,10 +153,21 @@ public final class ChunkSql {
 
     private static boolean isAccepted(TableDefinitions tables, SqlTemplate statement) throws SQLException {
         Savepoint before = tables.connection.setSavepoint();
-        boolean isAccepted = Sql.isStatementAllowed(
-                tables.connection, tables.dialect.explainPrefix() + statement.replacePlaceholders(prefix -> "TRUE"));
-        tables.connection.rollback(before);
-        return isAccepted;
+        try {
+            Sql.execute(
+                    tables.connection,
+                    tables.dialect.explainPrefix() + statement.replacePlaceholders(prefix -> "FALSE"));
+            return true;
+        } catch (SQLException refused) {
+            // MySQL reports many permanent errors with the general SQLSTATE HY000. A lost connection fails the
+            // rollback.
+            SqlFailure.Kind kind = SqlFailure.of(refused).kind();
+            if (kind == SqlFailure.Kind.BUSY || kind == SqlFailure.Kind.SLOW) {
+                throw refused;
+            }
+            tables.connection.rollback(before);
+            return false;
+        }
     }
 
     /** Returns the statements to execute for each chunk. They can contain further {@code {chunk}} placeholders. */

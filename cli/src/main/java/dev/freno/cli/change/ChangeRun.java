@@ -12,6 +12,7 @@ import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.StepResult.RestartBehavior;
+import dev.freno.client.change.script.Script;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class ChangeRun {
     public record OutputSettings(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
         /** Returns an output that prints every line to the terminal, as without {@code --quiet}. */
         public static OutputSettings toTerminal(Terminal terminal) {
-            return new OutputSettings(terminal, false, work -> "freno change " + String.join(" ", work));
+            return new OutputSettings(terminal, false, Script.Listener.NONE::commandWith);
         }
     }
 
@@ -270,6 +271,20 @@ public final class ChangeRun {
             isFinished = true;
             runner.markResultShownToUser();
         }
+        runFinalStatements(list, run);
+    }
+
+    /**
+     * Runs the side statements after the last job. The jobs are marked as reported before, so that the next night's run
+     * starts new jobs even if {@code --until} cancels a long {@code VACUUM}.
+     */
+    private void runFinalStatements(JobList list, RunContext run) throws SQLException {
+        try {
+            run.sessions().statementCanceller().allowCancelling();
+            list.runSideStatements(false);
+        } catch (InterruptedException stopped) {
+            view.printLine("Stopped after the last job. The statements that follow it have not all run.");
+        }
     }
 
     /** Prints the summary of a run that has ended with an exception. Returns true if the requested stop has caused it. */
@@ -342,6 +357,7 @@ public final class ChangeRun {
                     dryRunRows = rows;
                 }
             }
+            list.runSideStatements(true);
             isFinished = true;
         } catch (InterruptedException stopped) {
             // The user or the time limit has stopped the dry run. That is reported afterwards, and is not an error.

@@ -5,13 +5,16 @@ import dev.freno.client.change.ChangeRunner;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.script.ScriptRun;
+import dev.freno.client.change.script.SideStatement;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.RefusedException;
-import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * (an INSERT with its DELETE). Options such as {@code --delete-from} define a single job. Not thread-safe.
  */
 final class JobList {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    /** For a longer script from a file, freno names only the changes to the file. */
+    private static final int LONGEST_SUGGESTED_COMMAND = 4_000;
+
     private final ChangeSettings change;
     private final RunContext run;
     private final Script script;
@@ -56,8 +64,12 @@ final class JobList {
             throws SQLException, InterruptedException {
         Script script;
         try {
+            Script.Listener listener = new CheckProgress(run, command);
             script = runWithRetries(
-                    run, () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions()));
+                    run,
+                    () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions(), listener));
+        } catch (CancellationException stopped) {
+            throw new InterruptedException(stopped.getMessage());
         } catch (RefusedException refusal) {
             throw new RefusedException(
                     refusal.reason(),
@@ -77,12 +89,75 @@ final class JobList {
 
     private static String explainRejectedStatement(RefusedException refusal, Function<List<String>, String> command) {
         if (!refusal.advice().isEmpty()) {
-            return "Nothing was changed. freno has checked this command, and accepts it:\n"
-                    + command.apply(refusal.advice());
+            boolean isLongFile =
+                    refusal.advice().stream().mapToLong(String::length).sum() > LONGEST_SUGGESTED_COMMAND
+                            && !command.apply(List.of()).isEmpty();
+            return isLongFile
+                    ? "Nothing was changed. freno has checked the changed script, and accepts it."
+                    : "Nothing was changed. freno has checked this command, and accepts it:\n"
+                            + command.apply(refusal.advice());
         }
-        return refusal.reason() == Reason.UNCOPIED_CHILD_ROWS
-                ? "Nothing was changed. After these commands, repeat this one."
-                : "Nothing was changed. freno knows no command that it would accept instead.";
+        return switch (refusal.reason()) {
+            case UNCOPIED_CHILD_ROWS -> "Nothing was changed. After these commands, repeat this one.";
+            case NEEDS_SEPARATE_STEPS, INPUT_TOO_LARGE -> "Nothing was changed.";
+            default -> "Nothing was changed. freno knows no command that it would accept instead.";
+        };
+    }
+
+    /** Shows the progress of a long check, and ends the check if the run is stopped. */
+    private static final class CheckProgress implements Script.Listener {
+        private final RunContext run;
+        private final Function<List<String>, String> command;
+        private long nextLineNanos = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+
+        CheckProgress(RunContext run, Function<List<String>, String> command) {
+            this.run = run;
+            this.command = command;
+        }
+
+        @Override
+        public void onStatement(int number, int statements) {
+            if (run.stop().stopCause() != null) {
+                throw new CancellationException("the run was stopped");
+            }
+            if (System.nanoTime() - nextLineNanos >= 0) {
+                nextLineNanos = System.nanoTime() + PROGRESS_INTERVAL.toNanos();
+                run.view().printLine(String.format(Locale.ROOT, "Checking statement %,d of %,d", number, statements));
+            }
+        }
+
+        @Override
+        public String commandWith(List<String> arguments) {
+            return command.apply(arguments);
+        }
+    }
+
+    /**
+     * Runs the queries, {@code ANALYZE} and {@code VACUUM} before the next job, or after the last job. A dry run runs only
+     * the queries. Only a query that the server rejects before a job stops the script, as it may be a guard.
+     */
+    void runSideStatements(boolean isDryRun) throws SQLException, InterruptedException {
+        for (SideStatement statement : scriptRun.nextSideStatements()) {
+            run.stop().throwIfStopRequested();
+            if (isDryRun && !statement.isQuery()) {
+                run.view().printLine("A dry run skips " + statement.quotation());
+                continue;
+            }
+            run.view().printLine("Running " + statement.quotation());
+            try {
+                if (!statement.isQuery()) {
+                    run.stop().runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
+                }
+                scriptRun.runSideStatement(statement, run.sessions());
+            } catch (SQLException failed) {
+                run.stop().throwIfStopRequested();
+                SqlFailure failure = SqlFailure.of(failed);
+                if (statement.isQuery() && hasNext() && failure.kind() == SqlFailure.Kind.FINAL) {
+                    throw failed;
+                }
+                run.view().printLine("Warning: this statement has failed: " + failure.message());
+            }
+        }
     }
 
     boolean hasNext() {
@@ -95,6 +170,7 @@ final class JobList {
      * @param schema PostgreSQL's current schema, for the checkpoint's name; empty on MySQL; null in a dry run
      */
     PreparedJob next(@Nullable String schema) throws SQLException, InterruptedException {
+        runSideStatements(schema == null);
         Script.Job job = script.jobs().get(startedJobs);
         startedJobs++;
         if (script.jobs().size() > 1) {

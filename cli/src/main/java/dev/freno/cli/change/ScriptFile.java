@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.client.change.script.ScriptLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,8 +17,7 @@ public final class ScriptFile {
     /** The file name that stands for standard input. */
     public static final String STANDARD_INPUT = "-";
 
-    private static final int MOST_MEBIBYTES = 64;
-    private static final int MOST_BYTES = MOST_MEBIBYTES << 20;
+    private static final int MOST_BYTES = ScriptLimits.MAX_MEBIBYTES << 20;
 
     private ScriptFile() {}
 
@@ -32,7 +32,8 @@ public final class ScriptFile {
         try (InputStream input = name.equals(STANDARD_INPUT) ? standardInput : Files.newInputStream(Path.of(name))) {
             byte[] bytes = input.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
-                throw new IllegalArgumentException(title + " is larger than " + MOST_MEBIBYTES + " MiB");
+                throw new IllegalArgumentException(
+                        title + " is larger than " + ScriptLimits.MAX_MEBIBYTES + " MiB. " + ScriptLimits.ADVICE);
             }
             return detectCharset(bytes)
                     .newDecoder()

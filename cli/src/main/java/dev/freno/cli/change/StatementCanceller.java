@@ -80,6 +80,11 @@ final class StatementCanceller {
         isJobOver = true;
     }
 
+    /** Undoes {@link #stopCancelling}, for statements that run after the checkpoints are updated. */
+    void allowCancelling() {
+        isJobOver = false;
+    }
+
     /** Cancels the background queries that count matching rows, and returns when those queries have ended. */
     void cancelCountQueries() {
         try {

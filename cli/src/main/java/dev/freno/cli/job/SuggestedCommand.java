@@ -21,12 +21,15 @@ final class SuggestedCommand {
 
     private SuggestedCommand() {}
 
-    /** Returns the user's command line with other arguments for the rows to change, such as a corrected statement. */
+    /** Returns the user's command line with other arguments for the rows to change, such as a corrected statement. Without such arguments, keeps those of a command with {@code --file}, and returns an empty string for any other command. */
     static String of(ParseResult typed, List<String> work) {
+        if (work.isEmpty() && !typed.hasMatchedOption("--file")) {
+            return "";
+        }
         List<String> words = new ArrayList<>();
         for (OptionSpec option : typed.matchedOptionsSet()) {
             String name = option.longestName();
-            if (JOB_OPTIONS.contains(name)) {
+            if (JOB_OPTIONS.contains(name) && (!work.isEmpty() || name.equals("--table"))) {
                 continue;
             }
             if (option.type() == boolean.class) {

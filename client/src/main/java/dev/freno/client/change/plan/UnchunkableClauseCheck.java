@@ -72,6 +72,15 @@ final class UnchunkableClauseCheck {
                 check.checkSelect(connection, dialect, select);
             } else if (node instanceof SetOperation operation && check.readsChunk(operation)) {
                 check.checkSetOperation(operation);
+            } else if (node instanceof QueryBody.Values values && check.readsChunk(values)) {
+                throw check.repeatedInEachChunk(values);
+            } else if (node instanceof Insert insert
+                    && !check.readsChunk(insert.source().body())) {
+                throw check.repeatedInEachChunk(insert);
+            } else if (node instanceof SqlStatement.Merge merge
+                    && !check.readsChunk(merge.source())
+                    && !check.readsChunk(merge.on())) {
+                throw check.repeatedInEachChunk(merge);
             } else if (node instanceof SqlStatement.Delete delete) {
                 check.checkChange(delete, delete.orderBy(), delete.limit());
             } else if (node instanceof SqlStatement.Update update) {
@@ -116,7 +125,32 @@ final class UnchunkableClauseCheck {
                         .toList();
     }
 
+    /** Whether the chunk limits the rows that a query reads, as opposed to occurring only in its values. */
+    private boolean isLimitedByChunk(RowSelection query) {
+        Expression where = query.where();
+        return query.from().stream().anyMatch(this::readsChunk)
+                || (where != null && !query.from().isEmpty() && readsChunk(where));
+    }
+
+    private RefusedException repeatedInEachChunk(Node part) {
+        With with = part instanceof SqlStatement whole ? whole.with() : null;
+        String text = sql.textOfTokenRange(
+                with == null ? part.span().start() : with.span().end(),
+                part.span().end());
+        boolean isWhole = part.span().end() == statement.span().end() && statement.with() == null;
+        return RefusedException.ofStatement(
+                Reason.NOT_LIMITED_TO_CHUNK,
+                isWhole
+                        ? "this would change rows outside of the chunk"
+                        : "only one part of a statement can be split, so this part would change rows outside of the chunk, again in each chunk. Make it a statement of its own: "
+                                + text.substring(0, Math.min(text.length(), 100)),
+                sql);
+    }
+
     private void checkChange(RowSelection change, Query.@Nullable OrderBy orderBy, Query.@Nullable Limit limit) {
+        if (!isLimitedByChunk(change)) {
+            throw repeatedInEachChunk(change);
+        }
         refuseLimit(limit);
         if (orderBy != null && !isOrderOfKey(change, List.of(), orderBy)) {
             throw refusal("ORDER BY would sort only within each chunk. Remove it");
@@ -136,6 +170,15 @@ final class UnchunkableClauseCheck {
         Select select = query.select();
         if (select != null && isOrderOfKey(select, select.items(), orderBy)) {
             return;
+        }
+        List<Expression> computedKeys = orderBy.keys().stream()
+                .map(Query.SortKey::value)
+                .filter(value -> value.asName() == null)
+                .toList();
+        if (select != null
+                && select.groupBy() == null
+                && new AggregateFinder(connection, dialect, select).containsAggregate(computedKeys)) {
+            throw refusal("an aggregate" + DIFFERS);
         }
         for (Insert insert : statement.descendants(Insert.class)) {
             String effect = InsertOrderCheck.findEffectOfOrder(connection, dialect, insert);
@@ -213,13 +256,16 @@ final class UnchunkableClauseCheck {
     }
 
     private void checkSelect(Connection connection, Dialect dialect, Select select) throws SQLException {
+        if (!isLimitedByChunk(select)) {
+            throw repeatedInEachChunk(select);
+        }
         if (select.isDistinct()) {
             throw refusal("DISTINCT" + DIFFERS);
         }
         if (chunkedCtesReadBy(select).size() > 1) {
             throw refusal("reading the chunk's rows twice" + DIFFERS);
         }
-        if (callsWindowFunction(select)) {
+        if (callsWindowFunction(select) || !select.windows().isEmpty()) {
             throw refusal("OVER" + DIFFERS);
         }
         QueryBody.GroupBy groupBy = select.groupBy();

@@ -54,7 +54,7 @@ final class RowLimit {
         List<List<String>> selects = new ArrayList<>();
         for (String text : task.text()) {
             for (SqlTemplate part : SqlTemplate.of(connection, text).splitStatements()) {
-                if (StatementSafetyChecks.changesRows(part)) {
+                if (StatementKind.beginsLikeChange(part)) {
                     selects.add(buildMatchingRowQueries(
                             connection, dialect, part.of(part.replacePlaceholders(alias -> "TRUE"))));
                 }
@@ -71,7 +71,7 @@ final class RowLimit {
                 || (!query.startsWithKeyword("SELECT") && query.changedTables().isEmpty())) {
             throw new RefusedException(
                     Reason.UNSUPPORTED_SYNTAX,
-                    ScriptStatements.formatRefusal("--at-most cannot count the rows of this", statement),
+                    "--at-most cannot count the rows of this:\n  " + ScriptText.abbreviate(statement.toString()),
                     List.of());
         }
         String rows = " FROM " + query.fromClause() + (query.hasWhere() ? " WHERE " + query.whereCondition() : "");

@@ -15,19 +15,18 @@ import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.SqlTokenizer;
-import dev.freno.client.change.syntax.SqlParser;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
  * Converts the input of {@code freno change} into jobs. If the input is refused, the suggested replacement SQL is not
@@ -37,52 +36,82 @@ final class ScriptPlanner {
     private static final Pattern CLOCK =
             Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
 
-    private final JobConnectionFactory sessions;
+    private final PlanningSession session;
     private final boolean childrenFirst;
     private final boolean isAdvice;
+    private final Script.Listener listener;
     private final List<Job> jobs = new ArrayList<>();
     private final CopyBeforeDeleteCheck copies = new CopyBeforeDeleteCheck();
 
     /** The tables from which the script's earlier jobs delete rows. */
-    private final List<String> purgedTables = new ArrayList<>();
+    private final Set<String> purgedTables = new HashSet<>();
 
-    private List<SqlTemplate> written = List.of();
+    /** The settings and the side statements since the previous job. */
+    private final List<SqlTemplate> pendingSettings = new ArrayList<>();
+
+    private final List<SideStatement> pendingSideStatements = new ArrayList<>();
+
+    private ScriptText script = new ScriptText(List.of(), List.of(), false);
     private List<SqlTemplate> statements = List.of();
-    private SessionSettings settings = SessionSettings.NONE;
-    private List<String> firstValues = List.of();
+    private List<StatementKind> kinds = List.of();
+    private final List<String> firstValues = new ArrayList<>();
+    private int appliedSettings;
+    private int currentStatement = -1;
     private String identity = "";
     private int hashedStatements;
-
-    /** A connection on which the script's {@code SET} statements before the current statement have been applied. */
-    private @Nullable Connection connection;
 
     /**
      * Creates a planner for one input of {@code freno change}.
      *
      * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
      */
-    ScriptPlanner(JobConnectionFactory sessions, boolean childrenFirst, boolean isAdvice) {
-        this.isAdvice = isAdvice;
+    ScriptPlanner(JobConnectionFactory sessions, boolean childrenFirst, boolean isAdvice, Script.Listener listener) {
+        this.session = new PlanningSession(sessions);
         this.childrenFirst = childrenFirst;
-        this.sessions = sessions;
+        this.isAdvice = isAdvice;
+        this.listener = listener;
     }
 
     Script plan(ChangeTask input) throws SQLException {
-        try {
+        try (session) {
             if (input instanceof ChangeTask.Statements given) {
+                useScript(ScriptText.parse(SqlTokenizer.of(connection()), given.text()));
                 planStatements(given);
             } else {
                 planJobFromCliOptions(input);
             }
-        } finally {
-            disconnect();
         }
-        return new Script(List.copyOf(jobs), noticesForUser(), firstValues);
+        return new Script(
+                List.copyOf(jobs), List.copyOf(pendingSideStatements), noticesForUser(), List.copyOf(firstValues));
+    }
+
+    /** Checks a script that freno is about to suggest. */
+    void plan(ScriptText suggested) throws SQLException {
+        try (session) {
+            useScript(suggested);
+            planStatements(new ChangeTask.Statements(null, suggested.texts()));
+        }
+    }
+
+    /** Returns the statements of the input; none if the input could not be split into statements. */
+    ScriptText script() {
+        return script;
+    }
+
+    /** Returns the index of the single statement whose job is being planned; -1 at any other time. */
+    int currentStatement() {
+        return currentStatement;
+    }
+
+    private void useScript(ScriptText text) {
+        script = text;
+        statements = text.statements();
+        kinds = statements.stream().map(StatementKind::of).toList();
     }
 
     private List<String> noticesForUser() {
         List<String> notices = new ArrayList<>();
-        if (statements.stream().anyMatch(ScriptStatements::isBegin)) {
+        if (kinds.contains(StatementKind.BEGIN)) {
             notices.add("The script has a transaction, but each chunk is committed by itself.");
         }
         long readersOfClock = jobs.stream()
@@ -97,27 +126,14 @@ final class ScriptPlanner {
     }
 
     private Connection connection() throws SQLException {
-        if (connection == null) {
-            JobConnectionFactory withSettings = settings.applyTo(sessions);
-            connection = withSettings.open();
-            connection.setAutoCommit(true);
-            withSettings.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
-        }
-        return Objects.requireNonNull(connection);
-    }
-
-    private void disconnect() throws SQLException {
-        if (connection != null) {
-            connection.close();
-            connection = null;
-        }
+        return session.connection();
     }
 
     private void planJobFromCliOptions(ChangeTask input) throws SQLException {
         CliOptionsToSql form = new CliOptionsToSql(connection(), input);
         List<SqlTemplate> plain = form.asStatements();
+        useScript(ScriptText.of(plain, false));
         statements = plain;
-        written = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
         if (form.whereHasTrailingClauses()) {
             throw new RefusedException(
@@ -125,21 +141,18 @@ final class ScriptPlanner {
                     "--where takes only a condition, without ORDER BY, LIMIT or a semicolon",
                     toSqlStrings(plain));
         }
-        requireKnownSyntax();
+        new ScriptCheck(script, kinds, session).checkSyntax();
         if (form.hasAlias()) {
-            planJob(0, plain.size(), List.of());
+            planJob(0, plain.size());
             return;
         }
         ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(input);
-        jobs.add(new Job(input, List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
+        jobs.add(new Job(input, List.of(), List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
     }
 
     private void planStatements(ChangeTask.Statements input) throws SQLException {
-        written = ScriptStatements.parse(SqlTokenizer.of(connection()), input.text());
-        statements = written.stream().map(SqlTemplate::withoutCommentsAndIndent).toList();
-        requireKnownSyntax();
-        ScriptStatements.checkAllStatements(statements);
-        if (statements.stream().noneMatch(StatementSafetyChecks::changesRows)) {
+        new ScriptCheck(script, kinds, session).check();
+        if (!kinds.contains(StatementKind.CHANGE)) {
             throw new RefusedException(
                     Reason.UNSUPPORTED_STATEMENT, "there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
         }
@@ -154,53 +167,75 @@ final class ScriptPlanner {
                     "--table is only for statements with " + SqlTemplate.CHUNK,
                     toSqlStrings(statements));
         }
-        List<SqlTemplate> pending = new ArrayList<>();
         int next = 0;
         while (next < statements.size()) {
-            SqlTemplate statement = statements.get(next);
+            listener.onStatement(next + 1, statements.size());
             int end = next + (isStartOfInsertDeletePair(next) ? 2 : 1);
-            if (StatementSafetyChecks.changesRows(statement)) {
-                planJob(next, end, List.copyOf(pending));
-                pending.clear();
-            } else if (!ScriptStatements.isBegin(statement)) {
-                pending.add(statement);
+            if (kinds.get(next) == StatementKind.CHANGE) {
+                planJob(next, end);
+            } else {
+                planOtherStatement(next);
             }
             next = end;
         }
     }
 
-    /** Refuses a statement that is not in freno's grammar, with the server's error if it is not in the server's either. */
-    private void requireKnownSyntax() throws SQLException {
-        for (int i = 0; i < written.size(); i++) {
-            try {
-                if (StatementSafetyChecks.changesRows(written.get(i))) {
-                    SqlParser.parse(written.get(i));
-                }
-            } catch (RefusedException unknown) {
-                if (unknown.reason() == Reason.UNSUPPORTED_SYNTAX) {
-                    applySettings(statements.subList(0, i).stream()
-                            .filter(SessionSettings::isSessionSettingStatement)
-                            .filter(setting -> SessionSettings.checkSetting(setting) == null)
-                            .toList());
-                    ServerCheck.requireValid(connection(), written.get(i));
-                }
-                throw unknown;
+    /** Adds a setting or a side statement to those that precede the next job. */
+    private void planOtherStatement(int index) throws SQLException {
+        StatementKind kind = kinds.get(index);
+        SqlTemplate statement = statements.get(index);
+        if (kind == StatementKind.SETTING || kind == StatementKind.COMMIT) {
+            pendingSettings.add(statement);
+        } else if (kind.isSideStatement()) {
+            applyPendingSettings();
+            if (kind == StatementKind.QUERY) {
+                checkQuery(index);
             }
+            pendingSideStatements.add(new SideStatement(
+                    statement, kind == StatementKind.QUERY, script.quote(index), List.copyOf(pendingSettings)));
         }
+    }
+
+    private void checkQuery(int index) throws SQLException {
+        try {
+            session.requireFitsSettings(script.written().get(index));
+            SideStatement.requireOnlyReads(connection(), statements.get(index));
+        } catch (RefusedException refused) {
+            throw new RefusedException(refused.reason(), script.formatRefusal(refused.explanation(), index));
+        }
+        ServerCheck.requireValid(connection(), script, index);
+    }
+
+    private void addJob(ChangeTask task, String jobIdentity, List<SqlTemplate> changes, List<String> warnings) {
+        jobs.add(new Job(
+                task,
+                List.copyOf(pendingSettings),
+                List.copyOf(pendingSideStatements),
+                jobIdentity,
+                abbreviateStatements(changes),
+                warnings));
+        pendingSettings.clear();
+        pendingSideStatements.clear();
+        appliedSettings = 0;
+        currentStatement = -1;
     }
 
     private boolean isStartOfInsertDeletePair(int first) {
         return first + 1 < statements.size()
+                && kinds.get(first) == StatementKind.CHANGE
+                && kinds.get(first + 1) == StatementKind.CHANGE
                 && ChunkedStatementRewriter.isCopyAndDelete(
                         CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
     }
 
     /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
-    private void planJob(int start, int end, List<SqlTemplate> newSettings) throws SQLException {
-        applySettings(newSettings);
-        if (isAdvice && (jobs.isEmpty() || !newSettings.isEmpty())) {
+    private void planJob(int start, int end) throws SQLException {
+        applyPendingSettings();
+        checkTextAsWritten(start, end);
+        if (isAdvice && (jobs.isEmpty() || !pendingSettings.isEmpty())) {
             LoopAdvice.requireSimpleStatements(connection(), statements, start);
         }
+        currentStatement = end - start == 1 ? start : -1;
         SqlTemplate first = CteInliner.inline(statements.get(start));
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
         ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
@@ -208,10 +243,7 @@ final class ScriptPlanner {
         ChangePlan plan = null;
         List<String> warnings = List.of();
         try {
-            requireVariablesAreSet(start, end);
-            for (SqlTemplate statement : written.subList(start, end)) {
-                ServerCheck.requireValid(connection(), statement);
-            }
+
             for (SqlTemplate statement : statements.subList(start, end)) {
                 CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
             }
@@ -223,6 +255,7 @@ final class ScriptPlanner {
             task = split.task();
             plan = split.plan();
             warnings = split.warnings();
+            DuplicateUpsertCheck.check(connection(), first);
         } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
@@ -233,10 +266,10 @@ final class ScriptPlanner {
             List<String> alternative = splitter.suggestAlternative(last);
             throw new RefusedException(
                     refused.reason(),
-                    ScriptStatements.formatRefusal(refused.explanation(), statements.get(start)),
-                    alternative.isEmpty() ? List.of() : replaceStatements(start, end, alternative));
+                    script.formatRefusal(refused.explanation(), start),
+                    alternative.isEmpty() ? List.of() : script.replace(start, end, alternative));
         } catch (SQLException refused) {
-            throw statements.size() == 1 ? refused : addSqlToErrorMessage(refused, statements.get(start));
+            throw ServerCheck.addStatement(refused, script, start);
         }
         if (plan != null) {
             requireCheckpoint(plan);
@@ -246,8 +279,8 @@ final class ScriptPlanner {
             if (remedy != null) {
                 throw new RefusedException(
                         Reason.LOSES_DATA,
-                        ScriptStatements.formatRefusal(remedy.cause(), statements.get(start)),
-                        remedy.delete() == null ? List.of() : replaceStatements(start, end, List.of(remedy.delete())));
+                        script.formatRefusal(remedy.cause(), start),
+                        remedy.delete() == null ? List.of() : script.replace(start, end, List.of(remedy.delete())));
             }
         }
         if (last.tokenEquals(0, "DELETE")) {
@@ -255,12 +288,20 @@ final class ScriptPlanner {
                     .changedTables()
                     .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
         }
-        jobs.add(new Job(
-                Objects.requireNonNull(task),
-                newSettings,
-                hashStatementsUpTo(end),
-                abbreviateStatements(statements.subList(start, end)),
-                warnings));
+        addJob(Objects.requireNonNull(task), hashStatementsUpTo(end), statements.subList(start, end), warnings);
+    }
+
+    private void checkTextAsWritten(int start, int end) throws SQLException {
+        for (int i = start; i < end; i++) {
+            try {
+                if (kinds.get(i) == StatementKind.CHANGE) {
+                    session.requireFitsSettings(script.written().get(i));
+                    ServerCheck.requireValid(connection(), script, i);
+                }
+            } catch (RefusedException refused) {
+                throw new RefusedException(refused.reason(), script.formatRefusal(refused.explanation(), i));
+            }
+        }
     }
 
     /**
@@ -268,14 +309,16 @@ final class ScriptPlanner {
      * transaction.
      */
     private void planChunkPlaceholderJob(ChangeTask.Statements input) throws SQLException {
-        List<SqlTemplate> changes =
-                statements.stream().filter(StatementSafetyChecks::changesRows).toList();
+        List<SqlTemplate> changes = IntStream.range(0, kinds.size())
+                .filter(i -> kinds.get(i) == StatementKind.CHANGE)
+                .mapToObj(statements::get)
+                .toList();
         List<String> plain =
                 statements.stream().map(ScriptPlanner::withoutChunkPlaceholders).toList();
         // Pass SET LOCAL statements on to the job unchanged, as release 1.2.0 did, so that the job keeps its checkpoint
         // name.
         boolean isAsGiven = statements.stream()
-                .allMatch(statement -> StatementSafetyChecks.changesRows(statement)
+                .allMatch(statement -> changes.contains(statement)
                         || (statement.isPostgres()
                                 && statement.tokenEquals(0, "SET")
                                 && statement.tokenEquals(1, "LOCAL")));
@@ -287,22 +330,20 @@ final class ScriptPlanner {
                     "statements with {chunk} run in one transaction, with nothing between them",
                     plain);
         }
-        List<SqlTemplate> newSettings = isAsGiven
-                ? List.of()
-                : statements.subList(0, first).stream()
-                        .filter(statement -> !ScriptStatements.isBegin(statement))
-                        .toList();
-        applySettings(newSettings);
+        for (int i = 0; i < first && !isAsGiven; i++) {
+            planOtherStatement(i);
+        }
+        applyPendingSettings();
         boolean hasByteOrderMark = input.text().get(0).startsWith("\uFEFF");
         ChangeTask task = isAsGiven && !hasByteOrderMark
                 ? input
                 : new ChangeTask.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
-        requireVariablesAreSet(first, end);
+        checkTextAsWritten(first, end);
         try {
             ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(task);
             SqlTemplate last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
-            jobs.add(new Job(task, newSettings, identity, abbreviateStatements(changes), warnings(plan, last)));
+            addJob(task, identity, changes, warnings(plan, last));
         } catch (RefusedException refused) {
             throw new RefusedException(refused.reason(), refused.explanation(), plain);
         } catch (SQLException refused) {
@@ -312,6 +353,9 @@ final class ScriptPlanner {
             }
             throw new RefusedException(
                     Reason.MALFORMED_INPUT, SqlFailure.of(refused).message(), plain);
+        }
+        for (int i = end; i < statements.size(); i++) {
+            planOtherStatement(i);
         }
     }
 
@@ -372,21 +416,12 @@ final class ScriptPlanner {
         return identity;
     }
 
-    private void applySettings(List<SqlTemplate> newSettings) throws SQLException {
-        if (!newSettings.isEmpty()) {
-            SessionSettings.EvaluationResult evaluated = settings.evaluateSetStatements(sessions, newSettings, null);
-            settings = evaluated.settings();
-            firstValues = jobs.isEmpty() ? evaluated.values() : firstValues;
-            disconnect();
-        }
-    }
-
-    private void requireVariablesAreSet(int start, int end) throws SQLException {
-        String earlier = statements.subList(0, start).stream()
-                .flatMap(statement -> SessionSettings.assignedUserVariables(statement).stream())
-                .collect(Collectors.joining(" "));
-        for (SqlTemplate statement : statements.subList(start, end)) {
-            UserVariables.requireVariablesAreSet(connection(), statement, earlier);
+    private void applyPendingSettings() throws SQLException {
+        List<String> values =
+                session.applySettings(List.copyOf(pendingSettings.subList(appliedSettings, pendingSettings.size())));
+        appliedSettings = pendingSettings.size();
+        if (jobs.isEmpty()) {
+            firstValues.addAll(values);
         }
     }
 
@@ -395,29 +430,11 @@ final class ScriptPlanner {
         return name.isEmpty() ? "" : name.get(name.size() - 1).toLowerCase(Locale.ROOT);
     }
 
-    private static SQLException addSqlToErrorMessage(SQLException refused, SqlTemplate statement) {
-        return new SQLException(
-                ScriptStatements.formatRefusal(
-                        SqlFailure.of(refused).message().strip() + "\nin this statement", statement),
-                refused.getSQLState(),
-                refused.getErrorCode(),
-                refused);
-    }
-
-    private List<String> replaceStatements(int start, int end, List<String> replacement) {
-        return Stream.of(
-                        toSqlStrings(statements.subList(0, start)),
-                        replacement,
-                        toSqlStrings(statements.subList(end, statements.size())))
-                .flatMap(List::stream)
-                .toList();
-    }
-
     private static List<String> toSqlStrings(List<SqlTemplate> statements) {
         return statements.stream().map(SqlTemplate::toString).toList();
     }
 
     private static String abbreviateStatements(List<SqlTemplate> statements) {
-        return ScriptStatements.abbreviate(String.join("; ", toSqlStrings(statements)));
+        return ScriptText.abbreviate(String.join("; ", toSqlStrings(statements)));
     }
 }

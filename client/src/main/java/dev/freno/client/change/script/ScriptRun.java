@@ -81,6 +81,21 @@ public final class ScriptRun {
         return settings.applyTo(sessions);
     }
 
+    /** Returns the side statements that precede the next job, or that follow the last job once it has begun. */
+    public List<SideStatement> nextSideStatements() {
+        return startedJobs < script.jobs().size()
+                ? script.jobs().get(startedJobs).sideStatements()
+                : script.finalStatements();
+    }
+
+    /** Executes one of the {@link #nextSideStatements}, and logs a bounded part of its result. */
+    public void runSideStatement(SideStatement statement, JobConnectionFactory sessions) throws SQLException {
+        SessionSettings current = settings.evaluateSetStatements(
+                        sessions, statement.settings(), startedJobs == 0 ? script.firstValues() : null)
+                .settings();
+        statement.execute(current.applyTo(sessions), sessions, notices);
+    }
+
     /** Saves the values of a job's variables, and returns the stored values, which may be from a concurrent run. */
     private List<String> saveVariables(String name, List<String> values, JobConnectionFactory sessions)
             throws SQLException {

@@ -6,6 +6,7 @@ import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 
 /**
  * Lets the server check a statement's syntax, names and privileges, without executing the statement. freno does that
@@ -30,9 +31,32 @@ final class ServerCheck {
         }
     }
 
-    private static void explainOrPrepare(Connection connection, String sql) throws SQLException {
+    /** Checks a statement of a script as the user wrote it. */
+    static void requireValid(Connection connection, ScriptText script, int statement) throws SQLException {
         try {
-            Sql.execute(connection, Dialect.of(connection).explainPrefix() + sql);
+            requireValid(connection, script.written().get(statement));
+        } catch (SQLException rejected) {
+            throw addStatement(rejected, script, statement);
+        }
+    }
+
+    /** Adds the statement and its line to a server's error, if the script has several statements. */
+    static SQLException addStatement(SQLException rejected, ScriptText script, int statement) {
+        return script.size() == 1
+                ? rejected
+                : new SQLException(
+                        script.formatRefusal(
+                                SqlFailure.of(rejected).message().strip() + "\nin this statement", statement),
+                        rejected.getSQLState(),
+                        rejected.getErrorCode(),
+                        rejected);
+    }
+
+    private static void explainOrPrepare(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            // The server must judge the text, not the driver's translation of its braces.
+            statement.setEscapeProcessing(false);
+            statement.execute(Dialect.of(connection).explainPrefix() + sql);
         } catch (SQLException rejected) {
             if (rejected.getErrorCode() != SqlFailure.NO_EXPLAIN_IN_MYSQL) {
                 throw rejected;

@@ -297,9 +297,30 @@ final class SessionSettings {
         return settings.stream().map(setting -> setting.sql() + "; ").collect(Collectors.joining());
     }
 
+    /** Returns the settings with adjacent user variables in one {@code SET}, so that a new connection needs few round trips. */
+    private List<String> mergeVariables() {
+        List<StringBuilder> statements = new ArrayList<>();
+        boolean followsVariable = false;
+        for (Setting setting : settings) {
+            boolean isVariable = !isPostgres
+                    && setting.sql().startsWith("SET @")
+                    && !setting.sql().startsWith("SET @@");
+            if (isVariable && followsVariable) {
+                statements
+                        .get(statements.size() - 1)
+                        .append(',')
+                        .append(setting.sql().substring("SET".length()));
+            } else {
+                statements.add(new StringBuilder(setting.sql()));
+            }
+            followsVariable = isVariable;
+        }
+        return statements.stream().map(StringBuilder::toString).toList();
+    }
+
     /** Wraps a source of connections so that these settings are in effect for every statement. */
     JobConnectionFactory applyTo(JobConnectionFactory sessions) {
-        List<String> statements = settings.stream().map(Setting::sql).toList();
+        List<String> statements = mergeVariables();
         if (statements.isEmpty()) {
             return sessions;
         }

@@ -4,7 +4,6 @@ import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,26 +11,6 @@ import org.jspecify.annotations.Nullable;
  * a {@code DELETE} with {@code LIMIT}. Needs no database connection.
  */
 final class StatementSafetyChecks {
-    private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT", "REPLACE", "WITH", "MERGE");
-    private static final Set<String> MAINTENANCE =
-            Set.of("VACUUM", "ANALYZE", "OPTIMIZE", "REINDEX", "SHOW", "EXPLAIN");
-
-    /** The functions and keywords that may precede a parenthesis in a {@code SELECT} that has no side effects. */
-    private static final Set<String> REPORTING = Set.of(
-            "COUNT",
-            "MIN",
-            "MAX",
-            "SUM",
-            "NOW",
-            "ROW_COUNT",
-            "CONCAT",
-            "DATE_SUB",
-            "IN",
-            "EXISTS",
-            "AND",
-            "OR",
-            "FROM");
-
     /**
      * The reason why a statement is refused, with a suggested replacement.
      *
@@ -40,31 +19,6 @@ final class StatementSafetyChecks {
     record RefusalReason(String cause, @Nullable String replacement) {}
 
     private StatementSafetyChecks() {}
-
-    static boolean changesRows(SqlTemplate statement) {
-        return statement.isKeyword(0, CHANGES);
-    }
-
-    /**
-     * Returns the reason for refusing a statement other than a data change, a setting, {@code BEGIN} or {@code COMMIT}.
-     */
-    static RefusalReason refuseUnsupportedStatement(SqlTemplate statement) {
-        if (statement.tokenEquals(0, "\\")
-                || statement.tokenEquals(0, "DELIMITER")
-                || statement.tokenEquals(0, "SOURCE")) {
-            return new RefusalReason("this is a command of psql or mysql, and freno executes only SQL", null);
-        }
-        boolean onlyReports = statement.tokenEquals(0, "SELECT")
-                && IntStream.range(1, statement.tokens.size())
-                        .noneMatch(i -> statement.tokenEquals(i, "INTO")
-                                || isAssignment(statement, i)
-                                || (statement.tokenEquals(i + 1, "(")
-                                        && !statement.qualifiedNameAt(i).isEmpty()
-                                        && !statement.isKeyword(i, REPORTING)));
-        return new RefusalReason(
-                "freno executes only DELETE, UPDATE, INSERT … SELECT and SET. Run this statement with psql or mysql",
-                onlyReports || statement.isKeyword(0, MAINTENANCE) ? "" : null);
-    }
 
     /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
     static @Nullable RefusalReason checkDataChange(SqlTemplate statement) {
@@ -113,14 +67,11 @@ final class StatementSafetyChecks {
     }
 
     /**
-     * Refuses MySQL statements that depend on session state, such as {@code @n := @n + 1} or {@code ROW_COUNT()},
+     * Refuses MySQL statements that depend on session state, such as  {@code ROW_COUNT()},
      * because that state would differ when the statement runs in chunks. Returns null for other statements.
      */
     static @Nullable RefusalReason checkSessionState(SqlTemplate statement) {
         for (int i = 0; i < statement.tokens.size() && !statement.isPostgres(); i++) {
-            if (isAssignment(statement, i) && changesRows(statement)) {
-                return new RefusalReason("a variable that := changes would have another value in each chunk", null);
-            }
             if (statement.isKeyword(i, Set.of("ROW_COUNT", "FOUND_ROWS", "LAST_INSERT_ID"))
                     && statement.tokenEquals(i + 1, "(")) {
                 return new RefusalReason(
@@ -130,10 +81,6 @@ final class StatementSafetyChecks {
             }
         }
         return null;
-    }
-
-    private static boolean isAssignment(SqlTemplate statement, int i) {
-        return statement.tokenEquals(i, ":") && statement.tokenEquals(i + 1, "=");
     }
 
     /**

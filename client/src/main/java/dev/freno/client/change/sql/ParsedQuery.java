@@ -202,7 +202,7 @@ public final class ParsedQuery {
         int nameStart = sql.isKeyword(start, Set.of("ONLY", "LATERAL")) ? start + 1 : start;
         int nameEnd = nameStart + Math.max(0, 2 * sql.qualifiedNameAt(nameStart).size() - 1);
         boolean isTable = nameEnd > nameStart && !sql.tokenEquals(nameEnd, "(");
-        int afterName = sql.tokenEquals(nameEnd, "PARTITION") ? nameEnd + 1 : nameEnd;
+        int afterName = sql.tokenEquals(nameEnd, "PARTITION") || sql.tokenEquals(nameEnd, "*") ? nameEnd + 1 : nameEnd;
         afterName = sql.tokenEquals(afterName, "(") ? sql.findClosingParenthesis(afterName) + 1 : afterName;
         int aliasAt = sql.tokenEquals(afterName, "AS") ? afterName + 1 : afterName;
         boolean hasAlias =

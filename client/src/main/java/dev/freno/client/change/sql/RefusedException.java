@@ -22,6 +22,8 @@ public class RefusedException extends IllegalArgumentException {
         UNSUPPORTED_SYNTAX,
         /** The script has a statement or a setting that freno does not execute, such as {@code TRUNCATE}. */
         UNSUPPORTED_STATEMENT,
+        /** The script must be divided between freno and the database's client. The message has the steps. */
+        NEEDS_SEPARATE_STEPS,
         /** The statement is valid, but probably not what the user means, such as a {@code DELETE} without a condition. */
         PROBABLE_MISTAKE,
         /** A clause such as {@code GROUP BY} or {@code LIMIT} needs all rows at once. */

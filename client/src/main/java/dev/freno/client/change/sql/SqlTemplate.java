@@ -54,7 +54,8 @@ public final class SqlTemplate {
         this(syntax, sql, 1);
     }
 
-    private SqlTemplate(SqlTokenizer syntax, String sql, int firstLine) {
+    /** Tokenizes a statement that begins in the given line of its script. */
+    public SqlTemplate(SqlTokenizer syntax, String sql, int firstLine) {
         this.syntax = syntax;
         this.sql = sql;
         this.firstLine = firstLine;
@@ -138,7 +139,11 @@ public final class SqlTemplate {
         for (Token token : tokens) {
             // Escape PostgreSQL's ? operator as ??, so that the JDBC driver does not treat the operator as a parameter.
             boolean isOperator = syntax.isPostgres && token.matches("?");
-            if (token.kind() == Token.Kind.CHUNK || isOperator) {
+            if (!syntax.isPostgres && token.matches("-") && sql.startsWith("-", token.end())) {
+                // MySQL reads 1--1 as a subtraction, but the JDBC driver takes the two signs for a comment.
+                result.append(sql, at, token.end()).append(' ');
+                at = token.end();
+            } else if (token.kind() == Token.Kind.CHUNK || isOperator) {
                 result.append(sql, at, token.start())
                         .append(isOperator ? "??" : condition.apply(token.tableAliasPrefix()));
                 at = token.end();

@@ -5,7 +5,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,11 @@ public final class SqlTokenizer {
     private static final int MAX_DEPTH = 1000;
 
     private static final int LONGEST_QUOTATION = 80;
+
+    private static final Set<String> STRING_PREFIXES = Set.of("X", "B", "N", "_BINARY", "_UTF8MB4", "UUID");
+    private static final Set<String> BINARY_CONVERSIONS = Set.of("UNHEX", "UUID_TO_BIN");
+    private static final Set<String> BUILT_IN_TYPES =
+            Set.of("UUID", "INT", "INTEGER", "BIGINT", "NUMERIC", "TEXT", "VARCHAR", "BYTEA");
 
     /**
      * One token of a statement: a word, a quoted identifier, a string, a symbol, or the placeholder {@code {chunk}}.
@@ -348,7 +355,7 @@ public final class SqlTokenizer {
                         ? null
                         : new Token(firstLiteral.kind(), firstLiteral.text(), start, end, group);
             }
-            if ("(),-.".indexOf(letter) >= 0) {
+            if ("(),-.:".indexOf(letter) >= 0 && !sql.startsWith(":=", at)) {
                 depth += letter == '(' ? 1 : letter == ')' ? -1 : 0;
                 hasComma |= letter == ',';
                 end = at + 1;
@@ -357,14 +364,22 @@ public final class SqlTokenizer {
             Token value = readToken(sql, at, group);
             // On MySQL, a word such as 2fa is a column.
             boolean isConstant = value.kind() == Token.Kind.TEXT || isNumber(value.text());
-            boolean isHexPrefix = value.matches("X") && sql.startsWith("'", value.end());
-            if (!isConstant && !isHexPrefix && !value.matches("NULL")) {
+            if (!isConstant && !value.matches("NULL") && !isTypeOfConstant(sql, value)) {
                 return null;
             }
             firstLiteral = firstLiteral == null && isConstant ? value : firstLiteral;
             end = value.end();
         }
         return null;
+    }
+
+    /** Recognises the words in {@code X'ff'}, {@code UNHEX('ff')} and {@code '…'::uuid}. */
+    private boolean isTypeOfConstant(String sql, Token word) {
+        String name = word.text().toUpperCase(Locale.ROOT);
+        int next = skipBlank(sql, word.end());
+        return (STRING_PREFIXES.contains(name) && sql.startsWith("'", next))
+                || (!isPostgres && BINARY_CONVERSIONS.contains(name) && sql.startsWith("('", next))
+                || (isPostgres && BUILT_IN_TYPES.contains(name) && sql.startsWith("::", word.start() - 2));
     }
 
     /** Returns whether a word is a number, or the part of a number before or after its decimal point. */

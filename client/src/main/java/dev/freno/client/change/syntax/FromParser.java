@@ -62,6 +62,9 @@ final class FromParser {
             on = queries.parseCondition("ON");
         } else if (takesCondition && in.accept("USING")) {
             using = in.readNamesInParentheses();
+            if (in.isPostgres && in.accept("AS")) {
+                in.readIdentifier();
+            }
         } else if (needsCondition) {
             throw in.unexpected();
         }
@@ -181,7 +184,29 @@ final class FromParser {
         List<Name> partitions = !in.isPostgres && in.accept("PARTITION") ? in.readNamesInParentheses() : List.of();
         Alias alias = allowsAlias ? parseAlias() : null;
         Span indexHints = allowsAlias && !in.isPostgres ? parseIndexHints() : null;
-        return new Table(in.spanFrom(start), name, alias, isOnly, partitions, indexHints);
+        Span sample = allowsAlias && in.isPostgres && in.isAt("TABLESAMPLE") ? parseSample() : null;
+        return new Table(in.spanFrom(start), name, alias, isOnly, partitions, indexHints, sample);
+    }
+
+    /** Without a constant seed, each chunk would draw another sample. Other methods than these two count rows. */
+    private Span parseSample() {
+        int start = in.position();
+        in.expect("TABLESAMPLE");
+        boolean isRepeatable = (in.accept("SYSTEM") || in.accept("BERNOULLI"))
+                && acceptNumberInParentheses()
+                && in.accept("REPEATABLE")
+                && acceptNumberInParentheses();
+        if (!isRepeatable) {
+            in.moveTo(start);
+            throw in.refusal(
+                    Reason.UNSUPPORTED_SYNTAX,
+                    "TABLESAMPLE would draw another sample in each chunk. Write SYSTEM (percent) or BERNOULLI (percent), and add REPEATABLE (1)");
+        }
+        return in.spanFrom(start);
+    }
+
+    private boolean acceptNumberInParentheses() {
+        return in.isAt("(") && expressions.parseParentheses().text().matches("\\([\\d. ]++\\)");
     }
 
     private @Nullable Alias parseAlias() {

@@ -22,7 +22,7 @@ final class QueryParser {
     private static final Set<String> AFTER_QUERY_IN_PARENTHESES =
             words("UNION INTERSECT EXCEPT ORDER LIMIT OFFSET FETCH FOR LOCK )");
     private static final Set<String> QUANTIFIERS = words("ALL DISTINCT");
-    private static final Set<String> DISTINCT = words("DISTINCT DISTINCTROW");
+    private static final Set<String> DISTINCT = words("DISTINCT DISTINCTROW UNIQUE");
     private static final Set<String> DIRECTIONS = words("ASC DESC");
     private static final Set<String> FIRST_OR_LAST = words("FIRST LAST");
     private static final Set<String> FIRST_OR_NEXT = words("FIRST NEXT");

@@ -220,7 +220,7 @@ public final class SqlParser {
             return table;
         }
         TableSource.Alias alias = new TableSource.Alias(in.readIdentifier(), List.of());
-        return new Table(in.spanFrom(table.span().start()), table.name(), alias, false, List.of(), null);
+        return new Table(in.spanFrom(table.span().start()), table.name(), alias, false, List.of(), null, null);
     }
 
     private @Nullable Span parseOverriding() {

@@ -30,6 +30,7 @@ public sealed interface TableSource extends Node {
      * @param isOnly whether PostgreSQL's {@code ONLY} excludes the inheriting tables and partitions
      * @param partitions the names in MySQL's {@code PARTITION (…)}
      * @param indexHints MySQL's {@code USE INDEX}, {@code FORCE INDEX} and {@code IGNORE INDEX}; null if there are none
+     * @param sample PostgreSQL's {@code TABLESAMPLE} clause, which has a constant seed; null if there is none
      */
     record Table(
             Span span,
@@ -37,7 +38,8 @@ public sealed interface TableSource extends Node {
             @Nullable Alias alias,
             boolean isOnly,
             List<Name> partitions,
-            @Nullable Span indexHints)
+            @Nullable Span indexHints,
+            @Nullable Span sample)
             implements Factor {
         @Override
         public List<Node> children() {

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.plan.ChangeTask;
+import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTokenizer;
 import java.sql.Connection;
@@ -17,6 +19,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +39,7 @@ abstract class ScriptContract {
     private static final List<String> TABLES = List.of("orders", "items", "old_orders", "totals");
     private static final int CHUNK_ROWS = 70;
 
+    final List<String> log = new ArrayList<>();
     private Connection connection;
     private boolean hasTables;
     private int tests;
@@ -45,6 +51,7 @@ abstract class ScriptContract {
     void fillTables() throws SQLException {
         connection = connect();
         tests++;
+        log.clear();
         if (!hasTables) {
             hasTables = true;
             executeSql(
@@ -123,9 +130,10 @@ abstract class ScriptContract {
     boolean run(ChangeTask input, @Nullable Long mostRows, int stopInJob) throws SQLException {
         long typedNanos = System.nanoTime();
         Script script = validateScript(input);
-        ScriptRun run = new ScriptRun(script, mostRows, notice -> {});
+        ScriptRun run = new ScriptRun(script, mostRows, log::add);
         List<ChangeJob> finished = new ArrayList<>();
         for (Script.Job next : script.jobs()) {
+            runSideStatements(run);
             String name = "test " + tests + " " + next.identity().hashCode();
             ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
             try (ChangeJob job =
@@ -142,7 +150,14 @@ abstract class ScriptContract {
         for (ChangeJob job : finished) {
             job.markResultShownToUser();
         }
+        runSideStatements(run);
         return true;
+    }
+
+    private void runSideStatements(ScriptRun run) throws SQLException {
+        for (SideStatement statement : run.nextSideStatements()) {
+            run.runSideStatement(statement, this::connect);
+        }
     }
 
     private static boolean runJobSteps(ChangeJob job, boolean stops) throws SQLException {
@@ -270,6 +285,142 @@ abstract class ScriptContract {
         assertNoAdvice("INSERT INTO totals SELECT 1, " + aggregate + " FROM orders o", "an aggregate");
     }
 
+    private boolean isPostgres() throws SQLException {
+        return SqlTokenizer.of(connection).isPostgres;
+    }
+
+    @Test
+    void queriesRunInTheirPlaceAndLogABoundedResult() throws SQLException {
+        run(scriptTask("SELECT COUNT(*) AS n FROM orders; DELETE FROM orders WHERE id > 50;"
+                + (isPostgres() ? " VACUUM (ANALYZE) orders;" : " ANALYZE TABLE orders;")
+                + " SELECT COUNT(*) AS n FROM orders; SELECT id, REPEAT('x\n', 999) FROM orders ORDER BY id"));
+
+        assertThat(log)
+                .containsSubsequence("  n", "  200", "  n", "  50")
+                .endsWith("  (only the first 20 rows are shown)");
+        assertThat(log)
+                .hasSizeLessThan(30)
+                .allSatisfy(line -> assertThat(line).hasSizeLessThan(99).doesNotContain("\n"));
+    }
+
+    @Test
+    void queryThatCouldChangeSomethingIsRefused() throws SQLException {
+        String delete = "; DELETE FROM orders WHERE true";
+        assertNoAdvice("SELECT * FROM orders FOR UPDATE" + delete, "keep rows locked");
+        assertNoAdvice(
+                (isPostgres() ? "SELECT set_config('search_path', '', false)" : "SELECT GET_LOCK('a', 1)") + delete,
+                "certainly changes nothing");
+    }
+
+    /** Follows the printed steps literally, and compares the tables with those after the plain statements. */
+    void assertStepsWork(String script, String... plain) throws SQLException {
+        String expected = tablesAfterPlainSql(plain);
+        RefusedException refusal = refusalOf(scriptTask(script));
+        assertThat(refusal.reason()).as(refusal.getMessage()).isEqualTo(Reason.NEEDS_SEPARATE_STEPS);
+        Matcher step = Pattern.compile(
+                        "(?s)Step \\d+, (in a shell)?[^\n]*\n(?:freno change --file - <<'SQL'\n)?(.*?;)\n(SQL\n)?(\n|$)")
+                .matcher(refusal.getMessage());
+        while (step.find()) {
+            if (step.group(1) != null) {
+                run(scriptTask(step.group(2)));
+                continue;
+            }
+            try (Connection client = connect()) {
+                for (String statement : step.group(2).split(";\n", -1)) {
+                    SessionSettings.execute(client, statement);
+                }
+            }
+        }
+        assertThat(readAllTables()).as(refusal.getMessage()).isEqualTo(expected);
+    }
+
+    @Test
+    void scriptWithATemporaryTableGetsStepsWithAnOrdinaryTable() throws SQLException {
+        assertStepsWork(
+                """
+                BEGIN;
+                CREATE TEMPORARY TABLE few (id INT)%s;
+                INSERT INTO few SELECT MIN(id) FROM orders GROUP BY customer;
+                DELETE FROM orders WHERE id IN (SELECT id FROM few);
+                INSERT INTO totals VALUES (1, 2);
+                DELETE FROM items;
+                COMMIT;""".formatted(isPostgres() ? " ON COMMIT DROP" : ""),
+                "DELETE FROM orders WHERE id <= 40",
+                "INSERT INTO totals VALUES (1, 2)",
+                "DELETE FROM items");
+        assertThat(Dialect.of(connection).hasTable(connection, "few")).isFalse();
+    }
+
+    @Test
+    void temporaryTableThatHidesARealTableGetsNoSteps() {
+        assertThat(
+                        refusalOf(
+                                scriptTask(
+                                        "CREATE TEMPORARY TABLE IF NOT EXISTS items (id INT); DELETE FROM orders WHERE id IN (SELECT id FROM items)")))
+                .hasMessageContaining("Choose another name")
+                .hasMessageNotContaining("Step 1");
+    }
+
+    @Test
+    void updateFromOtherRowsOfItsTableGetsStepsWithAHelperTable() throws SQLException {
+        String numbers = "(SELECT id, ROW_NUMBER() OVER (ORDER BY total, id) AS n FROM orders) x";
+        String update = isPostgres()
+                ? "UPDATE orders o SET total = n, note = 'x' FROM " + numbers + " WHERE x.id = o.id"
+                : "UPDATE orders o JOIN " + numbers + " ON x.id = o.id SET o.total = n, o.note = 'x' WHERE true";
+
+        assertStepsWork(update, update);
+    }
+
+    @Test
+    void refusalNamesEachCauseOnceWithItsLinesAndTheChangesToTheFile() {
+        Script.Listener withFile = new Script.Listener() {
+            @Override
+            public String commandWith(List<String> arguments) {
+                return "freno change --file purge.sql";
+            }
+        };
+        ChangeTask script =
+                scriptTask("-- all\nDELETE FROM items;\nDELETE FROM totals WHERE id > 1;\n\nDELETE\nFROM orders;");
+
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> Script.validate(script, false, this::connect, withFile))
+                .withMessage("""
+                this statement has no WHERE. If it is meant for all rows, write WHERE true:
+                  line 2: DELETE FROM items
+                  line 5: DELETE FROM orders
+                To go on using the file, change it:
+                  line 2, write: DELETE FROM items WHERE true;
+                  lines 5 to 6, write: DELETE FROM orders WHERE true;
+                and then run: freno change --file purge.sql""");
+    }
+
+    @Test
+    void checkOfAScriptCanBeStoppedBetweenTwoStatements() {
+        List<Integer> checked = new ArrayList<>();
+        Script.Listener stopsAtThird = new Script.Listener() {
+            @Override
+            public void onStatement(int number, int statements) {
+                checked.add(number);
+                if (number == 3) {
+                    throw new CancellationException();
+                }
+            }
+        };
+        ChangeTask script = scriptTask("DELETE FROM orders WHERE id = 1;".repeat(1000));
+
+        assertThatExceptionOfType(CancellationException.class)
+                .isThrownBy(() -> Script.validate(script, false, this::connect, stopsAtThird));
+        assertThat(checked).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void scriptThatChangesTheMeaningOfBackslashesIsRefused() throws SQLException {
+        assertNoAdvice(
+                (isPostgres() ? "SET standard_conforming_strings = off" : "SET sql_mode = NO_BACKSLASH_ESCAPES")
+                        + "; DELETE FROM orders WHERE note = 'a\\' OR id > 0 -- '\n AND id < 5",
+                "backslash");
+    }
+
     @Test
     void options_withAnAlias_findTheTable() throws SQLException {
         assertSameAsPlain(
@@ -324,7 +475,7 @@ abstract class ScriptContract {
                         + " | body of a loop | DELETE FROM orders WHERE total < 50",
                 "DELETE FROM orders WHERE total < 9 OR total > 90 AND {chunk}"
                         + " | outside of the chunk | DELETE FROM orders WHERE total < 9 OR total > 90",
-                "SELECT COUNT(*) FROM orders; DELETE FROM orders WHERE id > 9 | only DELETE | DELETE FROM orders WHERE id > 9",
+                "EXPLAIN SELECT 1; DELETE FROM orders WHERE id > 9 | After freno has finished | DELETE FROM orders WHERE id > 9",
                 "BEGIN; DELETE FROM orders WHERE id > 9 | does not commit | DELETE FROM orders WHERE id > 9",
                 "INSERT INTO old_orders SELECT * FROM orders WHERE id < 90; DELETE FROM orders WHERE id < 80"
                         + " | begin to match after the copy"
@@ -351,8 +502,8 @@ abstract class ScriptContract {
                 "INSERT INTO totals SELECT customer, SUM(total) FROM orders GROUP BY customer | whole table",
                 "INSERT INTO totals SELECT id, customer FROM orders WHERE customer NOT IN (SELECT total FROM totals)"
                         + " | into which it inserts",
-                "INSERT INTO totals VALUES (1, 2) | from a table",
-                "CREATE TABLE ids (id INT); DELETE FROM orders WHERE id IN (SELECT id FROM ids) | only DELETE",
+                "INSERT INTO totals VALUES (1, 2) | no rows from a table",
+                "CREATE TABLE ids (id INT); DELETE FROM orders WHERE id IN (SELECT id FROM ids) | Step 2, in a shell",
                 "BEGIN; DELETE FROM orders WHERE id > 9; ROLLBACK | --dry-run",
                 "-- nothing | there is no DELETE",
             })
@@ -364,6 +515,7 @@ abstract class ScriptContract {
     @ValueSource(
             strings = {
                 "WITH bad AS (SELECT customer FROM items) DELETE FROM orders WHERE customer IN (SELECT customer FROM bad)",
+                "WITH bad AS (SELECT customer FROM items LIMIT 5) DELETE FROM orders WHERE customer IN (SELECT customer FROM bad)",
                 "DELETE FROM orders WHER id = 99"
             })
     void statementThatTheServerRejectsGetsTheServersError(String script) {

@@ -220,6 +220,40 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
+    void upsertThatWouldUpdateARowTwiceIsRefused() throws SQLException {
+        String upsert =
+                "INSERT INTO totals SELECT %s, total FROM orders ON CONFLICT %s DO UPDATE SET total = excluded.total";
+
+        assertNoAdvice(upsert.formatted("customer", "(id)"), "a second time");
+        assertNoAdvice(upsert.formatted("customer", "ON CONSTRAINT totals_pkey"), "a second time");
+        assertSameAsPlain(upsert.formatted("id + 1", "(id)"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WITH gone AS (DELETE FROM orders WHERE true RETURNING *) INSERT INTO totals VALUES (1, 1)",
+                "WITH noted AS (INSERT INTO totals VALUES (1, 1)) DELETE FROM orders WHERE true",
+                "WITH gone AS (DELETE FROM orders WHERE true RETURNING *) INSERT INTO totals SELECT 1, 1 WHERE EXISTS (TABLE gone)",
+                "WITH noted AS (UPDATE items SET price = 0 WHERE true) DELETE FROM orders WHERE true"
+            })
+    void partThatDoesNotDependOnTheChunkIsRefusedAndQuoted(String statement) {
+        assertNoAdvice(statement, "Make it a statement of its own: ");
+    }
+
+    @Test
+    void vacuumFindsItsTableThroughTheScriptsSearchPath() throws SQLException {
+        executeSql("CREATE SCHEMA elsewhere", "CREATE TABLE elsewhere.few AS SELECT 1 AS id");
+        try {
+            run(scriptTask("DELETE FROM orders WHERE id = 1; SET search_path = elsewhere; VACUUM ANALYZE few"));
+
+            assertThat(countRows("pg_stats WHERE schemaname = 'elsewhere'")).isOne();
+        } finally {
+            executeSql("DROP SCHEMA elsewhere CASCADE");
+        }
+    }
+
+    @Test
     void insert_withAConstantBranchOfAUnion_isRefused() {
         assertNoAdvice(
                 "INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");

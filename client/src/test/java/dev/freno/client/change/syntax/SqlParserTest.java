@@ -195,7 +195,7 @@ class SqlParserTest {
 
     @Test
     void listOfConstantsIsOneToken() {
-        for (String value : List.of("1", "-1.5", "'a'", "(1, 'a')", "X'00'")) {
+        for (String value : List.of("1", "-1.5", "'a'", "(1, 'a')", "X'00'", "UNHEX('00')")) {
             String sql = "DELETE FROM t WHERE a IN (" + (value + ", ").repeat(200_000) + "NULL)";
 
             assertThat(new SqlTemplate(MYSQL, sql).tokens).hasSize(9);

@@ -234,6 +234,16 @@ paths:
       summary: Ends the skip, so that the host counts again.
       responses: *done
     post: *recover
+  /forget-host/{hostName}:
+    x-level: operate
+    parameters:
+      - $ref: '#/components/parameters/hostName'
+      - $ref: '#/components/parameters/reason'
+    post:
+      tags: [Rules]
+      operationId: forgetHost
+      summary: Removes a retired server from the servers that freno has found by replication.
+      responses: *done
   /skipped-hosts:
     x-level: observe
     get:

@@ -119,6 +119,7 @@ public final class Freno extends FrenoCommand {
         commands.put("unexempt", () -> RuleCommands.UnexemptAppCommand.class);
         commands.put("skip-host", () -> RuleCommands.SkipHostCommand.class);
         commands.put("recover-host", () -> RuleCommands.RecoverHostCommand.class);
+        commands.put("forget-host", () -> RuleCommands.ForgetHostCommand.class);
         commands.put("throttled", () -> ListRulesCommand.class);
         commands.put("serve", () -> ServeCommand.class);
         commands.put("config", () -> ConfigCommand.class);

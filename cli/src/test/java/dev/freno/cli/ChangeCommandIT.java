@@ -130,7 +130,8 @@ class ChangeCommandIT {
             assertThat(job.awaitExit()).isEqualTo(1);
             assertThat(job.err())
                     .contains(
-                            "2 replicas, and 'job' lacks the privilege to list replicas: GRANT ",
+                            "2 replicas, and 'job' lacks the privilege to list replicas",
+                            "\n  GRANT REPLICATION MASTER ADMIN",
                             "Nothing was changed",
                             "--ignore-replicas");
         }

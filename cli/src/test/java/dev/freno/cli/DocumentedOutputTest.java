@@ -184,7 +184,8 @@ class DocumentedOutputTest {
                         "shop on db1 (MariaDB 11.4)",
                         "Watching replicas db2 and db3, limit 1 s of lag",
                         "http://127.0.0.1:9777",
-                        new StoreKey("mysql", "shop"))
+                        new StoreKey("mysql", "shop"),
+                        "Rules and known servers are kept in /home/ann/.local/state/freno/databases")
                 + "\n";
     }
 

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,7 +47,7 @@ class ServeDatabaseIT {
     @TempDir
     private Path directory;
 
-    /** Runs the command with an empty home, in which a node must create nothing. */
+    /** Runs the command with a home of its own. */
     private FrenoProcess freno(String... arguments) throws IOException {
         Path home = Files.createDirectories(directory.resolve("home"));
         List<String> environment = List.of(
@@ -58,7 +59,7 @@ class ServeDatabaseIT {
         List<String> arguments = new ArrayList<>(List.of("serve", "--database", url, "--http-port", "" + port));
         arguments.addAll(List.of(flags));
         FrenoProcess node = freno(arguments.toArray(String[]::new));
-        awaitOutput(node, "end with this process");
+        awaitOutput(node, "Rules and known servers are kept in");
         return node;
     }
 
@@ -94,7 +95,7 @@ class ServeDatabaseIT {
     }
 
     private static String statementAfter(String text, String introduction) {
-        return text.substring(text.indexOf("GRANT", text.indexOf(introduction))).split("[\n)]", 2)[0];
+        return text.substring(text.indexOf("GRANT", text.indexOf(introduction))).split(";\n", 2)[0];
     }
 
     /** One process serves all of these steps, because each start takes seconds. */
@@ -114,7 +115,7 @@ class ServeDatabaseIT {
 
             // The account may not list the replicas, until the printed statement has been run.
             awaitOutput(node, "lacks the privilege to list replicas");
-            awaitRefusal("mysql/shop", "unlisted-replicas");
+            awaitRefusal("mysql/shop", lab.primary().address());
             awaitAnswer("/explain/job/mysql/shop", "GRANT");
             lab.primary().execute(statementAfter(node.out(), "lacks the privilege to list replicas"));
             awaitOutput(node, "Watching replica " + first.address() + ", limit 2 s of lag");
@@ -123,9 +124,14 @@ class ServeDatabaseIT {
             // A new replica refuses the account, and then accepts it.
             second.execute("set sql_log_bin = 0", "alter user watcher@'%' identified by 'another'", "start slave");
             awaitRefusal("mysql/shop", second.address());
-            awaitOutput(node, "Create the account on that replica, and run there: GRANT");
+            awaitOutput(node, "Create the account on that replica, and run there:\n  GRANT");
             second.execute("set sql_log_bin = 0", "alter user watcher@'%' identified by '" + PASSWORD + "'");
-            awaitOutput(node, "Watching replicas " + first.address() + " and " + second.address());
+            awaitOutput(
+                    node,
+                    "Watching replicas "
+                            + Stream.of(first.address(), second.address())
+                                    .sorted()
+                                    .collect(Collectors.joining(" and ")));
             awaitAllowed("mysql/shop");
 
             // The primary no longer lists these replicas. They hold jobs until they are skipped.
@@ -147,7 +153,6 @@ class ServeDatabaseIT {
 
             get("/throttle-app/job");
             awaitAnswer("/check/job/mysql/shop", "{\"StatusCode\":417,");
-            assertThat(directory.resolve("home")).isEmptyDirectory();
         } finally {
             second.execute("set global read_only = on");
             lab.changeReplicationSource(1, lab.primary().port());
@@ -168,7 +173,7 @@ class ServeDatabaseIT {
     }
 
     @Test
-    void configInit_onMariaDb_writesAFileThatLoadsWithTheReplicasAndWithoutThePassword() throws IOException {
+    void configInit_onMariaDb_writesAFileThatFindsTheReplicasAndHasNoPassword() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         lab.primary()
                 .execute(
@@ -178,9 +183,14 @@ class ServeDatabaseIT {
         String url = "mysql://watcher@" + lab.primary().address() + "/shop";
         try (FrenoProcess init = freno("config", "init", "--database", url, "found.json")) {
             assertThat(init.awaitExit()).as(init.err()).isZero();
-            assertThat(init.out()).contains("/check/my-job/mysql/shop", "MYSQL_PWD");
+            assertThat(init.out())
+                    .contains(
+                            "/check/my-job/mysql/shop",
+                            "MYSQL_PWD",
+                            lab.replica(0).address(),
+                            lab.replica(1).address());
             assertThat(Files.readString(directory.resolve("found.json")))
-                    .contains(lab.replica(0).address(), lab.replica(1).address())
+                    .contains("ReplicationSettings", lab.primary().address())
                     .doesNotContain(PASSWORD);
             ConfigResult result = ConfigLoader.load(
                     ConfigSources.singleFile(directory.resolve("found.json")).withStateDirectory(directory),
@@ -194,23 +204,6 @@ class ServeDatabaseIT {
             }
         } finally {
             lab.primary().execute("drop user watcher@'%'");
-        }
-    }
-
-    /** The file advised adding new replicas to Hosts, although it would never have measured their lag. */
-    @Test
-    void configInit_onMariaDbWithoutReplicas_saysHowToMeasureTheLagOfLaterReplicas() throws IOException {
-        try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0))) {
-            lab.primary()
-                    .execute(
-                            "create user watcher@'%' identified by '" + PASSWORD + "'",
-                            "grant replica monitor, replication master admin on *.* to watcher@'%'");
-            String url = "mysql://watcher@" + lab.primary().address() + "/shop";
-            try (FrenoProcess init = freno("config", "init", "--database", url, "alone.json")) {
-                assertThat(init.awaitExit()).as(init.err()).isZero();
-                assertThat(Files.readString(directory.resolve("alone.json")))
-                        .contains("threads-running", "remove MetricQuery and ThrottleThreshold");
-            }
         }
     }
 
@@ -241,7 +234,7 @@ class ServeDatabaseIT {
                             serve("postgresql://watcher@" + lab.primary().address() + "/postgres");
                     EmbeddedNode ofFile = EmbeddedNode.start(configured, _ -> {})) {
                 awaitOutput(node, "GRANT pg_monitor TO watcher");
-                awaitRefusal(store, "standbys");
+                awaitRefusal(store, lab.primary().address());
                 lab.primary().execute("GRANT pg_monitor TO watcher");
                 awaitAllowed(store);
                 awaitAnswer(ofFile, store, "{\"StatusCode\":200,");

@@ -43,6 +43,7 @@ public final class EmbeddedNode implements AutoCloseable {
                         IdleStoreSettings.DEFAULT,
                         STANDBY,
                         store -> StoreListener.combine(List.of()),
+                        null,
                         events,
                         moments),
                 shutdown);

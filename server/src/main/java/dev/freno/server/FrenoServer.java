@@ -1,6 +1,5 @@
 package dev.freno.server;
 
-import dev.freno.core.rules.Rules;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
@@ -16,7 +15,7 @@ import dev.freno.server.features.RunningFeatures;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
-import dev.freno.server.group.InMemoryGroup;
+import dev.freno.server.group.StandaloneGroup;
 import dev.freno.server.group.mysql.MySqlGroup;
 import dev.freno.server.group.raft.RaftGroup;
 import dev.freno.server.http.HttpApi;
@@ -40,12 +39,12 @@ import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +70,7 @@ public final class FrenoServer implements AutoCloseable {
 
     private final ShutdownSequence shutdown = new ShutdownSequence();
     private int port;
-    private Supplier<Rules> rules = () -> Rules.NONE;
+    private @Nullable RunningStores runningStores;
     private @Nullable Function<ConfigReloader.WatchedFiles, ConfigReloader> reload;
     private volatile @Nullable ConfigReloader activeReloader;
 
@@ -120,7 +119,6 @@ public final class FrenoServer implements AutoCloseable {
         EventBus events = new EventBus(name, moments);
         NodeGroupEventDispatcher groupToStores = new NodeGroupEventDispatcher(events, moments);
         Group group = shutdown.add("group", openConsensusGroup(config, groupToStores, moments, onFatal));
-        rules = group::rules;
 
         // Create the stores, their host discovery and their probes.
         IdleStoreSettings dormant = dormancy.withShareDomainEnabled(isShareDomainEnabled(config));
@@ -133,11 +131,13 @@ public final class FrenoServer implements AutoCloseable {
                         dormant,
                         config.followerSettings().probeInterval(),
                         features::createStoreListener,
+                        config.knownServersDirectory(),
                         events,
                         moments),
                 shutdown);
         NodeCounters counters = core.counters();
         RunningStores running = core.running();
+        runningStores = running;
 
         // Create the HTTP API on top of the stores, and let the features add their routes and metrics.
         AccessControl access = shutdown.add("logins", new AccessControl(config.access(), moments));
@@ -272,9 +272,9 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    /** Returns the throttles, exemptions and skipped hosts that are in force on this node. */
-    public Rules activeThrottleRules() {
-        return rules.get();
+    /** Returns the stores of this node, for reports in the process that has started it. */
+    public RunningStores stores() {
+        return Objects.requireNonNull(runningStores);
     }
 
     public int port() {
@@ -297,7 +297,8 @@ public final class FrenoServer implements AutoCloseable {
         return switch (config.group()) {
             case NodeGroupSettings.Raft raft ->
                 RaftGroup.open(raft, NodeAddresses.advertisedHttpAddress(config, raft), listener, moments, onFatal);
-            case NodeGroupSettings.InMemory _ -> InMemoryGroup.open(NodeAddresses.nodeName(config), listener, moments);
+            case NodeGroupSettings.Standalone alone ->
+                StandaloneGroup.open(NodeAddresses.nodeName(config), alone.directory(), listener, moments);
             case NodeGroupSettings.MySqlBackend backend -> {
                 Path directory = config.stateDirectory();
                 if (directory != null && RaftGroup.hasRaftData(directory)) {

@@ -26,7 +26,7 @@ final class NodeAddresses {
         return switch (config.group()) {
             case NodeGroupSettings.Raft raft -> raft.bind();
             case NodeGroupSettings.MySqlBackend backend -> uniqueNodeName(config);
-            case NodeGroupSettings.InMemory _ -> hostName();
+            case NodeGroupSettings.Standalone _ -> hostName();
         };
     }
 

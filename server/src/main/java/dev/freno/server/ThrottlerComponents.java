@@ -17,12 +17,14 @@ import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The components that answer checks: the stores, their host discovery and their probes. A full node adds HTTP, a group
@@ -51,6 +53,7 @@ record ThrottlerComponents(
      * @param groupToStores passes changes in the group on to the stores
      * @param standbyInterval the minimum probe interval while this node is a follower
      * @param listeners creates the listener for a store's probe results
+     * @param knownServersDirectory where host discovery keeps the servers that it has found; null for nowhere
      */
     record NodeDependencies(
             Vertx vertx,
@@ -59,6 +62,7 @@ record ThrottlerComponents(
             IdleStoreSettings dormancy,
             Duration standbyInterval,
             Function<LiveStore, StoreListener> listeners,
+            @Nullable Path knownServersDirectory,
             EventPublisher events,
             TimeSource moments) {}
 
@@ -82,7 +86,13 @@ record ThrottlerComponents(
                         stores,
                         node.dormancy(),
                         inventory,
-                        shutdown.add("host sources", new HostDiscoveryFactory(node.vertx(), moments))::create,
+                        shutdown.add(
+                                        "host sources",
+                                        new HostDiscoveryFactory(
+                                                node.vertx(),
+                                                moments,
+                                                node.knownServersDirectory(),
+                                                node.group()::rules))::create,
                         groupToStores,
                         new RunningStore.SharedServices(
                                 threads,

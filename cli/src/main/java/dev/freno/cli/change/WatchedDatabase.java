@@ -4,6 +4,7 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.Privilege;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.watch.ReplicaSearch;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.StoreDefinition;
 import dev.freno.client.CheckService;
@@ -21,7 +22,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -37,6 +37,7 @@ final class WatchedDatabase implements AutoCloseable {
 
     private final Database database;
     private final ChangeSettings.ThrottleOptions guard;
+    private final ReplicaSearch search;
     private final Replicas replicas;
     private final EmbeddedNode node;
     private final String store;
@@ -49,14 +50,16 @@ final class WatchedDatabase implements AutoCloseable {
     static WatchedDatabase start(Database database, ChangeSettings.ThrottleOptions guard, Consumer<String> print)
             throws SQLException, IOException {
         try (Connection connection = database.connect()) {
-            Replicas replicas = Replicas.of(database, connection, guard);
+            ReplicaSearch search = ReplicaSearch.belowPrimary(database, guard);
+            Replicas replicas = Replicas.of(database, connection, guard, search);
             if (guard.maxBusy() != null && !database.canSeeOtherSessions(connection)) {
                 throw new IOException("'" + database.url().user() + "' may not see how many sessions are at work, which"
                         + " --max-busy needs: " + database.grantStatement(connection, Privilege.SEE_SESSIONS));
             }
             if (!replicas.problem().isEmpty()) {
-                throw new IOException(database.url().server().host() + " " + replicas.problem() + """
-                        . Nothing was changed.
+                throw new IOException(replicas.problem() + """
+
+                        Nothing was changed.
                           --replica HOST      watches this one; name each of them
                           --ignore-replicas   watches none""");
             }
@@ -72,7 +75,7 @@ final class WatchedDatabase implements AutoCloseable {
                                     : "No replicas"
                             : "Watching " + Replicas.formatNames(names) + ", limit "
                                     + DisplayFormat.formatNumber(guard.maxLagSeconds()) + " s of lag");
-            return new WatchedDatabase(database, guard, replicas, aurora != null, print);
+            return new WatchedDatabase(database, guard, search, replicas, aurora != null, print);
         }
     }
 
@@ -108,11 +111,13 @@ final class WatchedDatabase implements AutoCloseable {
     WatchedDatabase(
             Database database,
             ChangeSettings.ThrottleOptions guard,
+            ReplicaSearch search,
             Replicas replicas,
             boolean isAurora,
             Consumer<String> warnings) {
         this.database = database;
         this.guard = guard;
+        this.search = search;
         this.replicas = replicas;
         DatabaseUrl url = database.url();
         this.store = url.kind().storeType() + "/" + NAME;
@@ -195,7 +200,7 @@ final class WatchedDatabase implements AutoCloseable {
             store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
         }
         return isAurora
-                ? store.toStore().withHostDiscovery(new HostDiscoverySettings.StaticList(hosts, Map.of(), true))
+                ? store.toStore().withHostDiscovery(new HostDiscoverySettings.StaticList(hosts, true))
                 : store.toStore();
     }
 
@@ -211,21 +216,16 @@ final class WatchedDatabase implements AutoCloseable {
             // whose primary also reports the lag of new standbys.
             return null;
         }
-        try (Connection connection = database.connect()) {
-            Replicas present = Replicas.of(database, connection, guard);
-            List<String> added = present.replicasAddedSince(replicas);
-            if (!added.isEmpty()) {
-                return Replicas.formatNames(added)
-                        + " joined while the job was running, and only the next run watches it."
-                        + " Run the same command again";
-            } else if (present.hasNewUnmonitorableReplica(replicas)) {
-                return "a replica joined while the job was running, and cannot be watched: "
-                        + database.url().server().host() + " " + present.problem();
-            }
-        } catch (SQLException unreachable) {
-            // If the primary is unreachable, the job's own connection fails too, and reports the error.
+        Replicas present = Replicas.findMySqlReplicas(database, search);
+        List<String> added = present.replicasAddedSince(replicas);
+        if (!added.isEmpty()) {
+            return Replicas.formatNames(added)
+                    + " joined while the job was running, and only the next run watches it."
+                    + " Run the same command again";
         }
-        return null;
+        return present.problem().isEmpty()
+                ? null
+                : "a replica joined while the job was running, and cannot be watched: " + present.problem();
     }
 
     /** Returns a freno client that sends its checks to the in-process node. */

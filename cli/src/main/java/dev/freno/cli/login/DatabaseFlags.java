@@ -1,13 +1,27 @@
 package dev.freno.cli.login;
 
+import dev.freno.server.net.SqlConnection;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags of every command that logs in to a database as {@code psql} or {@code mysql} would. */
 public final class DatabaseFlags {
+    /** The SQL states of a PostgreSQL server that is stopping, starting, or has too many connections. */
+    private static final Set<String> OUTAGE_STATES = Set.of("57P01", "57P03", "53300");
+
+    /** The errors of a MySQL server that has too many connections, is stopping, or is in offline mode. */
+    private static final Set<Integer> MYSQL_OUTAGE_CODES = Set.of(1040, 1203, 1226, 1053, 3032);
+
     @Option(
             names = "--database",
             paramLabel = "URL",
@@ -67,6 +81,36 @@ public final class DatabaseFlags {
      */
     public Database logInForMonitoring(List<String> replicas) throws IOException {
         return logIn(ReplicaFlag.addReplicaLogins(url().forMonitoring(), replicas));
+    }
+
+    /**
+     * Logs in for the service, which must also start while the server is down.
+     *
+     * @param outage receives the error if the server is unreachable, starting, stopping or full
+     * @throws IOException if the server refuses the account, or the login cannot work for another reason
+     */
+    public Database logInOrAwaitServer(List<String> replicas, Consumer<IOException> outage) throws IOException {
+        Database unchecked = new Database(ReplicaFlag.addReplicaLogins(url().forMonitoring(), replicas));
+        try {
+            return logIn(unchecked.url());
+        } catch (IOException failed) {
+            if (!(failed.getCause() instanceof SQLException cause && isOutage(cause))) {
+                throw failed;
+            }
+            outage.accept(failed);
+            return unchecked;
+        }
+    }
+
+    private static boolean isOutage(SQLException failure) {
+        return OUTAGE_STATES.contains(String.valueOf(failure.getSQLState()))
+                || MYSQL_OUTAGE_CODES.contains(failure.getErrorCode())
+                || Stream.of(
+                                SocketException.class,
+                                SocketTimeoutException.class,
+                                UnknownHostException.class,
+                                EOFException.class)
+                        .anyMatch(type -> SqlConnection.findCause(failure, type) != null);
     }
 
     private static Database logIn(DatabaseUrl url) throws IOException {

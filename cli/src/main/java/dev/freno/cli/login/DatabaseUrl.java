@@ -213,7 +213,7 @@ public record DatabaseUrl(
     }
 
     /** Returns all servers of an address such as {@code db1,db2}. The job writes to the primary among them. */
-    List<InstanceKey> servers() {
+    public List<InstanceKey> servers() {
         String[] hosts = setting("host").split(",", -1);
         boolean isOnePort = !setting("port").contains(",");
         List<InstanceKey> servers = new ArrayList<>();

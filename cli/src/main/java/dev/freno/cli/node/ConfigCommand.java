@@ -5,6 +5,7 @@ import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.HelpFlag;
 import dev.freno.cli.command.Signals;
 import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.login.Database;
 import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.LocalNodeAddress;
 import dev.freno.cli.request.NodeClient;
@@ -12,7 +13,9 @@ import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.status.NodeStatus;
 import dev.freno.cli.status.ReloadMessages;
-import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.cli.watch.ReplicaSearch;
+import dev.freno.cli.watch.SeededStore;
+import dev.freno.cli.watch.ServerRoles;
 import dev.freno.server.CertificateExpiryMonitor;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -27,6 +30,7 @@ import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.DebugVarsResponse;
 import dev.freno.server.responses.GroupMembersResponse;
+import dev.freno.server.sources.ReplicationFindings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +38,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -94,23 +101,39 @@ public final class ConfigCommand extends CommandGroup {
 
     private int initFromDatabase(String file, ReplicaDiscoveryFlags flags, CommandLine line) throws IOException {
         LogLevels.logErrorsOnly();
-        ReplicaDiscoveryFlags.DiscoveredStore found = flags.discoverStore(line);
-        try (DiscoveredDatabase store = found.store()) {
-            if (!store.describeUnmonitorableReplicas().isEmpty()) {
-                throw new IOException(String.join("\n", store.describeUnmonitorableReplicas())
-                        + "\nNothing was written, because the store would lack a replica.");
-            }
-            GeneratedConfiguration configuration = new GeneratedConfiguration(found.database(), store, System.getenv());
-            writeConfigFile(file, configuration.fillTemplate(readTemplate()));
-            if (file.equals(STANDARD_OUTPUT)) {
-                configuration.remainingSetupSteps().forEach(note -> printToStderr("note: " + note));
-                return EXIT_OK;
-            }
-            printToStdout(store.description() + "\n" + store.describeReplicas());
-            configuration.remainingSetupSteps().forEach(this::printToStdout);
-            out().println("Wrote " + file + ". Then:");
-            printNextSteps(file, SingleDatabaseNode.storeUrlPath(store.storeKey()));
+        SeededStore store = flags.defineStore(line, null);
+        Database database = store.database();
+        ReplicationFindings found = new ReplicaSearch(store.storeConfig()).run();
+        List<String> problems = new ArrayList<>(ServerRoles.findUnrelatedReplicas(database, store.options()));
+        found.problems().stream()
+                .filter(problem -> problem.cause() != null)
+                .forEach(problem -> problems.add(problem.describeForTerminal()));
+        if (!problems.isEmpty()) {
+            throw new IOException(
+                    String.join("\n", problems) + "\nNothing was written, because the store would lack a replica.");
+        }
+        String summary = describeDatabase(store, found);
+        GeneratedConfiguration configuration = new GeneratedConfiguration(database, store, System.getenv());
+        writeConfigFile(file, configuration.fillTemplate(readTemplate()));
+        if (file.equals(STANDARD_OUTPUT)) {
+            configuration.remainingSetupSteps().forEach(note -> printToStderr("note: " + note));
             return EXIT_OK;
+        }
+        printToStdout(summary);
+        configuration.remainingSetupSteps().forEach(this::printToStdout);
+        out().println("Wrote " + file + ". Then:");
+        printNextSteps(file, SingleDatabaseNode.storeUrlPath(store.storeKey()));
+        return EXIT_OK;
+    }
+
+    private static String describeDatabase(SeededStore store, ReplicationFindings found) throws IOException {
+        Database database = store.database();
+        try (Connection connection = database.connect()) {
+            List<String> names = store.findReplicaNames(connection, found);
+            return database.describeServer(connection) + "\n"
+                    + store.describeReplicas(names, found.problems().isEmpty());
+        } catch (SQLException failed) {
+            throw database.explainError(failed);
         }
     }
 

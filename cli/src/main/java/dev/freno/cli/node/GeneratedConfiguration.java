@@ -2,7 +2,7 @@ package dev.freno.cli.node;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.server.config.TlsSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,10 +17,10 @@ import java.util.Map;
  *
  * @param environment the variables of this process
  */
-record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<String, String> environment) {
+record GeneratedConfiguration(Database database, SeededStore store, Map<String, String> environment) {
     private static final String OWN_VARIABLE = "FRENO_DB_PASSWORD";
 
-    /** Returns the configuration template with its example store replaced by the discovered primary and replicas. */
+    /** Returns the configuration template with its example store replaced by the store of the database. */
     String fillTemplate(String template) throws IOException {
         return template.substring(0, template.indexOf("  \"Stores\""))
                 + describeStore().indent(2)
@@ -29,15 +29,9 @@ record GeneratedConfiguration(Database database, DiscoveredDatabase store, Map<S
 
     /** Returns the comment above the key {@code Stores}. */
     private String describeStore() {
-        if (!isMySql()) {
-            return "// The primary reports the lag of its standbys. To follow a failover, list all servers.";
-        }
-        if (store.hasOnlyAPrimary()) {
-            return """
-                // The primary has no replica, so freno limits its running threads. When you add the first replica to
-                // Hosts, remove MetricQuery and ThrottleThreshold, so that freno measures the replication lag.""";
-        }
-        return "// The primary and the replicas that freno has found. Add each new replica to Hosts.";
+        return store.options().replicas().isEmpty()
+                ? "// freno finds the primary and the replicas from the seeds, also after a failover."
+                : "// freno watches the seeds and the named replicas. Add each new replica to Replicas.";
     }
 
     /**

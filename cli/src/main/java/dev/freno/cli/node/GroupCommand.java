@@ -168,7 +168,8 @@ public final class GroupCommand extends CommandGroup {
             return switch (config.group()) {
                 case NodeGroupSettings.Raft raft -> withRaft.applyTo(raft) ? EXIT_OK : EXIT_FAILED;
                 case NodeGroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
-                case NodeGroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
+                case NodeGroupSettings.Standalone _ ->
+                    throw new IllegalStateException("no file configures such a group");
             };
         } catch (GroupStartException | GroupChangeException e) {
             return failWithExitCode(EXIT_FAILED, String.valueOf(e.getMessage()));

@@ -10,7 +10,7 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.NodeGroupSettings;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +42,11 @@ final class NodeDaemon {
      * once.
      */
     int run(PrintWriter err) {
-        return run(err, (_, _) -> {});
+        return run(err, _ -> {});
     }
 
     /** Runs the node like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
-    int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReloader> onStart) {
+    int run(PrintWriter err, Consumer<FrenoServer> onStart) {
         LOG.info("starting {}", BuildInfo.read());
         if (config.group() instanceof NodeGroupSettings.Raft raft) {
             LOG.info("the rules are kept in {}", raft.dataDir());
@@ -57,9 +57,8 @@ final class NodeDaemon {
         try {
             FrenoServer started = FrenoServer.start(config, this::onFatalError);
             server = started;
-            ConfigReloader reloader = started.watchConfigFiles(files);
-            reload = reloader;
-            onStart.accept(started, reloader);
+            reload = started.watchConfigFiles(files);
+            onStart.accept(started);
             SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
             broken.await();
         } catch (StartException e) {

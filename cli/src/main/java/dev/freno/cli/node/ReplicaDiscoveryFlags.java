@@ -4,20 +4,22 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
-import dev.freno.cli.watch.DiscoveredDatabase;
 import dev.freno.cli.watch.ReplicaWatchOptions;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The flags with which {@code freno serve} and {@code freno config init} find a store from the address of its primary.
+ * The flags with which {@code freno serve} and {@code freno config init} find a store from the address of one of its servers.
  */
 final class ReplicaDiscoveryFlags {
     /** The lowest lag threshold on MySQL, below which freno cannot measure the lag from replication positions. */
@@ -43,9 +45,6 @@ final class ReplicaDiscoveryFlags {
             paramLabel = "NAME",
             description = "With --database: do not wait for the replica or replication slot of this name.")
     private List<String> ignored = List.of();
-
-    /** The result of {@code --database}: the verified login, and the store with the discovered replicas. */
-    record DiscoveredStore(Database database, DiscoveredDatabase store) {}
 
     private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored)
             implements ReplicaWatchOptions {
@@ -81,12 +80,13 @@ final class ReplicaDiscoveryFlags {
     }
 
     /**
-     * Logs in to the primary of {@code --database}, and discovers its replicas.
+     * Logs in to the server of {@code --database}, and defines its store.
      *
+     * @param outage receives the error if the server is down; null to fail instead
      * @throws ParameterException if the flags cannot be used
-     * @throws IOException with a message for the user, if the server refuses the login or is no primary
+     * @throws IOException with a message for the user, if the server refuses the login
      */
-    DiscoveredStore discoverStore(CommandLine line) throws IOException {
+    SeededStore defineStore(CommandLine line, @Nullable Consumer<IOException> outage) throws IOException {
         try {
             DatabaseUrl url = address.url();
             url.warnings().forEach(line.getErr()::println);
@@ -99,11 +99,16 @@ final class ReplicaDiscoveryFlags {
                     .map(host -> ReplicaFlag.parseServer(host, kind))
                     .toList();
             ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
-            Database database = address.logInForMonitoring(replicas);
-            DiscoveredDatabase store = DiscoveredDatabase.discover(database, new Options(maxLag, named, ignored));
+            Database database = outage == null
+                    ? address.logInForMonitoring(replicas)
+                    : address.logInOrAwaitServer(replicas, outage);
+            // The login by a Unix socket has found out the server's port.
+            List<InstanceKey> seeds =
+                    url.servers().size() > 1 ? url.servers() : database.url().servers();
+            SeededStore store = new SeededStore(database, seeds, new Options(maxLag, named, ignored));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();
-            return new DiscoveredStore(database, store);
+            return store;
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
         }

@@ -3,7 +3,9 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.log.LogLevels;
-import dev.freno.cli.watch.DiscoveredDatabase;
+import dev.freno.cli.login.Database;
+import dev.freno.cli.watch.SeededStore;
+import dev.freno.cli.watch.ServerRoles;
 import dev.freno.server.ConfigReloader;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -15,6 +17,9 @@ import dev.freno.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +32,8 @@ import picocli.CommandLine.ParameterException;
 @Command(
         description = {
             "Run a node: watch databases and answer checks.",
-            "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777,"
-                    + " and keeps its rules in memory."
+            "With --database, the node needs no file: it finds the primary and the replicas,"
+                    + " and listens on 127.0.0.1:9777."
         },
         footer = {
             "%nThe flags that are listed with one dash, too, are those of the original freno.",
@@ -60,19 +65,53 @@ public final class ServeCommand extends FrenoCommand {
         ReplicaDiscoveryFlags.rejectFlags(
                 line,
                 Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
-                "not with --database, whose node has no files and no group."
+                "not with --database, whose node has no configuration file and no group."
                         + " 'freno config init --database URL' writes a configuration");
-        NodeConfig node;
+        int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;
+        var _ = configureNode(line, port, null); // reports a wrong port before the login asks for a password
+        // The first lines of output say what the log lines of the start would say.
+        if (flags.debug || flags.verbose) {
+            flags.setLogLevel();
+        } else {
+            LogLevels.logErrorsOnly();
+        }
+        List<IOException> outages = new ArrayList<>();
+        SeededStore store = database.defineStore(line, outages::add);
+        try (DatabaseStateDirectory state = DatabaseStateDirectory.open(store, port, System.getenv())) {
+            NodeConfig node = configureNode(line, port, state.path()).withStores(List.of(store.storeConfig()));
+            String title = describeDatabase(store.database(), outages);
+            return new SingleDatabaseNode(node, store, title, state.description(), this::printToStdout)
+                    .run(flags.stack, line.getErr(), () -> {
+                        outages.forEach(outage -> printToStdout("Warning: " + outage.getMessage()
+                                + "\nfreno keeps trying. 'freno status' shows whether checks are refused meanwhile."));
+                        flags.setLogLevel();
+                        warnOfUnrelatedReplicas(store);
+                    });
+        }
+    }
+
+    private NodeConfig configureNode(CommandLine line, int port, @Nullable Path stateDirectory) {
         try {
-            int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;
-            node = ConfigLoader.inMemoryConfig(httpHost, port, Features.PLUGINS);
+            return ConfigLoader.standaloneConfig(httpHost, port, stateDirectory, Features.PLUGINS);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
         }
-        flags.setLogLevel();
-        try (DiscoveredDatabase served = database.discoverStore(line).store()) {
-            return new SingleDatabaseNode(node, served, this::printToStdout).run(flags.stack, line.getErr());
+    }
+
+    private static String describeDatabase(Database database, List<IOException> outages) {
+        if (outages.isEmpty()) {
+            try (Connection connection = database.connect()) {
+                return database.describeServer(connection);
+            } catch (SQLException failed) {
+                outages.add(database.explainError(failed));
+            }
         }
+        return database.url().database() + " on " + database.url().server() + ", which does not answer";
+    }
+
+    private void warnOfUnrelatedReplicas(SeededStore store) {
+        ServerRoles.findUnrelatedReplicas(store.database(), store.options())
+                .forEach(problem -> printToStdout("Warning: " + problem));
     }
 
     /** The original freno's flags, shared by {@code freno --http} and {@code freno serve}. */

@@ -177,4 +177,15 @@ public final class RuleCommands {
             return buildRuleRequest("DELETE", host, null);
         }
     }
+
+    @Command(description = "Stop waiting for a server that is gone for good.")
+    public static final class ForgetHostCommand extends RuleCommand {
+        @Parameters(paramLabel = "HOST", description = "Host, or HOST:PORT; HOST@STORE forgets it in one store only.")
+        private String host = "";
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return buildRuleRequest("POST", "/forget-host", host.replaceFirst("@[^/]*/", "@"), null);
+        }
+    }
 }

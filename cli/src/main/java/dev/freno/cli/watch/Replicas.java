@@ -4,27 +4,22 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.postgresql.PostgresStoreKind;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The replicas of a primary at one moment, as far as the account can find them. Immutable.
  *
- * @param connected the {@code server_id} of each replica that MySQL or MariaDB lists, watched or not
  * @param names the names of the replicas that are watched
  * @param addresses the addresses at which freno logs in to watch them; empty if the primary reports their lag
- * @param problem why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name;
- *     empty if all can be watched
+ * @param problem why some replicas cannot be watched, with the remedy; empty if all can be watched
  */
-public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> addresses, String problem) {
+public record Replicas(List<String> names, List<InstanceKey> addresses, String problem) {
     /**
      * Lists PostgreSQL's physical standbys, without logical replication consumers and WAL archivers such as
      * pg_receivewal. Without pg_monitor, {@code state} is null.
@@ -37,19 +32,15 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
 
     /** Creates a list of replicas all of which freno can watch. */
     public static Replicas ofMonitorableReplicas(List<String> names, List<InstanceKey> addresses) {
-        return new Replicas(Set.of(), names, addresses, "");
-    }
-
-    /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
-    public static Replicas emptyBecauseListingFailed(String why) {
-        return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
+        return new Replicas(names, addresses, "");
     }
 
     /**
      * Returns the replicas that {@code --replica} names, or else discovers the primary's. Omits those in {@code
      * --ignore}.
      */
-    public static Replicas of(Database database, Connection primary, ReplicaWatchOptions options) throws SQLException {
+    public static Replicas of(Database database, Connection primary, ReplicaWatchOptions options, ReplicaSearch search)
+            throws SQLException {
         List<InstanceKey> named = options.replicas();
         if (options.ignoresReplicas()) {
             return ofMonitorableReplicas(List.of(), List.of());
@@ -58,14 +49,13 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 ? ofMonitorableReplicas(
                         named.stream().map(InstanceKey::toString).toList(), named)
                 : database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
-                        ? findStandbys(primary)
-                        : findMySqlReplicas(database, primary, options);
+                        ? findStandbys(database, primary)
+                        : findMySqlReplicas(database, search);
         return all.withoutIgnored(options.ignored());
     }
 
-    private Replicas withoutIgnored(List<String> ignored) {
+    Replicas withoutIgnored(List<String> ignored) {
         return new Replicas(
-                connected,
                 names.stream()
                         .filter(name -> !ignored.contains(name)
                                 && !ignored.contains("standby." + name)
@@ -87,19 +77,17 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         return names.stream().filter(name -> !before.names.contains(name)).toList();
     }
 
-    /** Whether a new replica has connected since the earlier listing, and freno cannot watch all connected replicas. */
-    public boolean hasNewUnmonitorableReplica(Replicas before) {
-        return !problem.isEmpty() && !before.connected.containsAll(connected);
-    }
-
-    private static Replicas findStandbys(Connection primary) throws SQLException {
+    static Replicas findStandbys(Database database, Connection primary) throws SQLException {
         List<Map<String, String>> standbys = Sql.queryRows(primary, STANDBYS);
         // The suggested GRANT must name current_user, which differs from the login role after SET ROLE.
         String role = Sql.queryString(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
-                ? emptyBecauseListingFailed("has " + formatCount(standbys.size()) + ", and '" + role
-                        + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
+                ? new Replicas(
+                        List.of(),
+                        List.of(),
+                        database.url().server() + " has " + formatCount(standbys.size()) + ", and '" + role
+                                + "' may not see how far behind they are:\n  GRANT pg_monitor TO " + role + ";")
                 : ofMonitorableReplicas(
                         standbys.stream().map(Replicas::standbyName).toList(), List.of());
     }
@@ -115,66 +103,24 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 .replaceFirst("^standby\\.", "");
     }
 
-    private static Replicas findMySqlReplicas(Database database, Connection primary, ReplicaWatchOptions options)
-            throws SQLException {
-        ReplicaListing listing = ReplicaListing.read(database, primary);
-        if (!listing.problem().isEmpty()) {
-            return emptyBecauseListingFailed(listing.problem());
-        }
-        Set<String> listedIds = new LinkedHashSet<>();
-        Set<InstanceKey> addresses = new LinkedHashSet<>();
-        for (ReplicaListing.ListedReplica replica : listing.replicas()) {
-            if (!options.ignored().contains(replica.nameFromServerId())) {
-                listedIds.add(replica.serverId());
-                addresses.addAll(replica.candidateAddresses(primary));
-            }
-        }
-        int candidates = addresses.size();
-        addresses.removeIf(options::ignoresServer);
-        Map<InstanceKey, String> serverIds = new LinkedHashMap<>();
-        List<String> failures = new ArrayList<>();
-        for (InstanceKey address : addresses) {
-            try {
-                serverIds.put(address, ReplicaListing.readServerId(database, address));
-            } catch (SQLException refused) {
-                failures.add(ReplicaListing.describeLoginFailure(database, primary, address, refused));
-            }
-        }
-        Replicas found = matchByServerId(listedIds, candidates - addresses.size(), serverIds, failures);
-        return found.problem.isEmpty() || !failures.isEmpty()
-                ? found
-                : new Replicas(
-                        found.connected,
-                        found.names,
-                        found.addresses,
-                        found.problem + ": " + ReplicaListing.adviceForUnknownReplicaAddress(database, primary));
-    }
-
-    /**
-     * Matches the servers that freno has logged in to with the replicas that the primary lists.
-     *
-     * @param listedIds the {@code server_id} of each listed replica
-     * @param ignoredAddresses how many candidate addresses were not tried because they are ignored
-     * @param serverIds the {@code server_id} at each address at which the login succeeded
-     * @param failures a description of each login that failed
-     */
-    public static Replicas matchByServerId(
-            Set<String> listedIds, int ignoredAddresses, Map<InstanceKey, String> serverIds, List<String> failures) {
-        List<InstanceKey> reached = new ArrayList<>();
-        Set<String> foundIds = new HashSet<>();
-        serverIds.forEach((address, serverId) -> {
-            if (listedIds.contains(serverId) && foundIds.add(serverId)) {
-                reached.add(address);
-            }
-        });
-        boolean isComplete = foundIds.size() == listedIds.size()
-                || (failures.isEmpty() && foundIds.size() + ignoredAddresses >= listedIds.size());
-        String problem = "has " + formatCount(listedIds.size()) + ", and freno cannot log in to "
-                + (failures.isEmpty() ? "all of them" : String.join(" and ", failures));
-        // Return the reachable replicas even if some are not, so that a job notices a new replica while another is
-        // down.
+    /** Returns the replicas below a MySQL or MariaDB primary, including those that an earlier search has found. */
+    public static Replicas findMySqlReplicas(Database database, ReplicaSearch search) {
+        boolean isAtStart = !search.hasRun();
+        ReplicationFindings found = search.run();
+        // In a master-master pair, the primary is a replica, too.
+        List<InstanceKey> addresses = found.replicas().stream()
+                .filter(replica -> !replica.equals(database.url().server()))
+                .toList();
         return new Replicas(
-                listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : problem);
+                addresses.stream().map(InstanceKey::toString).toList(),
+                addresses,
+                found.problems().stream()
+                        // Galera's own flow control slows a job down.
+                        .filter(problem -> !problem.isAboutGaleraNodes())
+                        // During a job, an outage of the primary is left to the job's own session.
+                        .filter(problem -> problem.cause() != null || isAtStart)
+                        .map(ReplicationFindings.Problem::describeForTerminal)
+                        .collect(Collectors.joining("\n")));
     }
 
     /** Formats names as "replicas db2, db3 and db4:3307", without the default ports. */

@@ -9,6 +9,7 @@ import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -53,11 +54,7 @@ public final class ServerRoles {
     public static void requirePrimaryAndReplicas(Database database, ReplicaWatchOptions options)
             throws SQLException, IOException {
         try (Connection connection = database.connect()) {
-            if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
-                requirePostgreSqlPrimary(database, connection);
-            } else {
-                requireMySqlPrimary(database, connection, options.ignored());
-            }
+            requirePrimary(database, connection, options);
             for (InstanceKey replica : options.replicas()) {
                 if (!Replicas.isServerInList(replica, options.ignored())) {
                     requireReplica(database, connection, replica);
@@ -67,18 +64,38 @@ public final class ServerRoles {
     }
 
     /**
-     * Whether a node can detect that this MySQL or MariaDB server is the primary. Detection fails if the account may
-     * not read the replication status, or if the server replicates from another primary that {@code --ignore} names.
+     * Describes each {@code --replica} that cannot be shown to replicate from the server of {@code --database}. Returns
+     * nothing unless that server is a primary, because after a switchover it replicates from one of them.
      */
-    static boolean isRecognizableAsPrimary(Connection connection, ReplicaWatchOptions options) throws SQLException {
-        List<ReplicationSource> sources = readReplicationSources(connection);
-        return sources != null && sources.stream().noneMatch(source -> options.ignoresServer(source.address));
+    public static List<String> findUnrelatedReplicas(Database database, ReplicaWatchOptions options) {
+        if (options.replicas().isEmpty()) {
+            return List.of();
+        }
+        List<String> problems = new ArrayList<>();
+        try (Connection connection = database.connect()) {
+            requirePrimary(database, connection, options);
+            for (InstanceKey replica : options.replicas()) {
+                try {
+                    if (!options.ignoresServer(replica)) {
+                        requireReplica(database, connection, replica);
+                    }
+                } catch (IOException unrelated) {
+                    problems.add(String.valueOf(unrelated.getMessage()));
+                }
+            }
+        } catch (SQLException | IOException noPrimary) {
+            // The store's probes report why the server is no primary.
+        }
+        return problems;
     }
 
-    /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
-    static boolean isWritableAndNotReplica(Connection connection) throws SQLException {
-        return Sql.queryString(connection, "SELECT @@global.read_only").matches("0|OFF")
-                && List.of().equals(readReplicationSources(connection));
+    private static void requirePrimary(Database database, Connection connection, ReplicaWatchOptions options)
+            throws SQLException, IOException {
+        if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
+            requirePostgreSqlPrimary(database, connection);
+        } else {
+            requireMySqlPrimary(database, connection, options.ignored());
+        }
     }
 
     private static void requirePostgreSqlPrimary(Database database, Connection connection)

@@ -31,6 +31,7 @@ public final class StoreDefinition {
     private final Map<String, Object> cluster = new LinkedHashMap<>();
     private final Map<String, Object> metrics = new LinkedHashMap<>();
     private final List<InstanceKey> hosts;
+    private boolean areHostsSeeds;
 
     /**
      * Starts a store configuration with this name and these hosts. Unless metrics are added, the store has the default
@@ -91,10 +92,9 @@ public final class StoreDefinition {
                 .withMetric("load", "Watch", options.ignored().contains("load"));
     }
 
-    /** Makes {@code Threads_running} the store's only metric, for a MySQL server without replicas. */
-    StoreDefinition withThreadsRunningInsteadOfLag() {
-        cluster.put("MetricQuery", "threads-running");
-        cluster.put("ThrottleThreshold", MAX_THREADS_RUNNING);
+    /** Makes the hosts the seeds from which the store finds its servers, instead of a fixed list. */
+    StoreDefinition withHostsAsSeeds() {
+        areHostsSeeds = true;
         return this;
     }
 
@@ -127,9 +127,16 @@ public final class StoreDefinition {
                             .flatMap(this::toIgnoreHostsPatterns)
                             .toList());
         }
-        keys.put(
-                "StaticHostsSettings",
-                Map.of("Hosts", hosts.stream().map(InstanceKey::toString).toList()));
+        Map<String, Object> discovery = new LinkedHashMap<>();
+        discovery.put(
+                areHostsSeeds ? "Seeds" : "Hosts",
+                hosts.stream().map(InstanceKey::toString).toList());
+        if (areHostsSeeds && !options.replicas().isEmpty()) {
+            discovery.put(
+                    "Replicas",
+                    options.replicas().stream().map(InstanceKey::toString).toList());
+        }
+        keys.put(areHostsSeeds ? "ReplicationSettings" : "StaticHostsSettings", discovery);
         Map<String, Object> section = new LinkedHashMap<>(login);
         section.put("Clusters", Map.of(name, keys));
         return renderJson(Map.of(database.url().kind().section, section), indent);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.watch.ReplicaSearch;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.ServerRoles;
 import dev.freno.client.change.sql.JobConnectionFactory;
@@ -243,6 +244,7 @@ class DatabaseIT {
         new WatchedDatabase(
                         database,
                         watching(),
+                        ReplicaSearch.belowPrimary(database, watching()),
                         Replicas.ofMonitorableReplicas(List.of(), List.of()),
                         false,
                         warnings::add)
@@ -258,7 +260,9 @@ class DatabaseIT {
                 "postgresql://" + lab.rootUser().name() + ":" + lab.rootUser().password() + "@"
                         + lab.primary().address() + "/shop?options=-c%20role%3Downer"));
         try (Connection session = database.connect()) {
-            assertThat(Replicas.of(database, session, watching()).problem()).endsWith("GRANT pg_monitor TO owner");
+            assertThat(Replicas.of(database, session, watching(), ReplicaSearch.belowPrimary(database, watching()))
+                            .problem())
+                    .endsWith("\n  GRANT pg_monitor TO owner;");
         }
     }
 

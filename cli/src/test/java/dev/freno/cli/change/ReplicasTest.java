@@ -10,39 +10,9 @@ import dev.freno.server.events.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReplicasTest {
-    private static final InstanceKey DB2 = new InstanceKey("db2", 3306);
-    private static final InstanceKey DB3 = new InstanceKey("db3", 3306);
-    private static final InstanceKey DB4 = new InstanceKey("db4", 3306);
-
-    private final Replicas before =
-            Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2", DB3, "3"), List.of());
-
-    @Test
-    void joinedSince_whileAnotherReplicaIsDown_hasTheNewOne() {
-        Replicas now = Replicas.matchByServerId(
-                Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB4, "4"), List.of("db3 (refused)"));
-        assertThat(now.replicasAddedSince(before)).containsExactly("db4:3306");
-    }
-
-    /** A job on MySQL or MariaDB went on without a new replica that its account could not log in to, or not even list. */
-    @Test
-    void hasUnwatchedSince_isTrueOnlyForANewReplica() {
-        Replicas joined = Replicas.matchByServerId(
-                Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
-        assertThat(joined.hasNewUnmonitorableReplica(before)).isTrue();
-        Replicas unlisted =
-                Replicas.emptyBecauseListingFailed("has a replica, and 'job' lacks the privilege to list replicas");
-        assertThat(unlisted.hasNewUnmonitorableReplica(Replicas.ofMonitorableReplicas(List.of(), List.of())))
-                .isTrue();
-        Replicas down = Replicas.matchByServerId(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));
-        assertThat(down.hasNewUnmonitorableReplica(before)).isFalse();
-        assertThat(before.hasNewUnmonitorableReplica(before)).isFalse();
-    }
-
     /** The job showed 2001:db8::1, and --ignore with this name changed nothing. */
     @Test
     void name_ofAStandbyWithoutOne_isThatOfChecks() {

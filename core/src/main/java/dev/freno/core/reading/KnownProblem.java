@@ -40,10 +40,8 @@ public enum KnownProblem {
             "Grant the privilege that the error names. To activate a role, run `set default role all to"
                     + " ACCOUNT`, or on MariaDB `set default role ROLE for ACCOUNT`."),
     UNWATCHABLE_REPLICA(
-            "`freno serve --database` cannot list a replica, find the replica's address, or log in to"
-                    + " the replica.",
-            "Run the `GRANT`, or follow the other instructions in the error. freno tries again within"
-                    + " ten seconds. If jobs can do without this replica, leave it out with `freno skip-host`."),
+            "freno cannot list a replica, find the replica's address, or log in to the replica.",
+            "Follow the instructions in the error. freno tries again within ten seconds."),
     NO_SUCH_DATABASE("The server has no such database.", "Correct `Database`, or create the database."),
     OFFLINE_MODE(
             "The server is in offline mode, in which only administrators can log in.",

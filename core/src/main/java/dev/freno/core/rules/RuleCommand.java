@@ -118,6 +118,11 @@ public sealed interface RuleCommand {
      * @param host a host name, or {@code host:port}
      */
     record SkipHost(String host, Expiry expiry, RuleOrigin origin) implements HostCommand {
+        /** Returns the argument of the {@code forget-host} that this command carries; null for an ordinary skip. */
+        public @Nullable String forgottenHost() {
+            return SkippedHost.parseForgetCommand(host);
+        }
+
         public SkipHost {
             requireName(host);
         }

@@ -309,6 +309,16 @@ public final class Rules {
 
     /** Returns all skip-host rules, including expired ones, ordered by host name. */
     public List<SkippedHost> skippedHosts() {
+        return hostRules().stream().filter(rule -> !rule.isForgetCommand()).toList();
+    }
+
+    /** Returns the rules that carry {@code forget-host} commands, including expired ones. */
+    public List<SkippedHost> forgottenHosts() {
+        return hostRules().stream().filter(SkippedHost::isForgetCommand).toList();
+    }
+
+    /** Returns the rules of both {@code skip-host} and {@code forget-host}, ordered by name. */
+    public List<SkippedHost> hostRules() {
         return skippedHosts.values().stream()
                 .sorted(Comparator.comparing(SkippedHost::host))
                 .toList();
@@ -316,7 +326,7 @@ public final class Rules {
 
     /** Returns all rules: first the throttles, then the exemptions, then the skipped hosts. */
     public List<Rule> allRules() {
-        return Stream.<List<? extends Rule>>of(throttles(), exemptions(), skippedHosts())
+        return Stream.<List<? extends Rule>>of(throttles(), exemptions(), hostRules())
                 .<Rule>flatMap(List::stream)
                 .toList();
     }
@@ -339,6 +349,7 @@ public final class Rules {
     public List<Rule> findRulesRemovedByExpiry(Rules later, long nowMillis) {
         return streamRules()
                 .filter(rule -> !rule.isActiveAt(nowMillis) && !later.containsRule(rule))
+                .filter(rule -> !(rule instanceof SkippedHost host && host.isForgetCommand()))
                 .sorted(Comparator.comparing(Rule::key))
                 .toList();
     }

@@ -174,6 +174,8 @@ public final class ConfigKeys {
                 DnsSettings.Name | string | | | required: the DNS name to look up
                 DnsSettings.Port | integer, 0–65535 | 0 | | port of the hosts from A and AAAA records; 0 for the cluster's `Port`
                 DnsSettings.Type | `A`, `AAAA`, `SRV` | "" | | type of the DNS records that list the hosts; empty for both A and AAAA
+                ReplicationSettings.Seeds | list of strings | | | required: one or more servers of the cluster, from which freno [finds the others](hosts.md#replication)
+                ReplicationSettings.Replicas | list of strings | [] | | the replicas to watch; empty to let freno find them
                 StaticHostsSettings.Hosts | list of strings | [] | | a fixed list of hosts, each as `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 

@@ -58,13 +58,14 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns the configuration of a single node that reads no file and writes none. It has no stores yet, and all
+     * Returns the configuration of a single node without a configuration file. It has no stores yet, and all
      * other keys have their defaults.
      *
      * @param host the address for HTTP
+     * @param directory where the node keeps its rules and its known servers; null for nowhere
      * @throws IllegalArgumentException naming the flag, if the port is not valid
      */
-    public static NodeConfig inMemoryConfig(String host, int port, ConfigPlugins plugins) {
+    public static NodeConfig standaloneConfig(String host, int port, @Nullable Path directory, ConfigPlugins plugins) {
         ConfigReadContext context = new ConfigReadContext(Map.of(), null, new ConfigKeys(plugins.features()));
         List<ConfigValue> flags = List.of(
                 FlagOverrides.flagAsJson(context, "--http-host", "ListenHost", host),
@@ -72,7 +73,7 @@ public final class ConfigLoader {
         NodeConfig config = NodeConfig.read(
                 ConfigSection.root(flags, "configuration", context),
                 plugins,
-                (_, _) -> new NodeGroupSettings.InMemory());
+                (_, _) -> new NodeGroupSettings.Standalone(directory));
         if (!context.problems().isEmpty()) {
             throw new IllegalArgumentException(context.problems().getFirst().toString());
         }

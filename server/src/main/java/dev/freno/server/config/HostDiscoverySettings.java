@@ -1,6 +1,7 @@
 package dev.freno.server.config;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,7 @@ public sealed interface HostDiscoverySettings {
         kinds.put("VitessSettings", settings -> Vitess.read(settings, cluster));
         kinds.put("PatroniSettings", settings -> Patroni.read(settings, port));
         kinds.put("DnsSettings", settings -> Dns.read(settings, port));
+        kinds.put("ReplicationSettings", settings -> Replication.read(settings, port));
         kinds.put("StaticHostsSettings", settings -> new StaticList(readHosts(settings, "Hosts", port)));
         Map<String, HostDiscoverySettings> found = new LinkedHashMap<>();
         kinds.forEach((key, kind) -> {
@@ -93,20 +95,62 @@ public sealed interface HostDiscoverySettings {
     /**
      * A fixed list of hosts.
      *
-     * @param unwatchable the hosts that are placeholders for replicas which the primary lists, but which freno cannot
-     *     log in to, each with the reason. freno does not connect to such a host, and reports it as failed until an
-     *     operator skips it. Only {@code freno serve --database} has such hosts
      * @param findsAllReplicas whether a command has built the list from the replicas that the primary reports
      */
-    record StaticList(List<InstanceKey> hosts, Map<InstanceKey, String> unwatchable, boolean findsAllReplicas)
-            implements HostDiscoverySettings {
+    record StaticList(List<InstanceKey> hosts, boolean findsAllReplicas) implements HostDiscoverySettings {
         public StaticList {
             hosts = List.copyOf(hosts);
-            unwatchable = Map.copyOf(unwatchable);
         }
 
         public StaticList(List<InstanceKey> hosts) {
-            this(hosts, Map.of(), false);
+            this(hosts, false);
+        }
+    }
+
+    /**
+     * Discovers hosts by asking the database servers who replicates from whom.
+     *
+     * @param seeds the addresses at which the search begins; any server of the cluster will do
+     * @param replicas the replicas, if the operator names them instead of letting freno look for them
+     * @param isFromFlags whether {@code --database} has configured the store, so that advice must name flags
+     * @param store null until {@link StoreConfig} has filled it in
+     */
+    record Replication(
+            List<InstanceKey> seeds,
+            List<InstanceKey> replicas,
+            boolean isFromFlags,
+            @Nullable Store store) implements HostDiscoverySettings {
+        /**
+         * The settings of the store that this discovery uses, too. A reload that changes them restarts the discovery.
+         *
+         * @param database the login
+         */
+        public record Store(StoreKey key, StoreKind.DatabaseSettings database, List<String> ignoredHosts) {
+            public boolean ignoresHost(InstanceKey host) {
+                return StoreConfig.matchesIgnoredHost(ignoredHosts, host);
+            }
+        }
+
+        public Replication {
+            seeds = List.copyOf(seeds);
+            replicas = List.copyOf(replicas);
+        }
+
+        private static Replication read(ConfigSection settings, int port) {
+            if (!settings.hasNonEmptyValue("Seeds")) {
+                settings.reportError("Seeds", "required");
+            }
+            return new Replication(
+                    readHosts(settings, "Seeds", port), readHosts(settings, "Replicas", port), false, null);
+        }
+
+        Replication forStore(Store owner) {
+            return new Replication(seeds, replicas, isFromFlags, owner);
+        }
+
+        @Override
+        public boolean findsAllReplicas() {
+            return true;
         }
     }
 

@@ -50,7 +50,7 @@ public final class MigrationNotes {
                                 .flatMap(table -> table.keys().stream())
                                 .filter(key -> !key.marks().contains("original"))
                                 .map(ConfigKeys.KeyDescription::name),
-                        splitKeyNames("Metrics PatroniSettings DnsSettings").stream())
+                        splitKeyNames("Metrics PatroniSettings DnsSettings ReplicationSettings").stream())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
     }

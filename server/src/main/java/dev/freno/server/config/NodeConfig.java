@@ -105,6 +105,12 @@ public record NodeConfig(
                 restartOnlyValues);
     }
 
+    /** Returns the directory in which host discovery keeps the servers that it has found; null if there is none. */
+    public @Nullable Path knownServersDirectory() {
+        Path parent = group instanceof NodeGroupSettings.Standalone alone ? alone.directory() : stateDirectory;
+        return parent == null ? null : parent.resolve("known-servers");
+    }
+
     /** Returns the settings of the feature that uses this settings class. */
     public <T> T featureSettings(Class<T> type) {
         return ConfigPlugins.findFeatureSettings(features, type);

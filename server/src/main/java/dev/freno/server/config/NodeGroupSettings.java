@@ -73,10 +73,12 @@ public sealed interface NodeGroupSettings {
     }
 
     /**
-     * The settings of a standalone node that keeps its rules only in memory. They are created by
-     * {@link ConfigLoader#inMemoryConfig}, never from a configuration file.
+     * The settings of a node without a group. They are created by {@link ConfigLoader#standaloneConfig}, never from a
+     * configuration file.
+     *
+     * @param directory where the node keeps its rules and its known servers; null to keep them only in memory
      */
-    record InMemory() implements NodeGroupSettings {
+    record Standalone(@Nullable Path directory) implements NodeGroupSettings {
         @Override
         public boolean forceLeadership() {
             return false;

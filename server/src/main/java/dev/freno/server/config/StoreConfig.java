@@ -43,6 +43,10 @@ public record StoreConfig(
         ignoredHosts = List.copyOf(ignoredHosts);
         httpMetrics = Map.copyOf(httpMetrics);
         features = List.copyOf(features);
+        if (source instanceof HostDiscoverySettings.Replication replication) {
+            source = replication.forStore(
+                    new HostDiscoverySettings.Replication.Store(spec.key(), kind.withoutMetrics(), ignoredHosts));
+        }
     }
 
     /** Returns the metrics that are probed on the store's database servers. These precede the HTTP metrics. */
@@ -60,17 +64,11 @@ public record StoreConfig(
         return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, httpMetrics, features);
     }
 
-    /**
-     * Returns why freno cannot monitor a replica that its primary lists, for example because the replica refuses the
-     * login. Returns null for a host that freno connects to.
-     */
-    public @Nullable String reasonHostIsUnmonitored(InstanceKey host) {
-        return source instanceof HostDiscoverySettings.StaticList fixed
-                ? fixed.unwatchable().get(host)
-                : null;
+    public boolean ignoresHost(InstanceKey host) {
+        return matchesIgnoredHost(ignoredHosts, host);
     }
 
-    public boolean ignoresHost(InstanceKey host) {
+    static boolean matchesIgnoredHost(List<String> ignoredHosts, InstanceKey host) {
         String name = host.toString();
         return ignoredHosts.stream()
                 .anyMatch(ignored -> ignored.startsWith(EXACT_MATCH_PREFIX)

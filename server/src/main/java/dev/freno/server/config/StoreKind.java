@@ -60,6 +60,11 @@ public interface StoreKind {
             return List.of();
         }
 
+        /** Returns only the settings that say how to connect, so that a change of metrics leaves them equal. */
+        default DatabaseSettings withoutMetrics() {
+            return this;
+        }
+
         /** Returns the defaults for the metric at this index in the store's list of metrics. */
         default MetricDefaults metricDefaults(int index) {
             return MetricDefaults.of(MetricUnitKind.NUMBER, ProbeTarget.ALL);

@@ -61,6 +61,7 @@ public final class EventText {
             case RuleCommand.UnthrottleApp it -> describeRuleNoLongerActive("throttled", it.app(), it.store());
             case RuleCommand.ExemptApp it -> describeExemption(it.app(), it.store(), it.expiry());
             case RuleCommand.UnexemptApp it -> describeRuleNoLongerActive("exempt", it.app(), it.store());
+            case RuleCommand.SkipHost it when it.forgottenHost() != null -> it.forgottenHost() + " is forgotten";
             case RuleCommand.SkipHost it -> it.host() + " is skipped" + expirySuffix(it.expiry());
             case RuleCommand.RecoverHost it -> describeRuleNoLongerActive("skipped", it.host(), null);
             case RuleCommand.DropExpired _ -> "ended rules are deleted";

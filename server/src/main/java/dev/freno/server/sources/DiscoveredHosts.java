@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     store's primary
  * @param age the age of the data when the fetch began, which is above zero if another store's response was reused
  * @param warning a warning for the operator, without secrets, or null
+ * @param findings null unless the hosts were found by following replication
  */
 public record DiscoveredHosts(
         Set<InstanceKey> hosts,
@@ -30,7 +31,8 @@ public record DiscoveredHosts(
         Set<InstanceKey> removed,
         Set<InstanceKey> unlisted,
         Duration age,
-        @Nullable String warning) {
+        @Nullable String warning,
+        @Nullable ReplicationFindings findings) {
     /** Creates a host discovery result that has no running servers to add beyond those that discovery has listed. */
     public DiscoveredHosts(
             Set<InstanceKey> hosts,
@@ -38,7 +40,7 @@ public record DiscoveredHosts(
             Set<InstanceKey> removed,
             Duration age,
             @Nullable String warning) {
-        this(hosts, unconfirmed, removed, Set.of(), age, warning);
+        this(hosts, unconfirmed, removed, Set.of(), age, warning, null);
     }
 
     public DiscoveredHosts {
@@ -64,7 +66,7 @@ public record DiscoveredHosts(
 
     DiscoveredHosts withWarning(String more) {
         return new DiscoveredHosts(
-                hosts, unconfirmed, removed, unlisted, age, warning == null ? more : warning + "; " + more);
+                hosts, unconfirmed, removed, unlisted, age, warning == null ? more : warning + "; " + more, findings);
     }
 
     /**
@@ -75,6 +77,6 @@ public record DiscoveredHosts(
     DiscoveredHosts withUnlistedHosts(Set<InstanceKey> members, Set<InstanceKey> running) {
         Set<InstanceKey> all = new HashSet<>(hosts);
         all.addAll(members);
-        return new DiscoveredHosts(all, unconfirmed, removed, running, age, warning);
+        return new DiscoveredHosts(all, unconfirmed, removed, running, age, warning, findings);
     }
 }

@@ -1,16 +1,24 @@
 package dev.freno.server.sources;
 
+import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
+import dev.freno.server.sources.replication.KnownClusterFile;
+import dev.freno.server.sources.replication.ReplicationDiscovery;
 import io.vertx.core.Vertx;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the configured host discovery of each store, and holds the resources that stores share: the HTTP client, and
@@ -19,6 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class HostDiscoveryFactory implements AutoCloseable {
     private final TimeSource moments;
     private final HttpFetcher fetcher;
+    private final @Nullable Path knownServersDirectory;
+    private final Supplier<Rules> rules;
+    private final Map<StoreKey, KnownClusterFile> knownClusters = new ConcurrentHashMap<>();
     private final Map<URI, HaProxyStatsFetcher> haProxies = new ConcurrentHashMap<>();
     private final Map<ProxySqlAdmin.AdminLogin, ProxySqlAdmin> proxySqls = new ConcurrentHashMap<>();
 
@@ -40,7 +51,21 @@ public final class HostDiscoveryFactory implements AutoCloseable {
         }
     }
 
+    /** Creates host discoveries that keep nothing across a restart, and that no operator's rule affects. */
     public HostDiscoveryFactory(Vertx vertx, TimeSource moments) {
+        this(vertx, moments, null, () -> Rules.NONE);
+    }
+
+    /**
+     * Creates the host discoveries of a node.
+     *
+     * @param knownServersDirectory where discovery by replication keeps the servers that it has found; null for nowhere
+     * @param rules supplies the node's present rules
+     */
+    public HostDiscoveryFactory(
+            Vertx vertx, TimeSource moments, @Nullable Path knownServersDirectory, Supplier<Rules> rules) {
+        this.knownServersDirectory = knownServersDirectory;
+        this.rules = rules;
         this.moments = moments;
         this.fetcher = new HttpFetcher(vertx);
     }
@@ -63,8 +88,16 @@ public final class HostDiscoveryFactory implements AutoCloseable {
             case HostDiscoverySettings.Vitess vitess -> new VitessDiscovery(vitess, fetcher);
             case HostDiscoverySettings.Patroni patroni ->
                 statefulSources.computeIfAbsent(patroni, _ -> new PatroniDiscovery(patroni, fetcher, moments));
+            case HostDiscoverySettings.Replication replication -> createReplicationDiscovery(replication);
             case HostDiscoverySettings.Dns dns -> new DnsDiscovery(dns, ResolverConfig::readResolvConf, moments);
         };
+    }
+
+    private HostDiscoverySource createReplicationDiscovery(HostDiscoverySettings.Replication settings) {
+        KnownClusterFile file = knownClusters.computeIfAbsent(
+                Objects.requireNonNull(settings.store()).key(),
+                store -> new KnownClusterFile(knownServersDirectory, store));
+        return new ReplicationDiscovery(settings, file, rules, moments);
     }
 
     private HostDiscoverySource createProxySqlDiscovery(HostDiscoverySettings.ProxySql proxy) {

@@ -21,6 +21,19 @@ public interface HostDiscoverySource {
         return DEFAULT_TIMEOUT;
     }
 
+    /** Returns the time between two fetches of the host list. */
+    default Duration refreshInterval() {
+        return StoreHostInventory.REFRESH;
+    }
+
+    /** Returns by which means an operator can change the hosts. */
+    default HostControls controls() {
+        return HostControls.CONFIGURATION;
+    }
+
+    /** Closes the connections that this discovery keeps between fetches. May block until a running fetch has ended. */
+    default void close() {}
+
     /**
      * Describes where the host list comes from, for logs and reports and without secrets, such as {@code ProxySQL
      * hostgroup 10}.

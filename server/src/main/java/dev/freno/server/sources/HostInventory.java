@@ -6,6 +6,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.net.BackgroundWorker;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the host lists of all stores up to date. Each list is fetched at startup, and then every 9 to 11 seconds; the
+ * Keeps the host lists of all stores up to date. Each list is fetched at startup, and then about every 10 seconds; the
  * jitter spreads the fetches over time. Slow host discovery for one store does not delay other stores.
  *
  * <p>Thread-safe. Fetches run on a pool of threads that may block. All other work, including calls to listeners, runs
@@ -39,8 +40,8 @@ public final class HostInventory implements AutoCloseable {
     private final BackgroundWorker thread;
     private final ExecutorService fetching;
 
-    /** The inventories of all watched stores. Accessed only on the inventory thread. */
-    private final Set<StoreHostInventory> stores = new LinkedHashSet<>();
+    /** The inventories of all watched stores. Only the inventory thread changes the set. */
+    private final Set<StoreHostInventory> stores = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final StoreHostInventory.HostInventoryDependencies context;
     private final TimeSource moments;
@@ -122,6 +123,7 @@ public final class HostInventory implements AutoCloseable {
         runOnInventoryThread(() -> {
             if (watched.removeSubscriber(probeStatus)) {
                 stores.remove(watched);
+                watched.closeSource();
             }
         });
     }
@@ -144,6 +146,7 @@ public final class HostInventory implements AutoCloseable {
     public void close() {
         thread.close(Duration.ZERO);
         var _ = fetching.shutdownNow();
+        stores.forEach(StoreHostInventory::closeSource);
     }
 
     private void refreshDueStores() {

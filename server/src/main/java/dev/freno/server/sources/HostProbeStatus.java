@@ -1,6 +1,7 @@
 package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
+import java.util.List;
 
 /** Gives host discovery the results of a store's own probes of its hosts. Thread-safe; never blocks. */
 @FunctionalInterface
@@ -15,4 +16,10 @@ public interface HostProbeStatus {
     default boolean replicatesFromPrimary(InstanceKey host) {
         return true;
     }
+
+    /**
+     * Receives hosts that were found by following replication, together with the reasons why they may be incomplete.
+     * Checks must see both at once.
+     */
+    default void findingsChanged(List<InstanceKey> hosts, ReplicationFindings findings) {}
 }

@@ -5,6 +5,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.net.FetchException;
+import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,6 +78,11 @@ public final class StoreHostInventory {
 
     private Set<InstanceKey> reportedKeptHosts = Set.of();
 
+    /** The findings of the latest fetch, if the source follows replication. */
+    private @Nullable ReplicationFindings findings;
+
+    private volatile @Nullable ReplicationFindings deliveredFindings;
+
     private volatile DiscoveryStatus state;
     /**
      * The monotonic time at which {@link #refreshIfDue} was last called, which serves as the current time between two calls.
@@ -107,12 +113,24 @@ public final class StoreHostInventory {
         this.source = source;
         this.context = context;
         this.isStatic = source instanceof HostDiscoveryFactory.StaticDiscovery;
-        this.state = new DiscoveryStatus(source.describe(), 0, null, null, null);
+        this.state = new DiscoveryStatus(source.describe(), 0, null, null, null, source.controls());
     }
 
     /** Returns the latest status of host discovery for this store. May be called from any thread. */
     public DiscoveryStatus state() {
         return state;
+    }
+
+    /** Returns the findings that the store has last received; null before the first. May be called from any thread. */
+    public @Nullable ReplicationFindings findings() {
+        return deliveredFindings;
+    }
+
+    /** Closes the source's connections, on a thread of its own because a running fetch may delay that. */
+    void closeSource() {
+        if (source instanceof ReplicationDiscovery) {
+            Thread.ofPlatform().daemon().name("freno-source-close").start(source::close);
+        }
     }
 
     /**
@@ -126,7 +144,10 @@ public final class StoreHostInventory {
         store = name;
         reportedFailure = null; // Report failing host discovery once more after a reload.
         subscribers.put(user, listener);
-        if (deliveredHosts != null) {
+        ReplicationFindings delivered = deliveredFindings;
+        if (deliveredHosts != null && delivered != null) {
+            user.findingsChanged(deliveredHosts, delivered);
+        } else if (deliveredHosts != null) {
             listener.accept(deliveredHosts);
         }
     }
@@ -200,7 +221,7 @@ public final class StoreHostInventory {
         lastFetchStartedNanos = now;
         // A static list never blocks, and thousands of stores may have one, so do not use a pool thread.
         Executor thread = isStatic ? Runnable::run : context.fetching();
-        Duration pause = confirmedNanos == null ? FIRST_RETRY : REFRESH;
+        Duration pause = confirmedNanos == null ? FIRST_RETRY : source.refreshInterval();
         try {
             thread.execute(() -> context.inventoryThread().execute(runFetch(now)));
             nextFetchNanos = now
@@ -244,6 +265,7 @@ public final class StoreHostInventory {
         // Date the host list from the start of the fetch, because later changes may be missing from the response.
         confirmedNanos = startedNanos - answer.age().toNanos();
         warning = answer.warning();
+        findings = answer.findings();
         failure = null;
         reportedFailure = null;
         updateState();
@@ -272,7 +294,7 @@ public final class StoreHostInventory {
     private void updateState() {
         Long confirmed = confirmedNanos;
         if (members == null || confirmed == null) {
-            state = new DiscoveryStatus(source.describe(), 0, null, null, failure);
+            state = new DiscoveryStatus(source.describe(), 0, null, null, failure, source.controls());
             return;
         }
         members = members.dropUnreachableHosts(probeStatus, nowNanos);
@@ -284,7 +306,12 @@ public final class StoreHostInventory {
                 .collect(Collectors.joining("; "));
         List<InstanceKey> hosts = List.copyOf(members.hosts());
         state = new DiscoveryStatus(
-                source.describe(), hosts.size(), confirmed, warnings.isEmpty() ? null : warnings, why);
+                source.describe(),
+                hosts.size(),
+                confirmed,
+                warnings.isEmpty() ? null : warnings,
+                why,
+                source.controls());
         notifyHostListeners(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.hostsMissingFromDiscovery());
     }
 
@@ -301,7 +328,12 @@ public final class StoreHostInventory {
         }
         reportedKeptHosts = Set.copyOf(kept);
         reportedHosts = hosts;
-        if (!hosts.equals(deliveredHosts)) {
+        ReplicationFindings latest = findings;
+        if (latest != null && !(hosts.equals(deliveredHosts) && latest.equals(deliveredFindings))) {
+            deliveredHosts = hosts;
+            subscribers.keySet().forEach(user -> user.findingsChanged(hosts, latest));
+            deliveredFindings = latest;
+        } else if (!hosts.equals(deliveredHosts)) {
             deliveredHosts = hosts;
             subscribers.values().forEach(listener -> listener.accept(hosts));
         }
@@ -344,7 +376,18 @@ public final class StoreHostInventory {
             int hosts,
             @Nullable Long confirmedAtNanos,
             @Nullable String warning,
-            @Nullable String failure) {
+            @Nullable String failure,
+            HostControls controls) {
+        /** Creates the status of a store whose hosts only its configuration can change. */
+        public DiscoveryStatus(
+                String source,
+                int hosts,
+                @Nullable Long confirmedAtNanos,
+                @Nullable String warning,
+                @Nullable String failure) {
+            this(source, hosts, confirmedAtNanos, warning, failure, HostControls.CONFIGURATION);
+        }
+
         /** Returns whether the latest fetch of the host list failed. */
         public boolean isFailing() {
             return failure != null;

@@ -1,6 +1,6 @@
 /**
- * Host discovery: finds the hosts of each store in a static list, HAProxy, ProxySQL, Vitess, Patroni or DNS. Each of
- * these implements {@link dev.freno.server.sources.HostDiscoverySource}. {@link dev.freno.server.sources.StoreHostInventory} fetches
+ * Host discovery: finds the hosts of each store in a static list, HAProxy, ProxySQL, Vitess, Patroni or DNS, or by
+ * following replication. Each of these implements {@link dev.freno.server.sources.HostDiscoverySource}. {@link dev.freno.server.sources.StoreHostInventory} fetches
  * from the source periodically, and decides which hosts the store probes.
  *
  * <p>For example, an HAProxy pool lists db1 and db2 as UP, so the store probes both. When db2 lags, an agent check sets

@@ -11,6 +11,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -130,6 +131,10 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                                 .truncatedTo(ChronoUnit.MINUTES)
                                 .atOffset(ZoneOffset.UTC)
                                 .toLocalTime()
-                        + " UTC, or after freno config reload";
+                        + " UTC, or after "
+                        + (config.source() instanceof HostDiscoverySettings.Replication replication
+                                        && replication.isFromFlags()
+                                ? "a restart"
+                                : "freno config reload");
     }
 }

@@ -44,6 +44,9 @@ final class MetricHostSelector {
 
     private Rules rules = Rules.NONE;
 
+    /** The servers that an operator has retired with {@code forget-host}. */
+    private Set<InstanceKey> forgotten = Set.of();
+
     /**
      * The standbys and replication slots that each PostgreSQL primary has reported, by metric and then by primary. A
      * store can have several primaries if it lists several clusters.
@@ -195,12 +198,30 @@ final class MetricHostSelector {
         return all;
     }
 
-    /** Returns the store's hosts and replication sources that an operator has excluded with {@code skip-host}. */
+    void setForgottenServers(Set<InstanceKey> latest) {
+        forgotten = latest;
+    }
+
+    boolean maySkipServers() {
+        return rules.hasSkippedHosts() || !forgotten.isEmpty();
+    }
+
+    /** Returns whether an operator has skipped or ignored a host. */
+    boolean isLeftOut(InstanceKey host, Moment now) {
+        return config.ignoresHost(host)
+                || rules.isHostSkipped(host, config.spec().key().name(), now.epochMillis());
+    }
+
+    /**
+     * Returns the store's hosts and replication sources that an operator has excluded with {@code skip-host}, and the
+     * forgotten servers that a replication channel still names.
+     */
     Set<InstanceKey> skippedServers(Moment now) {
         String store = config.spec().key().name();
-        return rules.hasSkippedHosts()
+        return maySkipServers()
                 ? Stream.concat(listed.stream(), roles.get().upstreamServers().stream())
-                        .filter(host -> rules.isHostSkipped(host, store, now.epochMillis()))
+                        .filter(host -> rules.isHostSkipped(host, store, now.epochMillis())
+                                || (forgotten.contains(host) && !listed.contains(host)))
                         .collect(Collectors.toUnmodifiableSet())
                 : Set.of();
     }

@@ -79,6 +79,9 @@ final class ProbedServers {
     /** The hosts and replication sources that an operator has excluded from checks with {@code skip-host}. */
     private Set<InstanceKey> skipped = Set.of();
 
+    /** The server that host discovery takes for the primary, because the replication status cannot show that. */
+    private @Nullable InstanceKey assumedPrimary;
+
     private Topology topology = Topology.NONE;
     /** Whether a probe has found a change since the replication topology was last computed. */
     private boolean isTopologyOutdated;
@@ -140,7 +143,7 @@ final class ProbedServers {
                 hosts,
                 listed,
                 skipped,
-                settings.primary(),
+                settings.primary() == null ? assumedPrimary : settings.primary(),
                 config.source().findsAllReplicas());
     }
 
@@ -588,6 +591,11 @@ final class ProbedServers {
             probedServers.values().forEach(ProbedServer::clearOtherClusterFlag);
         }
         isDiscoveryDown = isDown;
+    }
+
+    /** Sets the server that counts as configured primary. Takes effect with the next {@link #setHosts}. */
+    void setAssumedPrimary(@Nullable InstanceKey server) {
+        assumedPrimary = server;
     }
 
     /** Replaces the listed servers. Removed servers are forgotten, and new ones are probed at once. */

@@ -9,6 +9,7 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.HostInventory;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.StoreHostInventory;
 import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
@@ -452,6 +453,12 @@ public final class RunningStores implements AutoCloseable {
                 .report(found.hosts().state())
                 .withRequiredStores(
                         required, stores.writeRefusalPeriod(live), stores.unhealthyInShareDomain(live, now.nanos()));
+    }
+
+    /** Returns what discovery by replication has last found for a store; null before its first result. */
+    public @Nullable ReplicationFindings findings(StoreKey store) {
+        StartedStore found = serving.get(store);
+        return found == null ? null : found.hosts().findings();
     }
 
     /** Returns the stores that answer checks at present. Thread-safe. */

@@ -186,7 +186,7 @@ final class SteppedStore implements AutoCloseable {
                 spec,
                 new ScriptedSettings(setup.lag, setup.primary),
                 setup.sleeps ? withDormantInterval(setup.probe) : setup.probe,
-                new HostDiscoverySettings.StaticList(List.of(), Map.of(), setup.findsAllReplicas),
+                new HostDiscoverySettings.StaticList(List.of(), setup.findsAllReplicas),
                 setup.ignored,
                 null,
                 setup.signals,

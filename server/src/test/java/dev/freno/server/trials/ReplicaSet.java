@@ -195,6 +195,11 @@ final class ReplicaSet implements AutoCloseable {
                 "set global " + (isMariaDb ? "gtid_slave_pos" : "gtid_purged") + " = '" + dump.position() + "'");
     }
 
+    /** Returns the ports of the replicas that a source lists. */
+    List<String> listedPorts(DatabaseServer source) {
+        return column(source, isMariaDb ? "show slave hosts" : "show replicas", "Port");
+    }
+
     private static List<String> column(DatabaseServer server, String query, String name) {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement();

@@ -263,6 +263,9 @@ final class AuditLog implements AutoCloseable {
                                 .putIfNotNull("until", formatExpiry(details.expiry()));
                     case RuleCommand.UnexemptApp details ->
                         writeAppAndStore(beginAuditLine(at, "unexempt-app", sender), details);
+                    case RuleCommand.SkipHost details
+                    when details.forgottenHost() != null ->
+                        beginAuditLine(at, "forget-host", sender).put("host", details.forgottenHost());
                     case RuleCommand.SkipHost details ->
                         beginAuditLine(at, "skip-host", sender)
                                 .put("host", details.host())

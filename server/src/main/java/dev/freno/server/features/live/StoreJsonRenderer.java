@@ -94,7 +94,10 @@ public final class StoreJsonRenderer {
         KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
         String hint = cause == null
                 ? findWarning(report, now)
-                : RefusalCauseAndRemedy.of(cause).remedyAsPlainText().replaceFirst("\\.$", "");
+                : RefusalCauseAndRemedy.of(cause)
+                        .adaptToStore(report.inventory().controls(), decisive, cause)
+                        .remedyAsPlainText()
+                        .replaceFirst("\\.$", "");
         Long since = history.writesRefusedSinceMillis(report.refusal(), now);
         List<HostStatusRow> hosts = report.hosts(metric, now).stream()
                 .map(host ->

@@ -5,6 +5,8 @@ import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.HostControls;
 import dev.freno.server.stores.report.StoreReport;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,30 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
         }
         MetricCheckResult finding = VerdictFormatter.mostRelevantMetricResult(measured);
         KnownProblem cause = store == null ? null : store.causeOf(finding);
-        return cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
+        RefusalCauseAndRemedy usual =
+                cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
+        return store == null ? usual : usual.adaptToStore(store.inventory().controls(), finding, cause);
+    }
+
+    /** Rewrites the remedy so that it can be followed in the way in which the store was configured. */
+    public RefusalCauseAndRemedy adaptToStore(
+            HostControls controls, MetricCheckResult finding, @Nullable KnownProblem problem) {
+        ProbeFailureKind failure = finding.failure();
+        InstanceKey host = finding.host();
+        boolean mayBeRetired = failure == ProbeFailureKind.CONNECT
+                || failure == ProbeFailureKind.NOT_A_REPLICA
+                || (failure == ProbeFailureKind.TIMEOUT && problem == null);
+        String adapted = controls.remembersServers() && failure == ProbeFailureKind.NOT_A_REPLICA && problem == null
+                ? "If the server should be a replica, start its replication. Until then, leave it out with `freno"
+                        + " skip-host`. If it has been promoted, skip the former primary instead."
+                : controls.isFromFlags() ? RemediesForFlags.adapt(remedy, problem, failure) : remedy;
+        boolean advisesForgetting = mayBeRetired
+                && host != null
+                && controls.canForgetHost(host)
+                && problem != KnownProblem.UNWATCHABLE_REPLICA;
+        return new RefusalCauseAndRemedy(
+                cause,
+                advisesForgetting ? adapted + " If a server is gone for good, run `freno forget-host`." : adapted);
     }
 
     public static RefusalCauseAndRemedy of(KnownProblem cause) {

@@ -58,6 +58,9 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
             case RuleCommand.RecoverHost it ->
                 (containsSkippedHost(before, it.host()) ? summary : it.host() + " was not skipped.")
                         + describeRemainingSkippedHosts(it);
+            case RuleCommand.SkipHost it
+            when it.forgottenHost() != null ->
+                summary + " If it is still connected, or connects again, freno watches it again.";
             case RuleCommand.SkipHost it -> summary + describeAffectedStores(it);
             case RuleCommand.ThrottleApp it
             when it.alert() == null && it.ratio() != null ->
@@ -86,6 +89,7 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                                 + "."
                         : unknownAppWarning(it.app());
             }
+            case RuleCommand.SkipHost it when it.forgottenHost() != null -> forgetWarning(it.forgottenHost());
             case RuleCommand.SkipHost it -> unknownHostWarning(it.host());
             case RuleCommand.RecoverHost it ->
                 containsSkippedHost(before, it.host())
@@ -296,6 +300,23 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                 ? null
                 : suggestName(folded, recentApps.keySet(), "");
         return suggestion == null ? null : appendSuggestion(app + " has not asked freno lately.", suggestion);
+    }
+
+    /** Warns if {@code forget-host} names no host, or one that only a change of the configuration can remove. */
+    private @Nullable String forgetWarning(String host) {
+        SkippedHost rule = new SkippedHost(SkippedHost.toForgetCommand(host), Expiry.NEVER, command.origin());
+        for (LiveStore store : node.stores().allStores()) {
+            StoreReport report = node.reports().apply(store.key());
+            for (InstanceKey server : report == null ? List.<InstanceKey>of() : serversOfStore(report)) {
+                if (rule.forgetsHost(server, store.key().name())
+                        && report != null
+                        && !report.inventory().controls().canForgetHost(server)) {
+                    return store.key() + " has " + server + " from a list of hosts or from its primary, so this changes"
+                            + " nothing there. Remove it at that place, or leave it out with 'freno skip-host'.";
+                }
+            }
+        }
+        return unknownHostWarning(host);
     }
 
     private @Nullable String unknownHostWarning(String host) {

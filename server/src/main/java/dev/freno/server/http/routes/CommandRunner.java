@@ -151,8 +151,9 @@ public final class CommandRunner {
             when isTriggeredByAlert(command) ->
                 new CommandResult.Failed("the leader runs an older freno: upgrade it first");
             case ForwardingResult.LeaderAnswered _ ->
-                new CommandResult.Refused(
-                        "the leader runs an older freno, which does not know exemptions: upgrade it first");
+                new CommandResult.Refused("the leader runs an older freno, which does not know "
+                        + (command instanceof RuleCommand.SkipHost ? "forget-host" : "exemptions")
+                        + ": upgrade it first");
             case ForwardingResult.TooManyRequests _ -> new CommandResult.Busy("too many commands wait for the leader");
             case ForwardingResult.OutcomeUnknown(String why) -> new CommandResult.OutcomeUnknown(why);
             case ForwardingResult.NoLeader _, ForwardingResult.BecameLeader _ -> new CommandResult.NoLeader();
@@ -164,6 +165,7 @@ public final class CommandRunner {
         return leaderAnswer.status() == HttpResponseStatus.NOT_FOUND.code()
                 && (command instanceof RuleCommand.ExemptApp
                         || command instanceof RuleCommand.UnexemptApp
+                        || (command instanceof RuleCommand.SkipHost skip && skip.forgottenHost() != null)
                         || isTriggeredByAlert(command));
     }
 

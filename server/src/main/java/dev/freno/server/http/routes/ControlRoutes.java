@@ -3,6 +3,7 @@ package dev.freno.server.http.routes;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.SkippedHost;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.NodeComponents;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ControlRoutes {
     private static final long DEFAULT_SKIP_MINUTES = 60;
+
+    /** For how long the group keeps a {@code forget-host} command for a node that is down: 30 days. */
+    private static final long FORGET_COMMAND_MINUTES = 30 * 24 * 60;
+
     private static final String TTL = "ttlMinutes";
     private static final String RATIO = "ratio";
     private static final String REASON = "reason";
@@ -121,6 +126,17 @@ final class ControlRoutes {
                     expiryAfter(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
                     runner.readAuthorAndReason(request));
         });
+    }
+
+    /** Handles {@code /forget-host}, which removes a retired server from the servers that host discovery has found. */
+    HttpAnswer forgetHost(RouteRequest call) throws RequestRejectedException {
+        return runCommand(
+                call,
+                Set.of(REASON),
+                request -> new RuleCommand.SkipHost(
+                        SkippedHost.toForgetCommand(RequestParameters.parseHost(request.pathParameter("hostName"))),
+                        expiryAfter(FORGET_COMMAND_MINUTES),
+                        runner.readAuthorAndReason(request)));
     }
 
     HttpAnswer recoverHost(RouteRequest call) throws RequestRejectedException {

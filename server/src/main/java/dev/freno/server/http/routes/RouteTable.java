@@ -191,6 +191,7 @@ public final class RouteTable {
         routeCommand("/skip-host/:hostName/ttl/:ttlMinutes", control::skipHost, null);
         addLargeResponseRoute("/skipped-hosts", OBSERVE, call -> rules.listSkippedHosts());
         routeCommand("/recover-host/:hostName", control::recoverHost, null);
+        addPostRoute("/forget-host/:hostName", control::forgetHost);
         addNonBlockingRoute("/help", OBSERVE, this::listRoutes);
         addLargeResponseRoute("/stores", OBSERVE, call -> stores.listStores());
         addLargeResponseRoute("/stores/:storeType/:storeName", OBSERVE, stores::showStore);

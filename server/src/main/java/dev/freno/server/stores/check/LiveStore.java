@@ -4,6 +4,7 @@ import dev.freno.core.check.Decision;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -37,6 +39,10 @@ public final class LiveStore {
     private final List<MetricState> metrics = new ArrayList<>();
     private BiFunction<MetricSpec, InstanceKey, HostStatus> statuses = (metric, host) -> HostStatus.COUNTED;
     private @Nullable InstanceKey readOnlyPrimary;
+
+    /** The failures that host discovery reports, such as a replica whose address it cannot find. */
+    private List<HostReading> discoveryFailures = List.of();
+
     private volatile StoreState state;
     private volatile long lowPriorityUntilNanos = -1;
     private volatile WriteRefusalPeriod refusal = WriteRefusalPeriod.NONE;
@@ -174,6 +180,51 @@ public final class LiveStore {
         updateStateSnapshot();
     }
 
+    /**
+     * Sets the failures that host discovery reports. One that counts fails each metric that has not failed already,
+     * whatever {@code IgnoreHostsCount} allows, because any number of replicas may be unwatched.
+     */
+    public void setDiscoveryFailures(List<HostReading> failures) {
+        discoveryFailures = List.copyOf(failures);
+        updateStateSnapshot();
+    }
+
+    private MetricAggregate addDiscoveryFailure(MetricAggregate aggregate) {
+        for (HostReading host : discoveryFailures) {
+            if (host.status() == HostStatus.COUNTED
+                    && host.reading() instanceof MetricReading.Failure failure
+                    && !(aggregate instanceof MetricAggregate.Failed failed
+                            && !replacesFailureOf(host, failed.host()))) {
+                return new MetricAggregate.Failed(host.host(), failure);
+            }
+        }
+        return aggregate;
+    }
+
+    private List<HostReading> addDiscoveryFailures(List<HostReading> probed) {
+        if (discoveryFailures.isEmpty()) {
+            return probed;
+        }
+        Map<InstanceKey, HostReading> all = new TreeMap<>();
+        probed.forEach(host -> all.put(host.host(), host));
+        for (HostReading host : discoveryFailures.reversed()) {
+            HostReading existing = all.get(host.host());
+            if (existing == null
+                    || !(existing.reading() instanceof MetricReading.Failure)
+                    || replacesFailureOf(host, host.host())) {
+                all.put(host.host(), host);
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    /** A probe describes an outage best. Only discovery can explain what a replica that refuses the login needs. */
+    private static boolean replacesFailureOf(HostReading discovered, InstanceKey host) {
+        return discovered.host().equals(host)
+                && discovered.reading() instanceof MetricReading.Failure failure
+                && failure.cause() == KnownProblem.UNWATCHABLE_REPLICA;
+    }
+
     /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */
     public void applyChangesAtomically(Runnable changes, Moment now) {
         isInBatch = true;
@@ -264,12 +315,14 @@ public final class LiveStore {
 
     /** Returns each host's reading of one metric, sorted by host. Requires the store's lock. */
     public List<HostReading> hostReadings(int metric) {
-        return metrics.get(metric).hostReadings();
+        return addDiscoveryFailures(metrics.get(metric).hostReadings());
     }
 
     /** Returns the hosts' readings of all metrics, in the order of the metrics. Requires the store's lock. */
     public List<List<HostReading>> hostReadings() {
-        return metrics.stream().map(MetricState::hostReadings).toList();
+        return metrics.stream()
+                .map(metric -> addDiscoveryFailures(metric.hostReadings()))
+                .toList();
     }
 
     /** Returns a report with the store's state and the readings behind it. Requires the store's lock. */
@@ -306,7 +359,7 @@ public final class LiveStore {
             return;
         }
         List<MetricAggregate> aggregates = new ArrayList<>(metrics.size());
-        metrics.forEach(metric -> aggregates.add(metric.aggregate()));
+        metrics.forEach(metric -> aggregates.add(addDiscoveryFailure(metric.aggregate())));
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary);
         state = recovery == null
                 ? latest

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session with a MySQL or MariaDB server. It runs the probes, and converts SQL errors into failures. */
@@ -64,7 +65,7 @@ final class MySqlSession extends SqlSession {
             MySqlConnection connection,
             List<MetricQuery> queries,
             SharedSessionState shared,
-            boolean isPrimaryConfigured,
+            BooleanSupplier isPrimaryConfigured,
             TimeSource moments) {
         super(connection);
         this.connection = connection;

@@ -10,6 +10,8 @@ import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.replication.DiscoveryLogin;
 import dev.freno.server.stores.probe.ActiveSessionAverage;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,7 @@ public record MySqlSettings(
         @Nullable InstanceKey primary,
         List<MetricQuery> queries,
         @Nullable ServerLoginProvider logins)
-        implements ServerSettings {
+        implements ServerSettings, DiscoveryLogin {
     /** The size limit of a query result, which is enough for the status of at least 170 replication channels. */
     static final int MAX_ANSWER_BYTES = 512 << 10;
 
@@ -121,13 +124,41 @@ public record MySqlSettings(
     }
 
     @Override
-    public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
-        MySqlConnector login = new MySqlConnector(
+    public MySqlSettings withoutMetrics() {
+        return new MySqlSettings(user, password, collation, tls, primary, List.of(), logins);
+    }
+
+    @Override
+    public boolean isPrimaryConfigured() {
+        return primary != null;
+    }
+
+    @Override
+    public SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments)
+            throws LoginException {
+        MySqlFailure failure;
+        try {
+            return newLogin(timeout, moments).connect(server);
+        } catch (IOException unreachable) {
+            failure = MySqlFailure.of(unreachable);
+        } catch (SQLException refused) {
+            failure = MySqlFailure.of(refused);
+        }
+        throw new LoginException(failure.kind(), failure.detail());
+    }
+
+    private MySqlConnector newLogin(Duration deadline, TimeSource moments) {
+        return new MySqlConnector(
                 new MySqlConnector.Account(user, password, SCHEMA, collation, tls),
                 logins,
                 deadline,
                 MAX_ANSWER_BYTES,
                 moments);
+    }
+
+    @Override
+    public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
+        MySqlConnector login = newLogin(deadline, moments);
         return new StoreConnector(
                 login,
                 queries,
@@ -136,6 +167,7 @@ public record MySqlSettings(
                 new FilteredGtidDomains(),
                 new ConcurrentHashMap<>(),
                 primary != null,
+                new AtomicBoolean(),
                 moments);
     }
 
@@ -153,6 +185,7 @@ public record MySqlSettings(
             FilteredGtidDomains filteredDomains,
             Map<InstanceKey, AtomicLong> reconnectDelayNanos,
             boolean isPrimaryConfigured,
+            AtomicBoolean isPrimaryAssumed,
             TimeSource moments)
             implements DatabaseConnector {
         @Override
@@ -182,7 +215,7 @@ public record MySqlSettings(
                         connection,
                         queries,
                         new MySqlSession.SharedSessionState(serverHeartbeats, gaps, filteredDomains, reconnectDelay),
-                        isPrimaryConfigured,
+                        () -> isPrimaryConfigured || isPrimaryAssumed.get(),
                         moments);
             } catch (IOException unreachable) {
                 throw ServerException.unreachable(unreachable);
@@ -190,6 +223,11 @@ public record MySqlSettings(
                 failure = MySqlFailure.of(refused);
             }
             throw new ServerException(failure.kind(), failure.why(), failure.retry());
+        }
+
+        @Override
+        public void setPrimaryAssumed(boolean isAssumed) {
+            isPrimaryAssumed.set(isAssumed);
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class ReplicationReader {
     private final ServerDialect dialect;
     private final PermanentGtidGaps gaps;
     private final FilteredGtidDomains filteredDomains;
-    private final boolean isPrimaryConfigured;
+    private final BooleanSupplier isPrimaryConfigured;
     private final TimeSource moments;
     private final ParsedPositionCache positions = new ParsedPositionCache();
     private final ConnectedReplicasReader connectedReplicas;
@@ -69,7 +70,7 @@ final class ReplicationReader {
             ServerDialect dialect,
             PermanentGtidGaps gaps,
             FilteredGtidDomains filteredDomains,
-            boolean isPrimaryConfigured,
+            BooleanSupplier isPrimaryConfigured,
             TimeSource moments) {
         this.address = address;
         this.connection = connection;
@@ -148,7 +149,7 @@ final class ReplicationReader {
         } catch (SQLException refused) {
             // freno's account may not run SHOW REPLICA STATUS. If Primary is configured, the GTID position is enough,
             // and reading that needs no privilege.
-            if (!isPrimaryConfigured || MySqlFailure.of(refused).kind() != ProbeFailureKind.AUTH) {
+            if (!isPrimaryConfigured.getAsBoolean() || MySqlFailure.of(refused).kind() != ProbeFailureKind.AUTH) {
                 throw refused;
             }
             ReplicationPosition applied = readGtidPosition();

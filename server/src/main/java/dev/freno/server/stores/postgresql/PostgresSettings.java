@@ -6,7 +6,9 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreKind.MetricDefaults;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ServerLoginProvider;
+import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.replication.DiscoveryLogin;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
@@ -36,7 +38,7 @@ record PostgresSettings(
         double lag,
         List<PostgresMetricQuery> queries,
         @Nullable ServerLoginProvider logins)
-        implements ServerSettings {
+        implements ServerSettings, DiscoveryLogin {
     PostgresSettings {
         queries = List.copyOf(queries);
     }
@@ -74,6 +76,26 @@ record PostgresSettings(
             case BuiltInMetric.UNREPLAYED -> LagMethod.TO_COME;
             default -> LagMethod.OF_THE_SERVER;
         };
+    }
+
+    @Override
+    public PostgresSettings withoutMetrics() {
+        return new PostgresSettings(user, password, database, tls, 0, 0, List.of(), logins);
+    }
+
+    @Override
+    public boolean isPrimaryConfigured() {
+        return false;
+    }
+
+    @Override
+    public SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments)
+            throws LoginException {
+        try {
+            return new PostgresLogin(this, timeout, moments).connect(server);
+        } catch (ServerException failed) {
+            throw new LoginException(failed.kind(), failed.detail());
+        }
     }
 
     @Override

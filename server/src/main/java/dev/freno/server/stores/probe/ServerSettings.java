@@ -100,6 +100,9 @@ public interface ServerSettings extends DatabaseSettings {
          */
         default void useKnownStandbys(AtomicReference<KnownStandbys> standbys) {}
 
+        /** Sets whether host discovery names the primary, so that the replication status is optional. */
+        default void setPrimaryAssumed(boolean isAssumed) {}
+
         /**
          * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a
          * server that hangs.

@@ -74,7 +74,7 @@ public record RulesSnapshot(
             out.writeLong(term);
             out.writeLong(index);
             writeRules(rules.throttles(), out);
-            writeRules(rules.skippedHosts(), out);
+            writeRules(rules.hostRules(), out);
             if (!rules.exemptions().isEmpty()) {
                 writeRules(rules.exemptions(), out);
             }

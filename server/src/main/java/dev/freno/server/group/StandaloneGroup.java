@@ -3,29 +3,42 @@ package dev.freno.server.group;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.group.raft.disk.RulesSnapshot;
+import dev.freno.server.net.AtomicFiles;
 import dev.freno.server.net.BackgroundWorker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The group of a single node without a data directory. The node is the leader from its start, and its rules are kept in
- * memory only.
+ * The group of a single node without raft. The node is the leader from its start. It keeps its rules in one file, in
+ * the format of a raft snapshot, or only in memory if it has no directory.
  *
  * <p>Thread-safe.
  */
-public final class InMemoryGroup implements Group {
+public final class StandaloneGroup implements Group {
+    private static final Logger LOG = LoggerFactory.getLogger(StandaloneGroup.class);
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
     private final String name;
     private final GroupListener listener;
     private final TimeSource moments;
     private final BackgroundWorker expiry;
-    private volatile Rules rules = Rules.NONE;
+    private final @Nullable Path file;
+    private volatile Rules rules;
     private volatile boolean isLeading = true;
 
-    private InMemoryGroup(String name, GroupListener listener, TimeSource moments) {
+    private StandaloneGroup(String name, @Nullable Path file, GroupListener listener, TimeSource moments)
+            throws GroupStartException {
+        this.file = file;
+        this.rules = readRules(file);
         this.name = name;
         this.listener = listener;
         this.moments = moments;
@@ -33,11 +46,27 @@ public final class InMemoryGroup implements Group {
     }
 
     /** Starts the group of a single node, and notifies the listener that this node is the leader. */
-    public static InMemoryGroup open(String name, GroupListener listener, TimeSource moments) {
-        InMemoryGroup group = new InMemoryGroup(name, listener, moments);
+    public static StandaloneGroup open(
+            String name, @Nullable Path directory, GroupListener listener, TimeSource moments)
+            throws GroupStartException {
+        StandaloneGroup group =
+                new StandaloneGroup(name, directory == null ? null : directory.resolve("rules"), listener, moments);
         listener.leadershipChanged(true);
         group.expiry.runPeriodicallyAfterDelay(EXPIRY_INTERVAL, group::dropExpiredRules);
         return group;
+    }
+
+    private static Rules readRules(@Nullable Path file) throws GroupStartException {
+        try {
+            return file == null || !Files.exists(file)
+                    ? Rules.NONE
+                    : RulesSnapshot.decode(Files.readAllBytes(file)).rules();
+        } catch (IOException unusable) {
+            throw new GroupStartException(
+                    "cannot read the rules in " + file + ": " + unusable.getMessage()
+                            + ". Delete that file to start without its throttles and skipped hosts",
+                    unusable);
+        }
     }
 
     @Override
@@ -56,6 +85,14 @@ public final class InMemoryGroup implements Group {
         String refusal = change.refusal();
         if (refusal != null) {
             return CompletableFuture.completedStage(new CommandResult.Refused(refusal));
+        }
+        try {
+            if (file != null) {
+                AtomicFiles.write(file, new RulesSnapshot(0, 0, change.rules(), null).encode());
+            }
+        } catch (IOException failed) {
+            // An operator must be able to stop a job even if the disk is full.
+            LOG.warn("cannot write {}, so a restart forgets the latest rules: {}", file, failed.toString());
         }
         updateRulesAndNotify(change.rules());
         return CompletableFuture.completedStage(new CommandResult.Committed());

@@ -1,4 +1,4 @@
-package dev.freno.cli.watch;
+package dev.freno.server.sources.replication;
 
 import java.time.Duration;
 
@@ -10,12 +10,12 @@ final class RetryTimer {
     private long pauseNanos;
     private long failedNanos;
 
-    boolean isDue() {
-        return pauseNanos == 0 || System.nanoTime() - failedNanos >= pauseNanos;
+    boolean isDue(long nowNanos) {
+        return pauseNanos == 0 || nowNanos - failedNanos >= pauseNanos;
     }
 
-    void postpone() {
-        failedNanos = System.nanoTime();
+    void postpone(long nowNanos) {
+        failedNanos = nowNanos;
         pauseNanos = Math.clamp(2 * pauseNanos, FIRST_PAUSE_NANOS, LONGEST_PAUSE_NANOS);
     }
 

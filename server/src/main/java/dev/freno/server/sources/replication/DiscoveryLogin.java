@@ -1,0 +1,36 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.SqlConnection;
+import java.time.Duration;
+
+/** The settings of a kind of database, as far as host discovery needs them to log in as the store's probes do. */
+public interface DiscoveryLogin {
+    /**
+     * Connects to a server and logs in.
+     *
+     * @param timeout the time limit for the login, and for each query
+     */
+    SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments) throws LoginException;
+
+    /** Returns whether {@code Primary} is set, so that discovery follows replication only downwards. */
+    boolean isPrimaryConfigured();
+
+    /** A server is unreachable, or refuses the login. The message has the reason. */
+    final class LoginException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final ProbeFailureKind kind;
+
+        public LoginException(ProbeFailureKind kind, String detail) {
+            super(detail, null, false, false);
+            this.kind = kind;
+        }
+
+        ProbeFailureKind kind() {
+            return kind;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.rules.Rules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs of one round of discovery: the store's settings, the operators' rules, and the known servers. */
+record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, Moment now, KnownServers servers) {
+    /** For how long a primary that has listed its replicas before may fail to do so, until checks are refused. */
+    private static final Duration MAX_LISTING_OUTAGE = Duration.ofSeconds(10);
+
+    /** The result of a round, apart from the changes to {@link #servers}. */
+    record Result(
+            List<InstanceKey> hosts,
+            List<InstanceKey> replicas,
+            List<Problem> problems,
+            @Nullable InstanceKey assumedPrimary) {}
+
+    List<InstanceKey> seeds() {
+        return settings.seeds();
+    }
+
+    boolean isIgnored(InstanceKey host) {
+        return store().ignoresHost(host);
+    }
+
+    boolean isSkipped(InstanceKey host) {
+        return rules.isHostSkipped(host, store().key().name(), now.epochMillis());
+    }
+
+    /** Returns whether an operator has ignored a name that is no address, such as {@code server-id-7}. */
+    boolean isNameIgnored(String name) {
+        return store().ignoredHosts().contains(name) || store().ignoredHosts().contains("=" + name);
+    }
+
+    /** Returns whether an operator has ignored or skipped a name that is no address. */
+    boolean isNameLeftOut(String name) {
+        return isNameIgnored(name) || isSkipped(new InstanceKey(name, InstanceKey.NO_PORT));
+    }
+
+    /** Returns how to name the replicas, with a flag or in the configuration, as part of a sentence. */
+    String adviseNaming(String what) {
+        return "name " + what + (settings.isFromFlags() ? " with --replica" : " in ReplicationSettings.Replicas");
+    }
+
+    /** Returns how to leave something out for good, with a flag or in the configuration, as part of a sentence. */
+    String adviseIgnoring(String name) {
+        return settings.isFromFlags() ? "add --ignore " + name : "add \"=" + name + "\" to IgnoreHosts";
+    }
+
+    /**
+     * Returns the problem of a server that may be the primary and gives no report; null while that is harmless. Without
+     * this, a primary that only the store's probes can reach would count as one without replicas.
+     */
+    @Nullable Problem findUnansweredListing(InstanceKey server, ServerPoller.@Nullable PollFailure failure) {
+        boolean isHarmless = failure == null
+                || (failure.hasEverAnswered() && now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos());
+        return failure == null || isHarmless
+                ? null
+                : new Problem(
+                        server,
+                        failure.kind(),
+                        "freno cannot ask " + server + " for its replicas (" + failure.detail() + ")",
+                        "",
+                        true,
+                        null);
+    }
+
+    private HostDiscoverySettings.Replication.Store store() {
+        return Objects.requireNonNull(settings.store());
+    }
+}

@@ -1,0 +1,169 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.net.AtomicFiles;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.sources.KnownStandbys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link KnownCluster} of one store in memory, and in a JSON file if the node has a directory. A node has one
+ * instance for each store, which outlasts reloads. Thread-safe.
+ */
+public final class KnownClusterFile {
+    static final int VERSION = 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(KnownClusterFile.class);
+
+    private final @Nullable Path file;
+    private @Nullable KnownCluster current;
+    private @Nullable String writeFailure;
+
+    /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
+    public KnownClusterFile(@Nullable Path directory, StoreKey store) {
+        this.file = directory == null ? null : directory.resolve(AtomicFiles.toFileName(store.toString()) + ".json");
+    }
+
+    /**
+     * Returns the known cluster.
+     *
+     * @throws IOException with a message for the operator, if the file is damaged or has a newer version
+     */
+    synchronized KnownCluster read() throws IOException {
+        if (current == null) {
+            try {
+                current = file == null || !Files.exists(file) ? KnownCluster.NONE : decode(Files.readAllBytes(file));
+            } catch (IOException | IllegalArgumentException unusable) {
+                throw new IOException(
+                        "freno cannot read the known servers in " + file + " ("
+                                + String.valueOf(unusable.getMessage())
+                                        .lines()
+                                        .findFirst()
+                                        .orElse("")
+                                + "). Delete that file to search afresh, which finds only the connected replicas",
+                        unusable);
+            }
+        }
+        return current;
+    }
+
+    /** Saves the known cluster if it has changed. Returns a warning if the file cannot be written; otherwise null. */
+    synchronized @Nullable String write(KnownCluster latest) {
+        if (file != null && (writeFailure != null || !latest.equals(current))) {
+            try {
+                AtomicFiles.write(file, encode(latest));
+                writeFailure = null;
+            } catch (IOException failed) {
+                String warning = "freno cannot write " + file + " (" + failed
+                        + "), so a restart forgets the replicas that are disconnected at that moment";
+                if (writeFailure == null) {
+                    LOG.warn(warning);
+                }
+                writeFailure = warning;
+            }
+        }
+        current = latest;
+        return writeFailure;
+    }
+
+    static byte[] encode(KnownCluster cluster) {
+        JsonWriter json = JsonWriter.startObject()
+                .put("Version", VERSION)
+                .put(
+                        "Seeds",
+                        cluster.seeds().stream().map(InstanceKey::toString).toList())
+                .openArray("Servers");
+        for (KnownServer server : cluster.servers()) {
+            writeServer(json, server.address(), server.identity())
+                    .put("Aliases", toSortedTexts(server.aliases()))
+                    .put("IsReplica", server.isReplica())
+                    .put("HasUnlistedReplicas", server.hasUnlistedReplicas())
+                    .closeObject();
+        }
+        json.closeArray().openArray("Forgotten");
+        cluster.forgotten()
+                .forEach((address, identity) ->
+                        writeServer(json, address, identity).closeObject());
+        return json.closeArray()
+                .put("AppliedCommands", toSortedTexts(cluster.appliedCommands()))
+                .put("Timeline", cluster.standbys().systemIdAndTimeline())
+                .put("Standbys", toSortedTexts(cluster.standbys().names()))
+                .put("UsedSlots", toSortedTexts(cluster.standbys().usedSlots()))
+                .finish()
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static JsonWriter writeServer(JsonWriter json, InstanceKey address, ServerIdentity identity) {
+        return json.openObject()
+                .put("Address", address.toString())
+                .put("ServerId", identity.serverId())
+                .put("Uuid", identity.uuid())
+                .put("Location", identity.location())
+                .put("Origins", toSortedTexts(identity.origins()))
+                .put("Progress", identity.progress());
+    }
+
+    private static List<String> toSortedTexts(Collection<?> values) {
+        return values.stream().map(Object::toString).sorted().toList();
+    }
+
+    static KnownCluster decode(byte[] bytes) throws IOException {
+        JsonFields json = JsonFields.parse(bytes);
+        long version = json.getLong("Version", 0);
+        if (version != VERSION || !(json.get("Servers") instanceof List)) {
+            throw new IOException(
+                    version > VERSION ? "a newer freno wrote it, in version " + version : "it is no list of servers");
+        }
+        Map<InstanceKey, ServerIdentity> forgotten = new HashMap<>();
+        json.getObjects("Forgotten")
+                .forEach(server -> forgotten.put(toHost(server.getString("Address")), toIdentity(server)));
+        return new KnownCluster(
+                json.getStrings("Seeds").stream().map(KnownClusterFile::toHost).toList(),
+                json.mapObjectArray(
+                        "Servers",
+                        server -> new KnownServer(
+                                toHost(server.getString("Address")),
+                                toHosts(server.getStrings("Aliases")),
+                                toIdentity(server),
+                                server.isTrue("IsReplica"),
+                                server.isTrue("HasUnlistedReplicas"))),
+                forgotten,
+                Set.copyOf(json.getStrings("AppliedCommands")),
+                new KnownStandbys(
+                        json.getString("Timeline"),
+                        toHosts(json.getStrings("Standbys")),
+                        Set.copyOf(json.getStrings("UsedSlots"))));
+    }
+
+    private static ServerIdentity toIdentity(JsonFields server) {
+        return new ServerIdentity(
+                server.getString("ServerId"),
+                server.getString("Uuid"),
+                server.getString("Location"),
+                Set.copyOf(server.getStrings("Origins")),
+                server.getLong("Progress", 0));
+    }
+
+    private static InstanceKey toHost(String text) {
+        return InstanceKey.parse(text, InstanceKey.NO_PORT);
+    }
+
+    private static Set<InstanceKey> toHosts(List<String> texts) {
+        return texts.stream().map(KnownClusterFile::toHost).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,37 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import java.util.Set;
+
+/**
+ * A server that belongs to a store until an operator forgets it.
+ *
+ * @param address the one address at which the store probes the server
+ * @param aliases other addresses that led to the server, such as a floating address
+ * @param isReplica whether it had a replication source when it last answered, or a source has listed it
+ * @param hasUnlistedReplicas whether it has had replicas that the account may not list. They may merely have
+ *     disconnected since, so only a successful {@code SHOW REPLICAS} clears this
+ */
+record KnownServer(
+        InstanceKey address,
+        Set<InstanceKey> aliases,
+        ServerIdentity identity,
+        boolean isReplica,
+        boolean hasUnlistedReplicas) {
+    KnownServer {
+        aliases = Set.copyOf(aliases);
+    }
+
+    /** Creates a server that freno has not been able to log in to yet. */
+    static KnownServer neverReached(InstanceKey address, boolean isReplica) {
+        return new KnownServer(address, Set.of(), ServerIdentity.UNKNOWN, isReplica, false);
+    }
+
+    boolean hasAddress(InstanceKey other) {
+        return address.equals(other) || aliases.contains(other);
+    }
+
+    KnownServer withAddresses(InstanceKey latest, Set<InstanceKey> latestAliases) {
+        return new KnownServer(latest, latestAliases, identity, isReplica, hasUnlistedReplicas);
+    }
+}

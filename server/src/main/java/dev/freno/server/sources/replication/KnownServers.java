@@ -1,0 +1,177 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers of a store during one round of discovery, each at exactly one address. Of a seed and another address of
+ * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
+ * server after a switchover. Not thread-safe.
+ */
+final class KnownServers {
+    /** The most retired addresses that are remembered. Beyond this number, the store starts with an empty list. */
+    static final int MAX_FORGOTTEN = 1_000;
+
+    private final List<InstanceKey> seeds;
+    private final boolean prefersOtherAddresses;
+    private final ServerPoller<?> poller;
+    private final Map<InstanceKey, KnownServer> servers = new LinkedHashMap<>();
+    private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
+
+    /** @param prefersOtherAddresses false to keep a server at its seed, as if {@code Primary} names that address */
+    KnownServers(KnownCluster before, List<InstanceKey> seeds, boolean prefersOtherAddresses, ServerPoller<?> poller) {
+        this.prefersOtherAddresses = prefersOtherAddresses;
+        this.seeds = seeds;
+        this.poller = poller;
+        before.servers().forEach(server -> servers.put(server.address(), server));
+        forgotten.putAll(before.forgotten());
+    }
+
+    List<KnownServer> all() {
+        return List.copyOf(servers.values());
+    }
+
+    List<InstanceKey> addresses() {
+        return List.copyOf(servers.keySet());
+    }
+
+    Map<InstanceKey, ServerIdentity> forgotten() {
+        return forgotten;
+    }
+
+    @Nullable KnownServer at(InstanceKey address) {
+        return servers.get(address);
+    }
+
+    boolean anyMatch(Predicate<KnownServer> condition) {
+        return servers.values().stream().anyMatch(condition);
+    }
+
+    boolean hasAddress(InstanceKey address) {
+        return anyMatch(server -> server.hasAddress(address));
+    }
+
+    void put(KnownServer server) {
+        servers.put(server.address(), server);
+    }
+
+    void removeIf(Predicate<KnownServer> condition) {
+        servers.values().removeIf(condition);
+    }
+
+    /** Retires the servers that have an address which an operator has named in {@code forget-host}. */
+    void forget(Predicate<InstanceKey> isNamed) {
+        if (forgotten.size() >= MAX_FORGOTTEN) {
+            forgotten.clear();
+        }
+        for (KnownServer server : all()) {
+            List<InstanceKey> addresses = Stream.concat(Stream.of(server.address()), server.aliases().stream())
+                    .toList();
+            if (addresses.stream().anyMatch(isNamed)) {
+                servers.remove(server.address());
+                addresses.forEach(address -> forgotten.put(address, server.identity()));
+            }
+        }
+    }
+
+    /**
+     * Drops all servers if a seed leads to an unrelated cluster, such as a new container. While a known server still
+     * answers, nothing is dropped, because the seed may be a former primary that is being rebuilt.
+     *
+     * @param hasOtherSeeds whether the operator has changed the seeds, and so may mean another cluster
+     */
+    void startAfreshIfClusterIsNew(boolean hasOtherSeeds) {
+        boolean hasAnsweringSeed = seeds.stream().anyMatch(seed -> poller.reportOf(seed) != null);
+        Stream<InstanceKey> witnesses =
+                hasOtherSeeds ? seeds.stream() : Stream.concat(seeds.stream(), addresses().stream());
+        if (hasAnsweringSeed
+                && (hasOtherSeeds || anyMatch(server -> server.identity().isKnown()))
+                && witnesses.noneMatch(this::leadsToKnownCluster)) {
+            servers.clear();
+            forgotten.clear();
+        }
+    }
+
+    private boolean leadsToKnownCluster(InstanceKey address) {
+        ServerPoller.Report report = poller.reportOf(address);
+        ServerPoller.PollFailure failure = poller.failureOf(address);
+        return report == null
+                // A server that refuses the login is running, and may well be the known one.
+                ? failure != null && failure.kind().isLoginRefused()
+                : Stream.concat(all().stream().map(KnownServer::identity), forgotten.values().stream())
+                        .anyMatch(report.identity()::continuesHistoryOf);
+    }
+
+    /** Records that an address leads to a server of the store. */
+    void recordServerAt(InstanceKey address, ServerIdentity identity, boolean isReplica) {
+        forgotten.remove(address);
+        all().stream()
+                .filter(server -> server.hasAddress(address) && !identity.isSameServerAs(server.identity()))
+                .forEach(server -> takeAddressFrom(server, address));
+        KnownServer same = servers.values().stream()
+                .filter(server -> identity.isSameServerAs(server.identity()))
+                .findFirst()
+                .orElse(null);
+        if (same == null) {
+            removeIf(server -> hasMovedAway(server, identity));
+            put(new KnownServer(address, Set.of(), identity, isReplica, false));
+            return;
+        }
+        InstanceKey chosen = isBetterAddress(address, same) ? address : same.address();
+        Set<InstanceKey> aliases = new HashSet<>(same.aliases());
+        aliases.add(address);
+        if (seeds.contains(same.address())) {
+            aliases.add(same.address());
+        }
+        aliases.remove(chosen);
+        if (!chosen.equals(same.address())) {
+            servers.remove(same.address());
+        }
+        put(new KnownServer(chosen, aliases, identity, isReplica, same.hasUnlistedReplicas()));
+    }
+
+    /** Handles a server one of whose addresses now leads elsewhere. The server stays known if it has another address. */
+    private void takeAddressFrom(KnownServer server, InstanceKey address) {
+        Set<InstanceKey> aliases = new HashSet<>(server.aliases());
+        aliases.remove(address);
+        if (!server.address().equals(address)) {
+            put(server.withAddresses(server.address(), aliases));
+            return;
+        }
+        servers.remove(address);
+        poller.poll(aliases);
+        aliases.removeIf(alias -> poller.reportOf(alias) != null && !leadsTo(alias, server));
+        aliases.stream().sorted().findFirst().ifPresent(alias -> {
+            aliases.remove(alias);
+            put(server.withAddresses(alias, aliases));
+        });
+    }
+
+    /** Returns whether an unreachable server is the one that has just appeared at a new address, like a restarted pod. */
+    private boolean hasMovedAway(KnownServer server, ServerIdentity appeared) {
+        ServerIdentity old = server.identity();
+        return poller.reportOf(server.address()) == null
+                && !seeds.contains(server.address())
+                && old.serverId().equals(appeared.serverId())
+                && (old.uuid().equals(appeared.uuid()) || old.location().equals(appeared.location()));
+    }
+
+    private boolean isBetterAddress(InstanceKey address, KnownServer server) {
+        boolean mayFloat = prefersOtherAddresses
+                && seeds.contains(server.address())
+                && !server.address().host().equals("localhost");
+        return !leadsTo(server.address(), server) || (mayFloat && !seeds.contains(address));
+    }
+
+    private boolean leadsTo(InstanceKey address, KnownServer server) {
+        ServerPoller.Report report = poller.reportOf(address);
+        return report != null && report.identity().isSameServerAs(server.identity());
+    }
+}

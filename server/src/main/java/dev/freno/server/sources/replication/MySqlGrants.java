@@ -1,0 +1,52 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.server.net.ServerVersion;
+
+/**
+ * The {@code GRANT} statements that discovery suggests for a MySQL or MariaDB account.
+ *
+ * @param currentUser the result of {@code CURRENT_USER()}, such as {@code freno@%}
+ */
+record MySqlGrants(ServerVersion version, String currentUser) {
+    String toListReplicas() {
+        return grant((hasSplitPrivileges() ? "REPLICATION MASTER ADMIN" : "REPLICATION SLAVE") + ", "
+                + statusPrivilege() + ", PROCESS");
+    }
+
+    /** Describes what else the privilege to list replicas allows, since it is more than a right to read. */
+    String describeSideEffect() {
+        return hasSplitPrivileges() ? "set some replication variables" : "read the binary log";
+    }
+
+    String toReadStatus() {
+        return grant(statusPrivilege());
+    }
+
+    String toSeeSessions() {
+        return grant("PROCESS");
+    }
+
+    String user() {
+        return currentUser.substring(0, Math.max(0, currentUser.lastIndexOf('@')));
+    }
+
+    private boolean hasSplitPrivileges() {
+        return version.mariaDb() && version.isAtLeast(10, 5, 2);
+    }
+
+    private String statusPrivilege() {
+        return !hasSplitPrivileges()
+                ? "REPLICATION CLIENT"
+                : version.isAtLeast(10, 5, 9) ? "REPLICA MONITOR" : "REPLICATION SLAVE ADMIN";
+    }
+
+    private String grant(String privileges) {
+        return "GRANT " + privileges + " ON *.* TO " + quote(user()) + "@"
+                + quote(currentUser.substring(currentUser.lastIndexOf('@') + 1));
+    }
+
+    /** Quotes a name. A backslash needs backticks, because its meaning in a string depends on {@code sql_mode}. */
+    private static String quote(String name) {
+        return name.contains("\\") ? "`" + name.replace("`", "``") + "`" : "'" + name.replace("'", "''") + "'";
+    }
+}

@@ -1,0 +1,299 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.sources.replication.MySqlReport.Channel;
+import dev.freno.server.sources.replication.MySqlReport.DumpThread;
+import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the addresses of the replicas of one MySQL or MariaDB server, and describes the replicas that it cannot find.
+ *
+ * <p>A row of {@code SHOW REPLICAS} becomes a known server only if a database answers at its address. Any other row
+ * holds jobs while it is listed, and no longer: it may be a program that reads the binary log, such as gh-ost.
+ *
+ * @param report the report of the source
+ */
+record MySqlReplicaFinder(
+        DiscoveryRound round, ServerPoller<MySqlReport> poller, InstanceKey source, MySqlReport report) {
+    /** The name with which an operator accepts that the replicas cannot be listed. */
+    private static final String UNLISTED = "unlisted-replicas";
+
+    /** The most addresses that are tried for the replicas of one source in a round. */
+    private static final int MAX_CANDIDATES = 256;
+
+    /** Returns the name with which an operator can leave out a replica whose address is unknown. */
+    static String nameOf(String serverId) {
+        return "server-id-" + serverId;
+    }
+
+    /** Logs in to the possible addresses of the source's replicas, and adds those that replicate from the source. */
+    void addReplicas() {
+        Set<InstanceKey> candidates = new LinkedHashSet<>();
+        for (ListedReplica row : wantedRows()) {
+            // A reported address is tried even if the id is known, because two MariaDB replicas with one server_id
+            // take turns in the list.
+            if (!row.host().isEmpty() || !isAnsweringAtOwnAddress(row)) {
+                candidates.addAll(possibleAddresses(row));
+            }
+        }
+        for (DumpThread thread : findSurplusThreads()) {
+            Stream.concat(Stream.of(report.port()), wantedRows().stream().map(ListedReplica::port))
+                    .flatMap(port -> Stream.ofNullable(MySqlReportReader.toAddress(thread.host(), port)))
+                    .forEach(candidates::add);
+        }
+        List<InstanceKey> untried = candidates.stream()
+                .filter(address -> !round.servers().hasAddress(address) && !round.isIgnored(address))
+                .limit(MAX_CANDIDATES)
+                .toList();
+        poller.poll(untried);
+        for (InstanceKey address : untried) {
+            MySqlReport candidate = poller.reportOf(address);
+            if (candidate != null && isReplicaOfSource(candidate)) {
+                round.servers().recordServerAt(address, candidate.identity(), true);
+            }
+        }
+        findUnknownRows().stream()
+                .flatMap(row -> possibleAddresses(row).stream())
+                .filter(untried::contains)
+                .filter(this::refusesLogin)
+                .forEach(address -> {
+                    round.servers().forgotten().remove(address);
+                    round.servers().put(KnownServer.neverReached(address, true));
+                });
+    }
+
+    private List<ListedReplica> wantedRows() {
+        return report.listedReplicas().stream()
+                .filter(row -> !round.isNameIgnored(nameOf(row.serverId())))
+                .toList();
+    }
+
+    private boolean isAnsweringAtOwnAddress(ListedReplica row) {
+        return round.servers()
+                .anyMatch(server -> row.isServer(server.identity())
+                        && poller.reportOf(server.address()) != null
+                        && !round.seeds().contains(server.address()));
+    }
+
+    private boolean refusesLogin(InstanceKey address) {
+        ServerPoller.PollFailure failure = poller.failureOf(address);
+        return failure != null && failure.kind().isLoginRefused();
+    }
+
+    /** Returns a replica's {@code report_host}, or else every host that reads the binary log, with the replica's port. */
+    private List<InstanceKey> possibleAddresses(ListedReplica row) {
+        return (row.host().isEmpty() ? report.dumpThreads().stream().map(DumpThread::host) : Stream.of(row.host()))
+                .flatMap(host -> Stream.ofNullable(MySqlReportReader.toAddress(host, row.port())))
+                .distinct()
+                .toList();
+    }
+
+    private boolean isReplicaOfSource(MySqlReport candidate) {
+        ServerIdentity identity = candidate.identity();
+        boolean isListed = wantedRows().stream().anyMatch(row -> row.isServer(identity));
+        // MariaDB's ids are often equal in unrelated clusters, so only a UUID identifies a source without a row.
+        boolean isHiddenByTwin = !identity.uuid().isEmpty()
+                && !round.isNameIgnored(nameOf(identity.serverId()))
+                && channelsToSource(candidate).anyMatch(Channel::isConnected);
+        return (isListed && !List.of().equals(candidate.channels())) || isHiddenByTwin;
+    }
+
+    private Stream<Channel> channelsToSource(MySqlReport replica) {
+        return replica.readableChannels().stream().filter(channel -> channel.leadsTo(report.identity()));
+    }
+
+    private List<ListedReplica> findUnknownRows() {
+        return wantedRows().stream()
+                .filter(row -> !round.servers()
+                        .anyMatch(server -> row.isServer(server.identity())
+                                && !server.identity().isSameServerAs(report.identity())))
+                .toList();
+    }
+
+    /**
+     * Returns the sessions that look like replicas if there are more of them than listed or known replicas. MySQL lists
+     * only one of the replicas that share a {@code server_id}. A session looks like a replica if it has the account and
+     * the command of a known replica, so that {@code mysqlbinlog}, which has no row either, usually does not count.
+     */
+    private List<DumpThread> findSurplusThreads() {
+        if (report.dumpThreads().size() <= report.listedReplicas().size()) {
+            return List.of();
+        }
+        List<Channel> channels = new ArrayList<>();
+        int unlistedButKnown = 0;
+        for (KnownServer server : round.servers().all()) {
+            MySqlReport replica = poller.reportOf(server.address());
+            List<Channel> own =
+                    replica == null ? List.of() : channelsToSource(replica).toList();
+            channels.addAll(own);
+            boolean mayBeConnected = replica == null
+                    ? report.listedReplicas().stream()
+                            .anyMatch(row ->
+                                    row.serverId().equals(server.identity().serverId()))
+                    : own.stream().anyMatch(Channel::isConnected);
+            if (mayBeConnected && report.listedReplicas().stream().noneMatch(row -> row.isServer(server.identity()))) {
+                unlistedButKnown++;
+            }
+        }
+        List<DumpThread> lookalikes = report.dumpThreads().stream()
+                .filter(thread -> channels.stream()
+                        .anyMatch(channel -> channel.user().equals(thread.user())
+                                && channel.dumpCommand().equals(thread.command())))
+                .toList();
+        long listed = report.listedReplicas().stream()
+                .filter(row -> !row.uuid().isEmpty())
+                .count();
+        return lookalikes.size() > listed + unlistedButKnown ? lookalikes : List.of();
+    }
+
+    /** Returns the reasons why the source may have replicas that the store does not watch. */
+    List<Problem> findProblems() {
+        List<Problem> problems = new ArrayList<>(findListingProblems());
+        switch (report.cluster()) {
+            case GALERA ->
+                problems.addFirst(new Problem(
+                        source,
+                        ProbeFailureKind.NOT_A_REPLICA,
+                        source
+                                + " is in a Galera cluster: list its nodes in StaticHostsSettings of a configuration file",
+                        "",
+                        false));
+            case GROUP_REPLICATION ->
+                problems.addFirst(problemOfSource(
+                        source + " is in a replication group: " + round.adviseNaming("the other members"), ""));
+            case NONE -> {}
+        }
+        if (round.isNameLeftOut(UNLISTED)) {
+            problems.clear();
+        }
+        List<ListedReplica> unknown = findUnknownRows().stream()
+                .filter(row -> !round.isNameLeftOut(nameOf(row.serverId())) && !isForgotten(row))
+                .toList();
+        unknown.stream()
+                .filter(row -> !isAccountedFor(row, unknown))
+                .map(this::describeUnknownRow)
+                .forEach(problems::add);
+        List<DumpThread> surplus = findSurplusThreads();
+        if (!surplus.isEmpty() && surplus.stream().noneMatch(this::isLeftOut)) {
+            problems.add(problemOfSource(
+                    source + " has more replication threads than it lists replicas, which happens if two replicas have"
+                            + " the same server_id. The threads come from "
+                            + surplus.stream().map(DumpThread::host).distinct().collect(Collectors.joining(", "))
+                            + ". Give each replica its own server_id and restart its replication, or "
+                            + round.adviseNaming("all replicas")
+                            + ". If a thread is a program such as mysqlbinlog, give the program its own account",
+                    ""));
+        }
+        return problems;
+    }
+
+    /** An idle source keeps listing a replica that was shut down, until it next tries to send something. */
+    private boolean isForgotten(ListedReplica row) {
+        return round.servers().forgotten().entrySet().stream()
+                .anyMatch(server -> row.isServer(server.getValue())
+                        && (!row.uuid().isEmpty() || possibleAddresses(row).contains(server.getKey())));
+    }
+
+    private boolean isLeftOut(DumpThread thread) {
+        InstanceKey address = MySqlReportReader.toAddress(thread.host(), report.port());
+        return address != null
+                && !round.servers().anyMatch(server -> server.address().host().equals(address.host()))
+                && (round.isIgnored(address) || round.isSkipped(address));
+    }
+
+    private List<Problem> findListingProblems() {
+        KnownServer server = round.servers().at(source);
+        boolean hasUnlisted = report.replicas() == null
+                && (report.connectedReplicas() > 0 || (server != null && server.hasUnlistedReplicas()));
+        if (server != null) {
+            round.servers()
+                    .put(new KnownServer(source, server.aliases(), server.identity(), server.isReplica(), hasUnlisted));
+        }
+        // MySQL does not reveal whether it has replicas. Only a primary is assumed to have some: the account of a
+        // replica often has fewer privileges, and a replica seldom has replicas of its own.
+        boolean mayHaveUnlisted =
+                report.replicas() == null && report.connectedReplicas() < 0 && (server == null || !server.isReplica());
+        MySqlGrants grants = report.grants();
+        if (hasUnlisted || mayHaveUnlisted) {
+            int count = report.connectedReplicas();
+            return List.of(problemOfSource(
+                    source + (count < 0 ? " may have" : count == 0 ? " has had" : " has")
+                            + (count == 1 ? " a replica" : count > 1 ? " " + count + " replicas" : " replicas")
+                            + ", and '" + grants.user() + "' lacks the privilege to list replicas. Either "
+                            + round.adviseNaming("them") + ", or grant that privilege, which also lets the account "
+                            + grants.describeSideEffect(),
+                    grants.toListReplicas()));
+        }
+        return report.isReplicating() && round.servers().all().stream().allMatch(KnownServer::isReplica)
+                ? List.of(problemOfSource(
+                        source + " is a replica, and '" + grants.user() + "' lacks the privilege to see its source",
+                        grants.toReadStatus()))
+                : List.of();
+    }
+
+    /**
+     * Returns whether an unknown row is explained by an address that an operator has left out, or that refuses the login
+     * and so is a host of the store already. freno cannot read the {@code server_id} there. For rows without a host, it
+     * is enough that as many sessions come from such addresses as there are rows.
+     */
+    private boolean isAccountedFor(ListedReplica row, List<ListedReplica> unknown) {
+        if (!row.host().isEmpty()) {
+            return possibleAddresses(row).stream().anyMatch(this::needsNoLogin);
+        }
+        long rows = unknown.stream()
+                .filter(other -> other.host().isEmpty() && other.port() == row.port())
+                .count();
+        return rows
+                <= report.dumpThreads().stream()
+                        .flatMap(thread -> Stream.ofNullable(MySqlReportReader.toAddress(thread.host(), row.port())))
+                        .filter(this::needsNoLogin)
+                        .count();
+    }
+
+    private boolean needsNoLogin(InstanceKey address) {
+        KnownServer server = round.servers().at(address);
+        return server == null
+                ? round.isIgnored(address) || round.isSkipped(address)
+                : !server.identity().isKnown();
+    }
+
+    private Problem describeUnknownRow(ListedReplica row) {
+        String replica = "the replica with server_id " + row.serverId() + " of " + source;
+        String ifProgram = "If it is a program that reads the binary log, such as gh-ost or a CDC connector, ";
+        List<InstanceKey> unreachable = possibleAddresses(row).stream()
+                .filter(address -> !round.servers().hasAddress(address) && poller.failureOf(address) != null)
+                .toList();
+        ServerPoller.PollFailure failure = unreachable.size() == 1 ? poller.failureOf(unreachable.getFirst()) : null;
+        if (failure != null) {
+            InstanceKey address = unreachable.getFirst();
+            return new Problem(
+                    address,
+                    failure.kind(),
+                    "freno cannot log in to " + replica + " at " + address + " (" + failure.detail() + "). " + ifProgram
+                            + "wait until it disconnects, or " + round.adviseIgnoring(address.toString())
+                            + ". If freno reaches it at another address, " + round.adviseNaming("all replicas"),
+                    "",
+                    true);
+        }
+        return problemOfSource(
+                "freno finds no address of " + replica + ". " + ifProgram + "wait until it disconnects, or "
+                        + round.adviseIgnoring(nameOf(row.serverId()))
+                        + ". Otherwise, set report_host and report_port on the replica, or "
+                        + round.adviseNaming("all replicas")
+                        + (report.hidesDumpThreads() ? ", or let freno see their connections" : ""),
+                report.hidesDumpThreads() ? report.grants().toSeeSessions() : "");
+    }
+
+    /** Skipping a relay accepts the lag of all below it. Skipping a primary must not hide its replicas. */
+    private Problem problemOfSource(String text, String grant) {
+        return new Problem(source, ProbeFailureKind.NO_DATA, text, grant, report.isReplica());
+    }
+}

@@ -1,0 +1,80 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a MySQL or MariaDB server reports about its replication.
+ *
+ * @param channels its replication channels, except those of group replication; null if the account may not read them
+ * @param replicas the rows of {@code SHOW REPLICAS}; null if the account may not list them
+ * @param dumpThreads the sessions that read its binary log, as far as the account may see them
+ * @param connectedReplicas MariaDB's {@code Slaves_connected}, if the replicas cannot be listed; otherwise -1
+ * @param isReplicating MariaDB's {@code Slave_running}, if the channels cannot be read
+ * @param cluster whether it has peers that {@code SHOW REPLICAS} omits
+ */
+record MySqlReport(
+        ServerIdentity identity,
+        int port,
+        @Nullable List<Channel> channels,
+        @Nullable List<ListedReplica> replicas,
+        List<DumpThread> dumpThreads,
+        int connectedReplicas,
+        boolean isReplicating,
+        ClusterMembership cluster,
+        MySqlGrants grants)
+        implements ServerPoller.Report {
+    enum ClusterMembership {
+        NONE,
+        GALERA,
+        GROUP_REPLICATION
+    }
+
+    /**
+     * A replication channel.
+     *
+     * @param dumpCommand the command that the source's process list shows for this channel
+     */
+    record Channel(
+            InstanceKey source, String serverId, String uuid, boolean isConnected, String user, String dumpCommand) {
+        boolean leadsTo(ServerIdentity server) {
+            return server.hasIds(serverId, uuid);
+        }
+    }
+
+    /**
+     * A row of {@code SHOW REPLICAS}.
+     *
+     * @param host empty if a MySQL replica has no {@code report_host}
+     */
+    record ListedReplica(String serverId, String uuid, String host, int port) {
+        boolean isServer(ServerIdentity server) {
+            return server.hasIds(serverId, uuid);
+        }
+    }
+
+    record DumpThread(String id, String user, String host, String command) {}
+
+    List<Channel> readableChannels() {
+        return channels == null ? List.of() : channels;
+    }
+
+    List<ListedReplica> listedReplicas() {
+        return replicas == null ? List.of() : replicas;
+    }
+
+    boolean isReplica() {
+        return isReplicating || !readableChannels().isEmpty();
+    }
+
+    /** Returns whether the process list lacks the sessions of the replicas, as it does without {@code PROCESS}. */
+    boolean hidesDumpThreads() {
+        return dumpThreads.isEmpty() && listedReplicas().stream().anyMatch(replica -> replica.host.isEmpty());
+    }
+
+    @Override
+    public boolean lacksPrivilege() {
+        return channels == null || replicas == null || hidesDumpThreads();
+    }
+}

@@ -1,0 +1,217 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.QueryResult;
+import dev.freno.server.net.ServerVersion;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.replication.MySqlReport.Channel;
+import dev.freno.server.sources.replication.MySqlReport.ClusterMembership;
+import dev.freno.server.sources.replication.MySqlReport.DumpThread;
+import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import java.math.BigInteger;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a {@link MySqlReport}. All SQL of discovery on MySQL and MariaDB is here. */
+final class MySqlReportReader {
+    private static final int MAX_ROWS = 2_000;
+    private static final int DEFAULT_PORT = 3306;
+    private static final int UNKNOWN_STATEMENT = 1064;
+    private static final int MISSING_PRIVILEGE = 1227;
+
+    private static final String SERVER =
+            "select @@server_id as id, @@hostname as hostname, @@port as port, @@datadir as datadir,"
+                    + " current_user() as account, ";
+    private static final String MYSQL_SERVER =
+            SERVER + "@@server_uuid as uuid, left(@@global.gtid_executed, 4096) as gtids";
+    private static final String MARIADB_SERVER = SERVER + "@@global.gtid_current_pos as gtids";
+
+    private static final String DUMP_THREADS =
+            "select id, user, host, command from information_schema.processlist where command like 'Binlog Dump%'";
+    private static final String GROUP_MEMBERS =
+            "select member_id from performance_schema.replication_group_members where member_id <> ''";
+    private static final String STATUS = "show global status where variable_name in"
+            + " ('wsrep_cluster_size', 'Slaves_connected', 'Slave_running')";
+
+    private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-\\d+-(\\d+)");
+
+    private final SqlConnection connection;
+    private final ServerVersion version;
+
+    private MySqlReportReader(MySqlConnection connection) {
+        this.connection = connection;
+        this.version = connection.version();
+    }
+
+    static MySqlReport read(SqlConnection connection) throws SQLException {
+        return new MySqlReportReader((MySqlConnection) connection).readReport();
+    }
+
+    private MySqlReport readReport() throws SQLException {
+        Row server = query(version.mariaDb() ? MARIADB_SERVER : MYSQL_SERVER).getFirst();
+        Map<String, String> status = connection.query(STATUS).valuesByName();
+        List<Channel> channels = readChannels();
+        List<DumpThread> threads = version.mariaDb() ? new ArrayList<>() : readDumpThreads();
+        List<ListedReplica> replicas = readReplicas();
+        if (threads.size() > (replicas == null ? 0 : replicas.size())) {
+            // A replica that has disconnected between the two queries has no row, but is not hidden.
+            threads.retainAll(readDumpThreads());
+        }
+        return new MySqlReport(
+                toIdentity(server),
+                server.port("port"),
+                channels,
+                replicas,
+                threads,
+                replicas == null ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : -1,
+                channels == null && "ON".equals(status.get("slave_running")),
+                !status.getOrDefault("wsrep_cluster_size", "").matches("0?|1")
+                        ? ClusterMembership.GALERA
+                        : !version.mariaDb() && hasGroupPeers()
+                                ? ClusterMembership.GROUP_REPLICATION
+                                : ClusterMembership.NONE,
+                new MySqlGrants(version, server.get("account")));
+    }
+
+    private ServerIdentity toIdentity(Row server) {
+        String location = server.get("hostname") + ":" + server.get("port") + ":" + server.get("datadir");
+        Set<String> origins = new HashSet<>();
+        origins.add(version.mariaDb() ? server.get("id") + ":" + server.get("datadir") : server.get("uuid"));
+        UUID.matcher(server.get("gtids")).results().forEach(uuid -> origins.add(uuid.group()));
+        long progress = !version.mariaDb()
+                ? 0
+                : MARIADB_GTID
+                        .matcher(server.get("gtids"))
+                        .results()
+                        .mapToLong(gtid -> new BigInteger(gtid.group(1))
+                                .min(BigInteger.valueOf(Long.MAX_VALUE))
+                                .longValue())
+                        .max()
+                        .orElse(0);
+        return new ServerIdentity(
+                server.get("id"), server.get("uuid"), location, origins, Long.highestOneBit(progress));
+    }
+
+    private @Nullable List<Channel> readChannels() throws SQLException {
+        List<Row> rows = version.mariaDb()
+                ? queryIfAllowed("show all slaves status")
+                : queryIfAllowed("show replica status", "show slave status");
+        if (rows == null) {
+            return null;
+        }
+        List<Channel> channels = new ArrayList<>();
+        for (Row row : rows) {
+            InstanceKey source = toAddress(row.get("source_host"), row.port("source_port"));
+            if (source != null && !row.get("channel_name").startsWith("group_replication_")) {
+                channels.add(new Channel(
+                        source,
+                        row.get("source_server_id"),
+                        row.get("source_uuid"),
+                        row.get("replica_io_running").equals("Yes"),
+                        row.get("source_user"),
+                        row.get("auto_position").equals("1") ? "Binlog Dump GTID" : "Binlog Dump"));
+            }
+        }
+        return channels;
+    }
+
+    private @Nullable List<ListedReplica> readReplicas() throws SQLException {
+        List<Row> rows = version.mariaDb()
+                ? queryIfAllowed("show slave hosts")
+                : queryIfAllowed("show replicas", "show slave hosts");
+        return rows == null
+                ? null
+                : rows.stream()
+                        .map(row -> new ListedReplica(
+                                row.get("server_id"), row.get("replica_uuid"), row.get("host"), row.port("port")))
+                        .toList();
+    }
+
+    private List<DumpThread> readDumpThreads() throws SQLException {
+        return new ArrayList<>(query(DUMP_THREADS).stream()
+                .map(row -> new DumpThread(
+                        row.get("id"), row.get("user"), row.get("host").replaceFirst(":\\d+$", ""), row.get("command")))
+                .toList());
+    }
+
+    private boolean hasGroupPeers() throws SQLException {
+        // Every account may read the group's name. That variable does not exist without the plugin.
+        if (query("show variables like 'group_replication_group_name'").stream()
+                .allMatch(row -> row.get("value").isEmpty())) {
+            return false;
+        }
+        try {
+            return query(GROUP_MEMBERS).size() > 1;
+        } catch (SQLException denied) {
+            return true;
+        }
+    }
+
+    /** Returns an address, or null if the host is no valid name: {@code report_host} can be any text. */
+    static @Nullable InstanceKey toAddress(String host, int port) {
+        try {
+            return new InstanceKey(host, port);
+        } catch (IllegalArgumentException noHostName) {
+            return null;
+        }
+    }
+
+    /** Runs the first spelling of a statement that the server knows. Returns null if the account may not run it. */
+    private @Nullable List<Row> queryIfAllowed(String... spellings) throws SQLException {
+        for (int i = 0; ; i++) {
+            try {
+                return query(spellings[i]);
+            } catch (SQLException refused) {
+                if (refused.getErrorCode() == MISSING_PRIVILEGE) {
+                    return null;
+                }
+                if (refused.getErrorCode() != UNKNOWN_STATEMENT || i == spellings.length - 1) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    private List<Row> query(String sql) throws SQLException {
+        QueryResult result = connection.query(sql, MAX_ROWS);
+        if (result.rowCount() > MAX_ROWS) {
+            throw new SQLException("'" + sql + "' returns more than " + MAX_ROWS + " rows");
+        }
+        List<String> names = result.columns().stream()
+                .map(name -> name.toLowerCase(Locale.ROOT)
+                        .replace("master", "source")
+                        .replace("slave", "replica"))
+                .toList();
+        List<Row> rows = new ArrayList<>();
+        for (@Nullable Object[] cells : result.rows()) {
+            Map<String, String> values = new HashMap<>();
+            for (int i = 0; i < cells.length; i++) {
+                values.put(names.get(i), Objects.toString(cells[i], ""));
+            }
+            rows.add(new Row(values));
+        }
+        return rows;
+    }
+
+    /** A row by lower-case column name, with "source" for "master" and "replica" for "slave". */
+    private record Row(Map<String, String> values) {
+        String get(String column) {
+            return values.getOrDefault(column, "");
+        }
+
+        int port(String column) {
+            return get(column).matches("[1-9]\\d{0,4}") ? Integer.parseInt(get(column)) : DEFAULT_PORT;
+        }
+    }
+}

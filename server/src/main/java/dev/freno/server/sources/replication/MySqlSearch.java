@@ -1,0 +1,219 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.sources.replication.MySqlReport.Channel;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round of discovery on MySQL or MariaDB: from each known server, it follows the replication channels upwards and
+ * {@code SHOW REPLICAS} downwards, until no new server appears.
+ *
+ * @param followsSources false if the primary is configured, so that nothing above it belongs to the store
+ */
+record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boolean followsSources) {
+    /** Searches for the servers. The seeds and the known servers must have been polled. */
+    DiscoveryRound.Result run() {
+        if (!round.settings().replicas().isEmpty()) {
+            List<InstanceKey> named = round.settings().replicas();
+            return new DiscoveryRound.Result(
+                    Stream.concat(round.seeds().stream(), named.stream()).toList(),
+                    named.stream().filter(replica -> !round.isIgnored(replica)).toList(),
+                    List.of(),
+                    findAssumedPrimary());
+        }
+        KnownServers servers = round.servers();
+        servers.removeIf(this::isNoLongerWanted);
+        servers.addresses().forEach(this::recordIfAnswering);
+        round.seeds().forEach(this::addSeed);
+        if (servers.addresses().isEmpty()) {
+            servers.forgotten().clear();
+            round.seeds().forEach(this::addSeed);
+        }
+        Set<InstanceKey> visited = new HashSet<>();
+        for (InstanceKey next = findUnvisited(visited); next != null; next = findUnvisited(visited)) {
+            MySqlReport report = poller.reportOf(next);
+            if (report != null && !isSplitOff(next, report)) {
+                addSourcesOf(report);
+                new MySqlReplicaFinder(round, poller, next, report).addReplicas();
+            }
+        }
+        return new DiscoveryRound.Result(
+                servers.addresses(),
+                servers.all().stream()
+                        .filter(server ->
+                                server.isReplica() && server.identity().isKnown())
+                        .map(KnownServer::address)
+                        .toList(),
+                findProblems(),
+                findAssumedPrimary());
+    }
+
+    private @Nullable InstanceKey findUnvisited(Set<InstanceKey> visited) {
+        for (InstanceKey address : round.servers().addresses()) {
+            if (visited.add(address)) {
+                return address;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a server is ignored, or had refused the login and has turned out to be no replica. */
+    private boolean isNoLongerWanted(KnownServer server) {
+        MySqlReport report = poller.reportOf(server.address());
+        boolean isStranger = !server.identity().isKnown()
+                && server.isReplica()
+                && report != null
+                && List.of().equals(report.channels())
+                && !round.servers().anyMatch(other -> report.identity().continuesHistoryOf(other.identity()))
+                && report.listedReplicas().isEmpty();
+        return !round.seeds().contains(server.address())
+                && (isStranger
+                        || round.isIgnored(server.address())
+                        || round.isNameIgnored(
+                                MySqlReplicaFinder.nameOf(server.identity().serverId())));
+    }
+
+    private void recordIfAnswering(InstanceKey address) {
+        MySqlReport report = poller.reportOf(address);
+        if (report != null) {
+            KnownServer before = round.servers().at(address);
+            boolean staysReplica = report.channels() == null && before != null && before.isReplica();
+            round.servers().recordServerAt(address, report.identity(), report.isReplica() || staysReplica);
+        }
+    }
+
+    private void addSeed(InstanceKey seed) {
+        KnownServers servers = round.servers();
+        MySqlReport report = poller.reportOf(seed);
+        ServerIdentity retired = servers.forgotten().get(seed);
+        if (report != null && (retired == null || !retired.isSameServerAs(report.identity()))) {
+            recordIfAnswering(seed);
+        } else if (retired == null && !servers.hasAddress(seed)) {
+            servers.put(KnownServer.neverReached(seed, false));
+        }
+    }
+
+    /**
+     * Returns whether a skipped server has no replication with a server that counts, like a replica that was split off
+     * for another service. Its new replicas do not belong to the store.
+     */
+    private boolean isSplitOff(InstanceKey address, MySqlReport report) {
+        return round.isSkipped(address)
+                && !round.seeds().contains(address)
+                && !round.servers().anyMatch(other -> {
+                    MySqlReport otherReport = poller.reportOf(other.address());
+                    return !round.isSkipped(other.address())
+                            && (replicatesFrom(report, other.identity())
+                                    || (otherReport != null && replicatesFrom(otherReport, report.identity())));
+                });
+    }
+
+    private static boolean replicatesFrom(MySqlReport replica, ServerIdentity source) {
+        return replica.readableChannels().stream().anyMatch(channel -> channel.leadsTo(source));
+    }
+
+    private void addSourcesOf(MySqlReport replica) {
+        KnownServers servers = round.servers();
+        List<Channel> channels = replica.readableChannels().stream()
+                .filter(channel -> followsSources && !round.isIgnored(channel.source()))
+                .toList();
+        // A replica of the store may also collect from other clusters, whose servers do not belong to the store.
+        boolean hasKnownSource = channels.stream()
+                .anyMatch(channel -> channel.isConnected() ? isSourceKnown(channel) : isAddressKnown(channel));
+        for (Channel channel : channels) {
+            InstanceKey address = channel.source();
+            if (isAddressKnown(channel)
+                    || (hasKnownSource && !isSourceKnown(channel))
+                    || (servers.forgotten().containsKey(address) && !isOnlyPrimary(channel))) {
+                continue;
+            }
+            poller.poll(List.of(address));
+            MySqlReport source = poller.reportOf(address);
+            if (source != null && (channel.leadsTo(source.identity()) || !channel.isConnected())) {
+                recordIfAnswering(address);
+            } else if (source == null && !isSourceKnown(channel)) {
+                servers.put(KnownServer.neverReached(address, false));
+            }
+        }
+    }
+
+    private boolean isAddressKnown(Channel channel) {
+        return round.servers().hasAddress(channel.source());
+    }
+
+    private boolean isSourceKnown(Channel channel) {
+        return round.servers().anyMatch(server -> channel.leadsTo(server.identity()));
+    }
+
+    /** Returns whether a forgotten source still feeds its replica, and the store has no other primary. */
+    private boolean isOnlyPrimary(Channel channel) {
+        return channel.isConnected()
+                && !round.servers()
+                        .anyMatch(server -> !server.isReplica() && poller.reportOf(server.address()) != null);
+    }
+
+    private List<Problem> findProblems() {
+        List<Problem> problems = new ArrayList<>();
+        for (KnownServer server : round.servers().all()) {
+            InstanceKey address = server.address();
+            MySqlReport report = poller.reportOf(address);
+            if (report != null && !isSplitOff(address, report)) {
+                problems.addAll(new MySqlReplicaFinder(round, poller, address, report).findProblems());
+            } else if (report == null && !server.isReplica()) {
+                Stream.ofNullable(round.findUnansweredListing(address, poller.failureOf(address)))
+                        .forEach(problems::add);
+            } else if (report == null && !server.identity().isKnown()) {
+                problems.add(describeRefusedLogin(address));
+            }
+        }
+        return problems;
+    }
+
+    private Problem describeRefusedLogin(InstanceKey replica) {
+        ServerPoller.PollFailure failure = Objects.requireNonNull(poller.failureOf(replica));
+        String grant = round.servers().addresses().stream()
+                .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
+                .map(report -> report.grants().toReadStatus())
+                .findFirst()
+                .filter(_ -> failure.kind().isLoginRefused())
+                .orElse("");
+        String otherAccount = round.settings().isFromFlags()
+                ? " To use another account there, add --replica USER@" + replica + "."
+                : "";
+        return new Problem(
+                replica,
+                failure.kind(),
+                "freno cannot log in to the replica " + replica + " (" + failure.detail() + ")"
+                        + (grant.isEmpty()
+                                ? ""
+                                : "." + otherAccount + " Create the account on that replica, and run there"),
+                grant,
+                true);
+    }
+
+    /** Returns the seed's server if the store cannot derive from the replication status that it is the primary. */
+    private @Nullable InstanceKey findAssumedPrimary() {
+        for (InstanceKey seed : round.seeds()) {
+            MySqlReport report = poller.reportOf(seed);
+            if (report != null
+                    && (report.channels() == null
+                            ? !report.isReplicating()
+                            : report.readableChannels().stream()
+                                    .anyMatch(channel -> round.isIgnored(channel.source())))) {
+                return round.servers().all().stream()
+                        .filter(server -> server.hasAddress(seed))
+                        .map(KnownServer::address)
+                        .findFirst()
+                        .orElse(seed);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One round of discovery on PostgreSQL. The store needs only the primary, which reports the lag of its standbys. The
+ * known servers are the primary and the addresses at which a new primary may appear after a failover.
+ */
+record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller) {
+    /** The most standbys whose addresses are remembered for a failover. */
+    private static final int MAX_STANDBY_ADDRESSES = 32;
+
+    /** Searches for the primary. */
+    DiscoveryRound.Result run() {
+        KnownServers servers = round.servers();
+        List<InstanceKey> named = round.settings().replicas();
+        Set<InstanceKey> visited = new LinkedHashSet<>();
+        followSources(round.seeds(), visited);
+        followSources(findKnown(false), visited);
+        // The seed decides which cluster is meant, so another system identifier there starts afresh.
+        Set<String> clusters = systemIdsAt(round.seeds());
+        if (!clusters.isEmpty()
+                && servers.anyMatch(server -> server.identity().isKnown())
+                && !servers.anyMatch(
+                        server -> clusters.contains(server.identity().serverId()))) {
+            servers.removeIf(_ -> true);
+        }
+        if (clusters.isEmpty()) {
+            servers.all().forEach(server -> clusters.add(server.identity().serverId()));
+        }
+        if (findPrimaries(visited, clusters).isEmpty()) {
+            followSources(
+                    Stream.concat(named.stream(), findKnown(true).stream()).toList(), visited);
+        }
+        List<InstanceKey> primaries = findPrimaries(visited, clusters);
+        if (!primaries.isEmpty()) {
+            recordPrimaries(primaries);
+        }
+        List<InstanceKey> hosts = findKnown(false).isEmpty() ? round.seeds() : findKnown(false);
+        return new DiscoveryRound.Result(
+                Stream.concat(hosts.stream(), named.stream()).toList(),
+                named.stream().filter(replica -> !round.isIgnored(replica)).toList(),
+                named.isEmpty() ? findProblems(hosts) : List.of(),
+                null);
+    }
+
+    private List<InstanceKey> findKnown(boolean isStandby) {
+        return round.servers().all().stream()
+                .filter(server -> server.isReplica() == isStandby)
+                .map(KnownServer::address)
+                .toList();
+    }
+
+    private Stream<PostgresReport> reportsAt(List<InstanceKey> addresses) {
+        return addresses.stream().flatMap(address -> Stream.ofNullable(poller.reportOf(address)));
+    }
+
+    private Set<String> systemIdsAt(List<InstanceKey> addresses) {
+        return reportsAt(addresses)
+                .map(report -> report.identity().serverId())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Polls addresses, then the sources of the standbys among them, and so on. */
+    private void followSources(List<InstanceKey> addresses, Set<InstanceKey> visited) {
+        List<InstanceKey> unvisited = new ArrayList<>(addresses);
+        unvisited.removeIf(address -> !visited.add(address));
+        if (!unvisited.isEmpty()) {
+            poller.poll(unvisited);
+            followSources(
+                    reportsAt(unvisited)
+                            .flatMap(report -> Stream.ofNullable(report.source()))
+                            .toList(),
+                    visited);
+        }
+    }
+
+    /** Returns the first address of each server of the cluster that is not in recovery. */
+    private List<InstanceKey> findPrimaries(Set<InstanceKey> addresses, Set<String> clusters) {
+        List<InstanceKey> primaries = new ArrayList<>();
+        for (InstanceKey address : addresses) {
+            PostgresReport report = poller.reportOf(address);
+            if (report != null
+                    && !report.isStandby()
+                    && clusters.contains(report.identity().serverId())
+                    && reportsAt(primaries).noneMatch(other -> other.identity().isSameServerAs(report.identity()))) {
+                primaries.add(address);
+            }
+        }
+        return primaries;
+    }
+
+    /**
+     * Replaces the known primaries with those that answer. An unreachable one stays if it was on a later timeline,
+     * because the server that answers is then an old primary that has returned.
+     */
+    private void recordPrimaries(List<InstanceKey> primaries) {
+        KnownServers servers = round.servers();
+        long timeline = reportsAt(primaries)
+                .mapToLong(report -> report.identity().progress())
+                .max()
+                .orElse(0);
+        servers.removeIf(server -> !server.isReplica()
+                && (server.identity().progress() <= timeline || poller.reportOf(server.address()) != null));
+        for (InstanceKey address : primaries) {
+            PostgresReport report = Objects.requireNonNull(poller.reportOf(address));
+            boolean isRetired = servers.forgotten().containsKey(address)
+                    && report.identity().progress() < timeline;
+            if (!isRetired) {
+                servers.forgotten().remove(address);
+                servers.put(new KnownServer(address, Set.of(), report.identity(), false, false));
+                rememberStandbyAddresses(report, address.port());
+            }
+        }
+    }
+
+    /** PostgreSQL does not report a standby's port, so the primary's is assumed. */
+    private void rememberStandbyAddresses(PostgresReport primary, int port) {
+        KnownServers servers = round.servers();
+        List<InstanceKey> connected = primary.standbyHosts().stream()
+                .flatMap(host -> Stream.ofNullable(MySqlReportReader.toAddress(host, port)))
+                .filter(address -> !round.isIgnored(address))
+                .limit(MAX_STANDBY_ADDRESSES)
+                .toList();
+        if (findKnown(true).size() >= MAX_STANDBY_ADDRESSES) {
+            servers.removeIf(server -> server.isReplica() && !connected.contains(server.address()));
+        }
+        connected.stream()
+                .filter(address -> !servers.hasAddress(address))
+                .forEach(address -> servers.put(KnownServer.neverReached(address, true)));
+    }
+
+    private List<Problem> findProblems(List<InstanceKey> hosts) {
+        List<Problem> problems = new ArrayList<>();
+        for (InstanceKey host : hosts) {
+            PostgresReport report = poller.reportOf(host);
+            if (report != null && !report.canMonitor() && (report.hiddenStandbys() > 0 || report.isStandby())) {
+                String hidden = report.isStandby()
+                        ? " is a standby, and " + report.role() + " may not see its primary"
+                        : " has " + (report.hiddenStandbys() == 1 ? "a replica" : report.hiddenStandbys() + " replicas")
+                                + ", and " + report.role() + " may not see how far behind they are";
+                problems.add(new Problem(
+                        host, ProbeFailureKind.NO_DATA, host + hidden, "GRANT pg_monitor TO " + report.role(), false));
+            }
+        }
+        return problems;
+    }
+}

@@ -1,0 +1,186 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.sources.DiscoveredHosts;
+import dev.freno.server.sources.HostControls;
+import dev.freno.server.sources.HostDiscoverySource;
+import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.ReplicationFindings;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the servers of a store by following replication from its seeds. A fetch never fails: a server that does not
+ * answer stays in the list, and whatever may hide a replica is returned as a problem. Thread-safe.
+ */
+public final class ReplicationDiscovery implements HostDiscoverySource {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(1);
+
+    private final HostDiscoverySettings.Replication settings;
+    private final HostDiscoverySettings.Replication.Store store;
+    private final DiscoveryLogin login;
+    private final KnownClusterFile file;
+    private final Supplier<Rules> rules;
+    private final TimeSource moments;
+    private final ServerPoller<MySqlReport> mySql;
+    private final ServerPoller<PostgresReport> postgres;
+    private final AtomicReference<KnownStandbys> standbys = new AtomicReference<>(KnownStandbys.NONE);
+
+    /** What the last round has found; null until the file has been read. */
+    private @Nullable KnownCluster cluster;
+
+    private Set<InstanceKey> lastHosts = Set.of();
+    private boolean isClosed;
+
+    /** Creates the discovery of a store, without connecting or reading the file yet. */
+    public ReplicationDiscovery(
+            HostDiscoverySettings.Replication settings,
+            KnownClusterFile file,
+            Supplier<Rules> rules,
+            TimeSource moments) {
+        this.settings = settings;
+        this.store = Objects.requireNonNull(settings.store());
+        this.login = (DiscoveryLogin) store.database();
+        this.file = file;
+        this.rules = rules;
+        this.moments = moments;
+        this.mySql = new ServerPoller<>(login, MySqlReportReader::read, moments);
+        this.postgres = new ServerPoller<>(login, PostgresReport::read, moments);
+    }
+
+    @Override
+    public synchronized DiscoveredHosts fetchHosts(Duration deadline) {
+        if (isClosed) {
+            return DiscoveredHosts.of(lastHosts);
+        }
+        try {
+            if (cluster == null) {
+                cluster = file.read();
+                standbys.set(cluster.standbys());
+            }
+            return search(cluster);
+        } catch (IOException unusableFile) {
+            Problem problem = new Problem(
+                    settings.seeds().getFirst(),
+                    ProbeFailureKind.NO_DATA,
+                    String.valueOf(unusableFile.getMessage()),
+                    "",
+                    false);
+            return toDiscoveredHosts(
+                    new DiscoveryRound.Result(settings.seeds(), List.of(), List.of(problem), null), Set.of(), null);
+        }
+    }
+
+    private DiscoveredHosts search(KnownCluster before) {
+        boolean isMySql = store.key().type().equals("mysql");
+        ServerPoller<?> poller = isMySql ? mySql : postgres;
+        poller.startRound();
+        KnownServers servers = new KnownServers(before, settings.seeds(), !login.isPrimaryConfigured(), poller);
+        DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
+        Set<String> applied = applyForgetCommands(round, before.appliedCommands());
+        DiscoveryRound.Result result;
+        if (isMySql) {
+            poller.poll(Stream.concat(
+                            settings.seeds().stream(),
+                            servers.addresses().stream()
+                                    .filter(server -> settings.replicas().isEmpty() && !round.isIgnored(server)))
+                    .toList());
+            servers.startAfreshIfClusterIsNew(!before.seeds().equals(settings.seeds()));
+            result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
+        } else {
+            result = new PostgresSearch(round, postgres).run();
+        }
+        // Until a new seed has answered, it is open whether it belongs to the known cluster.
+        boolean hasAnsweringSeed = settings.seeds().stream().anyMatch(seed -> poller.reportOf(seed) != null);
+        KnownCluster latest = new KnownCluster(
+                hasAnsweringSeed || before.seeds().isEmpty() ? settings.seeds() : before.seeds(),
+                servers.all(),
+                servers.forgotten(),
+                applied,
+                Objects.requireNonNull(standbys.get()));
+        cluster = latest;
+        return toDiscoveredHosts(result, latest.forgotten().keySet(), file.write(latest));
+    }
+
+    /** Carries out the {@code forget-host} commands that are new, and returns all that have been carried out. */
+    private Set<String> applyForgetCommands(DiscoveryRound round, Set<String> appliedBefore) {
+        long nowMillis = round.now().epochMillis();
+        // Keep a command until it expires even if the rules lack it: a node gets its rules some time after its start.
+        Set<String> applied = appliedBefore.stream()
+                .filter(command -> Long.parseLong(command.substring(0, command.indexOf(' '))) > nowMillis)
+                .collect(Collectors.toCollection(HashSet::new));
+        for (SkippedHost command : round.rules().forgottenHosts()) {
+            if (command.isActiveAt(nowMillis) && applied.add(command.expiry().epochMillis() + " " + command.host())) {
+                Predicate<InstanceKey> isNamed =
+                        host -> command.forgetsHost(host, store.key().name());
+                round.servers().forget(isNamed);
+                standbys.updateAndGet(known -> new KnownStandbys(
+                        known.systemIdAndTimeline(),
+                        known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet()),
+                        known.usedSlots()));
+            }
+        }
+        return applied;
+    }
+
+    private DiscoveredHosts toDiscoveredHosts(
+            DiscoveryRound.Result result, Set<InstanceKey> forgotten, @Nullable String warning) {
+        Set<InstanceKey> removed = lastHosts;
+        lastHosts = Set.copyOf(result.hosts());
+        return new DiscoveredHosts(
+                lastHosts,
+                Map.of(),
+                removed,
+                Set.of(),
+                Duration.ZERO,
+                warning,
+                new ReplicationFindings(
+                        result.replicas(), result.problems(), result.assumedPrimary(), forgotten, standbys));
+    }
+
+    @Override
+    public Duration fetchTimeout() {
+        return FETCH_TIMEOUT;
+    }
+
+    @Override
+    public Duration refreshInterval() {
+        return INTERVAL;
+    }
+
+    @Override
+    public HostControls controls() {
+        return new HostControls(settings.replicas().isEmpty(), settings.isFromFlags());
+    }
+
+    @Override
+    public String describe() {
+        return "replication from "
+                + settings.seeds().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        mySql.close();
+        postgres.close();
+    }
+}

@@ -1,0 +1,175 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.net.SqlConnection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a report from each address at most once in a round of discovery, and keeps the connections between rounds. Not
+ * thread-safe.
+ *
+ * @param <R> the report of one server
+ */
+final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable {
+    /** The time limit for a login, and for each query. */
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int MAX_PARALLEL_POLLS = 32;
+
+    private final DiscoveryLogin login;
+    private final ReportReader<R> reader;
+    private final TimeSource moments;
+    private final Map<InstanceKey, Session> sessions = new HashMap<>();
+    private final Map<InstanceKey, Session> polledInRound = new HashMap<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("freno-discovery-", 0).factory());
+
+    /** What a server reports about itself and its replication. */
+    interface Report {
+        ServerIdentity identity();
+
+        /** Returns whether the account lacked a privilege. A global {@code GRANT} affects only new sessions. */
+        boolean lacksPrivilege();
+    }
+
+    @FunctionalInterface
+    interface ReportReader<R> {
+        R read(SqlConnection connection) throws SQLException;
+    }
+
+    /** Why an address gave no report, and since when it has given none. */
+    record PollFailure(ProbeFailureKind kind, String detail, long sinceNanos, boolean hasEverAnswered) {}
+
+    ServerPoller(DiscoveryLogin login, ReportReader<R> reader, TimeSource moments) {
+        this.login = login;
+        this.reader = reader;
+        this.moments = moments;
+    }
+
+    /** Starts a round, and closes the connections to the addresses that the last round did not need. */
+    void startRound() {
+        sessions.values().stream()
+                .filter(session -> !polledInRound.containsKey(session.address))
+                .forEach(Session::disconnect);
+        sessions.keySet().retainAll(polledInRound.keySet());
+        polledInRound.clear();
+    }
+
+    /** Polls those of the addresses that this round has not polled yet, side by side. */
+    void poll(Collection<InstanceKey> addresses) {
+        List<Session> due = addresses.stream()
+                .distinct()
+                .filter(address -> !polledInRound.containsKey(address))
+                .map(address -> sessions.computeIfAbsent(address, Session::new))
+                .toList();
+        due.forEach(session -> polledInRound.put(session.address, session));
+        for (int first = 0; first < due.size(); first += MAX_PARALLEL_POLLS) {
+            CompletableFuture.allOf(due.subList(first, Math.min(due.size(), first + MAX_PARALLEL_POLLS)).stream()
+                            .map(session -> CompletableFuture.runAsync(session::poll, threads))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+        }
+    }
+
+    /** Returns this round's report from an address; null if the address gave none, or was not polled. */
+    @Nullable R reportOf(InstanceKey address) {
+        Session session = polledInRound.get(address);
+        return session == null ? null : session.report;
+    }
+
+    /** Returns why an address gave no report in this round; null if it gave one, or was not polled. */
+    @Nullable PollFailure failureOf(InstanceKey address) {
+        Session session = polledInRound.get(address);
+        return session == null ? null : session.failure;
+    }
+
+    @Override
+    public void close() {
+        sessions.values().forEach(Session::disconnect);
+        threads.shutdown();
+    }
+
+    private final class Session {
+        private final InstanceKey address;
+        private final RetryTimer nextLogin = new RetryTimer();
+        private @Nullable SqlConnection connection;
+        private @Nullable R report;
+        private @Nullable PollFailure failure;
+        private boolean hasEverAnswered;
+
+        Session(InstanceKey address) {
+            this.address = address;
+        }
+
+        void poll() {
+            boolean mayLogIn = nextLogin.isDue(moments.now().nanos());
+            if (mayLogIn && report != null && report.lacksPrivilege()) {
+                disconnect();
+            }
+            // A kept connection may have broken in a restart of the server, so a second attempt follows at once.
+            boolean hadConnection = connection != null;
+            if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
+                readReport();
+            }
+        }
+
+        private boolean readReport() {
+            try {
+                SqlConnection open = connection;
+                if (open == null) {
+                    nextLogin.postpone(moments.now().nanos());
+                    open = login.openConnection(address, TIMEOUT, moments);
+                    connection = open;
+                }
+                R latest = reader.read(open);
+                report = latest;
+                failure = null;
+                hasEverAnswered = true;
+                if (!latest.lacksPrivilege()) {
+                    nextLogin.reset();
+                }
+                return true;
+            } catch (DiscoveryLogin.LoginException refused) {
+                if (!refused.kind().isLoginRefused()) {
+                    // Pause only after a refused login. A server that was down must be found as soon as it is back.
+                    nextLogin.reset();
+                }
+                recordFailure(refused.kind(), refused);
+            } catch (SQLException | IllegalArgumentException failed) {
+                recordFailure(ProbeFailureKind.QUERY, failed);
+            }
+            return false;
+        }
+
+        private void recordFailure(ProbeFailureKind kind, Exception cause) {
+            disconnect();
+            report = null;
+            failure = new PollFailure(
+                    kind,
+                    TextSanitizer.sanitizeLine(Objects.requireNonNullElse(cause.getMessage(), kind.description())
+                            .replaceFirst("^\\(conn=-?\\d+\\) ", "")),
+                    failure == null ? moments.now().nanos() : failure.sinceNanos(),
+                    hasEverAnswered);
+        }
+
+        void disconnect() {
+            if (connection != null) {
+                connection.close();
+                connection = null;
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.freno.server.trials;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.FreePorts;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The routines on MariaDB, and those that do not depend on the kind of server. */
+@Tag("slow")
+class DiscoveryMariaDbIT extends DiscoveryScenarios {
+    @Override
+    ReplicaSet startServers() {
+        return ReplicaSet.ofMariaDb(true);
+    }
+
+    @Override
+    String listingPrivilege() {
+        return "replication master admin";
+    }
+
+    @Test
+    void throttles_outlastARestart() {
+        try (SeededNode node = startNode()) {
+            node.run("throttle-app", "job");
+            node.restart();
+            assertThat(node.send("GET", "/check/job/mysql/app")).startsWith("{\"StatusCode\":417,");
+        }
+    }
+
+    @Test
+    void aNewClusterAtTheSameAddress_startsAfresh_andItsLonePrimaryMustBeWritable() {
+        try (MariaDbCluster other = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
+                FaultProxy seed = FaultProxy.startForPort(first.port());
+                SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + seed.port())) {
+            other.primary()
+                    .execute(
+                            "create user watcher identified by 'secret'",
+                            "grant replica monitor on *.* to watcher",
+                            "set global read_only = on");
+            node.awaitAllowed();
+            set.all().forEach(set::shutDown);
+            seed.redirectToPort(other.primary().port());
+            node.restartAndExpectRefusal("read-only");
+            other.primary().execute("set global read_only = off");
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void aDamagedFileOfKnownServers_refusesChecksUntilItIsDeleted() throws IOException {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+        }
+        Path file;
+        try (Stream<Path> files = Files.list(directory.resolve("known-servers"))) {
+            file = files.filter(path -> path.toString().endsWith(".json"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        Files.writeString(file, "{\"Version\": 1, \"Serv");
+        try (SeededNode node = startNode()) {
+            node.expectRefusalWithoutAny200(file.toString(), "Delete that file");
+            Files.delete(file);
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void inAGroupOfThree_aNewReplicaIsWatched_andEveryNodeForgetsARetiredOne() throws IOException {
+        detach(third, first);
+        List<String> members = Stream.generate(() -> "127.0.0.1:" + FreePorts.allocate())
+                .limit(3)
+                .toList();
+        List<SeededNode> nodes = new ArrayList<>();
+        try {
+            for (String member : members) {
+                nodes.add(startMember(member, members));
+            }
+            nodes.getFirst().awaitAllowed();
+            set.replicate(third, first);
+            nodes.forEach(node -> node.awaitHost(third.address()));
+            set.shutDown(third);
+            nodes.getFirst().awaitRefusal(third.address());
+
+            // The last node is down during the command, and still has the replica in its file.
+            nodes.getLast().close();
+            eventually(
+                    "a leader that accepts the command",
+                    () -> nodes.getFirst()
+                            .send("POST", "/forget-host/" + third.address())
+                            .startsWith("{\"StatusCode\":200"));
+            nodes.getLast().restart();
+            for (SeededNode node : nodes) {
+                eventually(
+                        "a store without the replica",
+                        () -> node.hasHost(second.address()) && !node.hasHost(third.address()));
+                node.awaitAllowed();
+            }
+            assertThat(nodes.getFirst().send("GET", "/skipped-hosts").strip()).isEqualTo("{}");
+        } finally {
+            nodes.forEach(SeededNode::close);
+        }
+    }
+
+    private SeededNode startMember(String member, List<String> members) throws IOException {
+        Path own = Files.createTempDirectory(directory, "node-");
+        Path file = Files.writeString(own.resolve("freno.conf.json"), """
+                {"ListenHost": "127.0.0.1", "ListenPort": %d, "RaftBind": "%s", "RaftNodes": [%s], "RaftDataDir": "%s",
+                 "Stores": %s}
+                """.formatted(
+                        FreePorts.allocate(),
+                        member,
+                        members.stream().map(name -> '"' + name + '"').collect(Collectors.joining(", ")),
+                        own.resolve("state"),
+                        SeededNode.mySqlStores(first.address(), "")));
+        ConfigResult result =
+                ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS);
+        assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
+        return new SeededNode(((ConfigResult.Loaded) result).config());
+    }
+}

@@ -1,0 +1,83 @@
+package dev.freno.server.trials;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Routines of a DBA under a node that finds a PostgreSQL primary from one address. */
+@Tag("slow")
+class DiscoveryPostgresIT {
+    @TempDir
+    private Path directory;
+
+    private static PostgresCluster startCluster(int standbys) {
+        PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(standbys));
+        cluster.primary()
+                .execute("create role watcher login password 'secret' in role pg_monitor", "create table t (n int)");
+        cluster.replicas().forEach(standby -> cluster.awaitCaughtUp(standby, cluster.primary()));
+        return cluster;
+    }
+
+    private static String findStandbyName(String text) {
+        Matcher name = Pattern.compile("standby\\.[\\w.-]*\\w").matcher(text);
+        assertThat(name.find()).as(text).isTrue();
+        return name.group();
+    }
+
+    @Test
+    void aStandbyThatIsGone_holdsJobsAcrossARestartUntilItIsForgotten() {
+        try (PostgresCluster cluster = startCluster(1);
+                SeededNode node =
+                        SeededNode.ofPostgres(directory, cluster.primary().address())) {
+            node.awaitAllowed();
+            cluster.standby(0).stop();
+            String standby = findStandbyName(node.awaitRefusal("standby.", "freno forget-host"));
+            node.restartAndExpectRefusal(standby);
+            node.run("forget-host", standby);
+            node.awaitAllowed();
+            node.restart();
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void aSeedThatIsAStandby_leadsToThePrimary_alsoWhileItIsDownAfterARestart() {
+        try (PostgresCluster cluster = startCluster(2);
+                SeededNode node =
+                        SeededNode.ofPostgres(directory, cluster.standby(0).address())) {
+            node.awaitAllowed();
+            PostgresServer other = cluster.standby(1);
+            other.pauseReplay();
+            cluster.primary().execute("insert into t values (1)");
+            node.awaitRefusal("standby.");
+            other.resumeReplay();
+            node.awaitAllowed();
+
+            cluster.standby(0).stop();
+            node.restartAndExpectRefusal("standby.");
+            node.run("skip-host", findStandbyName(node.awaitRefusal("standby.", "freno skip-host")));
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void aStartWhileThePrimaryIsDown_refusesChecksUntilItIsBack() {
+        try (PostgresCluster cluster = startCluster(0)) {
+            cluster.primary().stop();
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, cluster.primary().address())) {
+                node.expectRefusalWithoutAny200(cluster.primary().address());
+                cluster.primary().start();
+                node.awaitAllowed();
+            }
+        }
+    }
+}

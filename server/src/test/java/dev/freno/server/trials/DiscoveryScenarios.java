@@ -1,0 +1,251 @@
+package dev.freno.server.trials;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.FreePorts;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Routines of a DBA under a node that finds its servers from one address, on MariaDB and on MySQL. Where the node
+ * refuses checks, a test follows the advice and then expects a 200.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class DiscoveryScenarios {
+    ReplicaSet set;
+    DatabaseServer first;
+    DatabaseServer second;
+    DatabaseServer third;
+    Path directory;
+
+    abstract ReplicaSet startServers();
+
+    /** Returns the privilege to list replicas. */
+    abstract String listingPrivilege();
+
+    @BeforeAll
+    void start() {
+        set = startServers();
+        first = set.first;
+        second = set.second;
+        third = set.third;
+        set.all()
+                .forEach(server -> server.execute(
+                        "set sql_log_bin = 0", "grant " + listingPrivilege() + ", process on *.* to watcher"));
+    }
+
+    @BeforeEach
+    void reset(@TempDir Path temporary) {
+        directory = temporary;
+        set.reset();
+    }
+
+    @AfterAll
+    void stop() {
+        set.close();
+    }
+
+    SeededNode startNode() {
+        return SeededNode.ofMySql(directory, first.address());
+    }
+
+    /** Takes a replica out of replication, and waits until its source no longer lists it. */
+    void detach(DatabaseServer replica, DatabaseServer source) {
+        replica.execute("stop replica", "reset replica all");
+        awaitUnlisted(replica, source);
+    }
+
+    void awaitUnlisted(DatabaseServer replica, DatabaseServer source) {
+        eventually(source + " no longer lists " + replica, () -> {
+            set.insertOrder(source); // a source notices a closed connection when it sends something
+            return !set.listedPorts(source).contains(Integer.toString(replica.port()));
+        });
+    }
+
+    void promote(DatabaseServer replica) {
+        replica.execute("stop replica", "reset replica all");
+        set.setReadOnly(replica, false);
+    }
+
+    /** Expects that a replica holds jobs while it applies nothing, and no longer afterwards. */
+    void expectWatched(SeededNode node, DatabaseServer replica, DatabaseServer primary) {
+        node.awaitAllowed();
+        replica.execute("stop replica sql_thread");
+        set.insertOrder(primary);
+        node.awaitRefusal(replica.address());
+        replica.execute("start replica");
+        node.awaitAllowed();
+    }
+
+    @Test
+    void afterASwitchoverToTheSkippedReplicaOfAPair_theOldPrimaryIsWatched() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            node.run("skip-host", second.address());
+            set.setReadOnly(first, true);
+            node.awaitRefusal("read-only");
+            node.restartAndExpectRefusal("read-only");
+            promote(second);
+            set.replicate(first, second);
+            expectWatched(node, first, second);
+        }
+    }
+
+    @Test
+    void aFirstStartAfterASwitchover_findsThePrimaryAndItsOtherReplica() {
+        set.setReadOnly(first, true);
+        promote(second);
+        set.replicate(third, second);
+        set.replicate(first, second);
+        try (SeededNode node = startNode()) {
+            expectWatched(node, third, second);
+        }
+    }
+
+    @Test
+    void aRestartAfterAFailover_doesNotTrustTheOldPrimary() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            set.shutDown(first);
+            promote(second);
+            set.replicate(third, second);
+            set.insertOrder(second);
+            node.restartAndExpectRefusal(first.address());
+            first.start();
+            set.setReadOnly(first, false);
+            node.restartAndExpectRefusal(first.address(), "freno skip-host");
+            node.run("forget-host", first.address());
+            node.awaitAllowed();
+            node.restart();
+            expectWatched(node, third, second);
+        }
+    }
+
+    @Test
+    void aReplicaThatIsCutOff_holdsJobsAcrossARestartUntilItIsForgotten() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            node.awaitRefusal(third.address());
+            node.restartAndExpectRefusal(third.address());
+            node.run("forget-host", third.address());
+            node.awaitAllowed();
+            node.restart();
+            node.awaitAllowed();
+
+            // The old command does not apply to a replica that has returned since.
+            third.execute("start replica");
+            node.awaitHost(third.address());
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            node.restartAndExpectRefusal(third.address());
+        }
+    }
+
+    @Test
+    void aReplacedReplica_holdsJobsUntilItIsForgotten_andItsSuccessorIsWatched() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            set.shutDown(second);
+            set.replicate(third, first);
+            node.awaitHost(third.address());
+            node.awaitRefusal(second.address(), "freno forget-host");
+            node.run("forget-host", second.address());
+            expectWatched(node, third, first);
+        }
+    }
+
+    @Test
+    void aStartWhileThePrimaryIsDown_refusesChecksUntilAllReplicasAreFound() {
+        third.execute("stop replica sql_thread");
+        set.insertOrder(first);
+        try (FaultProxy seed = FaultProxy.startForPort(first.port())) {
+            seed.closeAndRefuseConnections();
+            try (SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + seed.port())) {
+                node.expectRefusalWithoutAny200("127.0.0.1:" + seed.port());
+                seed.clearFaults();
+                node.expectRefusalWithoutAny200(third.address());
+                third.execute("start replica");
+                node.awaitAllowed();
+            }
+        }
+    }
+
+    @Test
+    void aPassivePrimaryThatIsDownAtTheStart_isWatchedWhenItIsBack() {
+        set.replicate(first, second);
+        set.shutDown(second);
+        try (SeededNode node = startNode()) {
+            node.expectRefusalWithoutAny200(second.address(), "freno skip-host");
+            node.run("skip-host", second.address());
+            node.awaitAllowed();
+            second.start();
+            set.setReadOnly(second, true);
+            set.replicate(second, first);
+            node.run("recover-host", second.address());
+            expectWatched(node, second, first);
+        }
+    }
+
+    @Test
+    void aPairBehindAFloatingAddress_allowsWritesOnceTheDeadPrimaryIsForgotten() {
+        detach(third, first);
+        try (FaultProxy floating = FaultProxy.startForPort(first.port());
+                SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + floating.port())) {
+            node.awaitAllowed();
+            set.shutDown(first);
+            promote(second);
+            floating.redirectToPort(second.port());
+            node.restartAndExpectRefusal(first.address(), "freno forget-host");
+            node.run("forget-host", first.address());
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void aReaderOfTheBinaryLog_holdsJobsOnlyWhileItIsConnectedAndNotSkipped() throws SQLException {
+        int port = FreePorts.allocate();
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            try (var _ = new BinlogReader(first, 5401, port)) {
+                assertThat(node.awaitRefusal("server_id 5401", "reads the binary log"))
+                        .doesNotContain("GRANT");
+            }
+            node.awaitAllowed();
+            try (var _ = new BinlogReader(first, 6017, port);
+                    var _ = new BinlogReader(first, 6018, port)) {
+                node.awaitRefusal("127.0.0.1:" + port);
+                node.run("skip-host", "127.0.0.1:" + port);
+                node.awaitAllowed();
+            }
+        }
+    }
+
+    @Test
+    void theReplicasOfASkippedServerThatWasSplitOff_doNotBelongToTheStore() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            node.run("skip-host", second.address());
+            set.insertOrder(first);
+            promote(second);
+            set.replicate(third, second);
+            set.insertOrder(first);
+            node.restart();
+            node.awaitAllowed();
+            assertThat(node.hasHost(third.address())).isFalse();
+        }
+    }
+}

@@ -117,7 +117,6 @@ final class SchemaGuard {
         Catalog catalog = Catalog.of(connection, dialect);
         if (isMove) {
             ddlCounters = TableDefinitions.readDdlCounters(connection);
-            catalog = catalog.withCrossDatabaseForeignKeys();
         }
         long began = System.nanoTime();
         List<ForeignKey> keys = catalog.foreignKeysTo(table);

@@ -92,8 +92,9 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     void run_whenTheSearchFailsHalfway_changesEachRowOnce() throws Exception {
         fillTable(20_000);
         execute("CREATE SEQUENCE chunked.calls");
-        execute("CREATE FUNCTION chunked.is_meant(id INT) RETURNS BOOLEAN LANGUAGE plpgsql AS $$ BEGIN"
-                + " IF nextval('chunked.calls') = 15000 THEN RAISE EXCEPTION 'busy' USING ERRCODE = '40001'; END IF;"
+        execute("CREATE FUNCTION chunked.is_meant(id INT) RETURNS BOOLEAN LANGUAGE plpgsql AS $$"
+                + " DECLARE calls BIGINT; BEGIN EXECUTE 'SELECT nextval(''chunked.calls'')' INTO calls;"
+                + " IF calls = 15000 THEN RAISE EXCEPTION 'busy' USING ERRCODE = '40001'; END IF;"
                 + " RETURN TRUE; END $$");
         newJob().run("UPDATE t SET times = times + 1 WHERE is_meant(id) AND {chunk}");
         assertEachRowWasChangedOnce(20_000);

@@ -74,7 +74,7 @@ public final class LockingChunkWriter implements ChunkWriter {
         boolean needsGapLocks = plan.kind() instanceof JobKind.Move move
                 && !move.foreignKeys().cascades().isEmpty()
                 && !(dialect instanceof PostgreSqlDialect);
-        return StatementChunkWriter.readsOtherRows(plan)
+        return plan.readsOtherRows()
                 || needsGapLocks
                 || !selector.canLockRows()
                 || (plan.kind() instanceof JobKind.ChildrenFirstDelete family

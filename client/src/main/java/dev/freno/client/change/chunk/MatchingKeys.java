@@ -65,8 +65,11 @@ public record MatchingKeys(
                         .dialect()
                         .hasRestrictingSelfReference(connection, plan.key().table());
         List<String> sortKeys = new ArrayList<>(needsChildrenFirst ? List.of() : groupColumns);
-        if (matching.hasChildren()) {
-            // Sort descending: in a self-referencing table, child rows usually have higher keys than their parents, and
+        if (!matching.analysis().keyListOrder().isEmpty()) {
+sortKeys.add(matching.analysis().keyListOrder());
+}
+if (matching.hasChildren()) {
+// Sort descending: in a self-referencing table, child rows usually have higher keys than their parents, and
             // must be deleted first.
             plan.key().of(matching.alias()).columnNames().forEach(column -> sortKeys.add(column + " DESC"));
         }

@@ -1,7 +1,7 @@
 package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.plan.ChangePlan;
-import dev.freno.client.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.plan.SingleTableChange;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.JobStoppedException;
@@ -53,26 +53,29 @@ public final class StatementChunkWriter implements ChunkWriter {
         long changes = statements.stream()
                 .filter(statement -> !statement.tokenEquals(0, "SET"))
                 .count();
-        return changes > 1 || readsOtherRows(plan);
+        return changes > 1 || plan.readsOtherRows() || !findChildRowsQueries().isEmpty();
     }
 
-    /** Returns whether a job's condition or new values depend on other rows than the row that is changed or copied. */
-    public static boolean readsOtherRows(ChangePlan plan) {
-        ChangeWithWhereClause matching = plan.matching();
-        return (matching != null && matching.analysis().readsOtherRows())
-                || plan.statements().stream().anyMatch(StatementChunkWriter::readsSeveralTables);
+    private List<JobKind.ChildRowsQuery> findChildRowsQueries() {
+        return plan.kind() instanceof JobKind.Statements job ? job.uncopiedChildren() : List.of();
     }
 
-    private static boolean readsSeveralTables(SqlTemplate statement) {
-        return statement.tableReferences().stream()
-                        .filter(use -> use.enclosingQueryStart() >= 0 && !statement.tokenEquals(use.at() - 1, "INTO"))
-                        .count()
-                > 1;
+    /** Fails if a cascade would delete a child row that was added after the job was planned, and that has no copy. */
+    private void requireNoUncopiedChildren(Connection connection, ChunkRows rows) throws SQLException {
+        for (JobKind.ChildRowsQuery children : findChildRowsQueries()) {
+            if (execute(connection, children.query(), rows) > 0) {
+                throw new JobStoppedException("rolled back, because the foreign key "
+                        + children.key().name()
+                        + " would delete rows of " + children.key().child().replace("`", "")
+                        + " without a copy. Move those rows first, and run the same command again");
+            }
+        }
     }
 
     @Override
     public Result writeChunk(Connection connection, Request request) throws SQLException {
         long began = System.nanoTime();
+        requireNoUncopiedChildren(connection, request.rows());
         List<TableRowCount> counts = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
             SqlTemplate statement = statements.get(i);

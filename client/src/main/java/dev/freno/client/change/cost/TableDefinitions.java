@@ -5,6 +5,7 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.TableId;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
@@ -128,7 +129,7 @@ final class TableDefinitions {
         String id = isPostgres || quoted.contains("`.`") ? quoted : "`" + connection.getCatalog() + "`." + quoted;
         boolean isView = isPostgres
                 ? rows.stream().noneMatch(row -> row.getOrDefault("relkind", "").matches("[rmp]"))
-                : Catalog.of(connection, dialect).isView(id);
+                : Catalog.of(connection, dialect).resolveExisting(id).kind() == TableId.Kind.VIEW;
         return new Definition(id, quoted, columns, isView, isPartitioned, hasHeirs);
     }
 }

@@ -100,7 +100,7 @@ public final class CascadeReport {
             ChildRowCount sample = samples.get(i);
             boolean isLowerBound = chain.stream().anyMatch(key -> undercounted.contains(key.parent()));
             lines.add(displayName(last.child()) + ": " + formatRowCount(sample, isLowerBound) + " "
-                    + describeOnDeleteAction(last) + " (" + describeForeignKey(last) + ")");
+                    + describeOnDeleteAction(last) + " (" + describeForeignKey(last) + ")" + describeSample(sample));
             if (!isChildrenFirst || last.onDelete() == ReferentialAction.SET_NULL) {
                 isComplete &= sample != null
                         && sample.parents() < MAX_SAMPLED_PARENTS
@@ -164,10 +164,10 @@ public final class CascadeReport {
      * foreign keys are followed only once, so that cycles end and the list stays short.
      */
     private List<List<ForeignKey>> foreignKeyChains() throws SQLException {
-        Catalog ownDatabase = Catalog.of(transactions.connection(), transactions.dialect());
-        Catalog catalog = isChildrenFirst ? ownDatabase.withCrossDatabaseForeignKeys() : ownDatabase;
+        Catalog catalog = Catalog.of(transactions.connection(), transactions.dialect());
         List<List<ForeignKey>> chains = new ArrayList<>();
-        Set<String> visited = new HashSet<>(Set.of(catalog.canonicalName(table)));
+        Set<String> visited =
+                new HashSet<>(Set.of(catalog.resolveExisting(table).name()));
         Deque<List<ForeignKey>> pendingChains = new ArrayDeque<>(List.of(List.of()));
         while (!pendingChains.isEmpty()) {
             List<ForeignKey> parentChain = pendingChains.remove();
@@ -230,14 +230,15 @@ public final class CascadeReport {
         if (sample == null) {
             return "an unknown number of rows";
         }
-        if (sample.hasReachedCountLimit()) {
-            return "at least " + number(sample.rows()) + " rows";
-        }
-        String rows =
-                (isLowerBound ? "at least " : "") + number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
-        return sample.parents() < MAX_SAMPLED_PARENTS
-                ? rows
-                : rows + " for the first " + number(MAX_SAMPLED_PARENTS) + " matching rows";
+        boolean isPartial = isLowerBound || sample.hasReachedCountLimit() || sample.parents() >= MAX_SAMPLED_PARENTS;
+        return (isPartial ? "at least " : "") + number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
+    }
+
+    private String describeSample(@Nullable ChildRowCount sample) throws SQLException {
+        return sample == null || sample.parents() < MAX_SAMPLED_PARENTS
+                ? ""
+                : ". Only the children of " + number(MAX_SAMPLED_PARENTS) + " rows of " + displayName(table)
+                        + " were counted";
     }
 
     private String describeOnDeleteAction(ForeignKey key) {

@@ -7,6 +7,7 @@ import dev.freno.client.change.sql.Index;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
+import dev.freno.client.change.sql.Routine;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
@@ -64,7 +65,7 @@ public record ChildTableTree(
      */
     public static ChildTableTree read(Connection connection, Dialect dialect, String table) throws SQLException {
         CatalogReader reader = new CatalogReader(connection, dialect);
-        return reader.read(reader.catalog.canonicalName(table));
+        return reader.read(reader.catalog.resolveExisting(table).name());
     }
 
     /** Formats a table name for messages: without backticks, and without the name of the session's current database. */
@@ -110,7 +111,7 @@ public record ChildTableTree(
         CatalogReader(Connection connection, Dialect dialect) {
             this.connection = connection;
             this.dialect = dialect;
-            this.catalog = Catalog.of(connection, dialect).withCrossDatabaseForeignKeys();
+            this.catalog = Catalog.of(connection, dialect);
         }
 
         ChildTableTree read(String table) throws SQLException {
@@ -177,7 +178,7 @@ public record ChildTableTree(
         private ChildReference readChildReference(ForeignKey key, List<Column> parentColumns) throws SQLException {
             ChildTableTree child = read(key.child());
             if (key.onDelete() == ForeignKey.ReferentialAction.CASCADE && !(dialect instanceof PostgreSqlDialect)) {
-                List<Catalog.Routine> triggers = catalog.triggers(child.table(), Catalog.TriggerEvent.DELETE);
+                List<Routine> triggers = catalog.triggers(child.table(), Catalog.TriggerEvent.DELETE);
                 if (!triggers.isEmpty()) {
                     throw new RefusedException(
                             Reason.CHILDREN_FIRST_IMPOSSIBLE,

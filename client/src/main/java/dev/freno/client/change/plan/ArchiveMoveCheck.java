@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.plan.TriggerAndCascadeEffects.TableChange;
+import dev.freno.client.change.plan.JobKind.ChildRowsQuery;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.TriggerEvent;
 import dev.freno.client.change.sql.Dialect;
@@ -10,6 +10,12 @@ import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.sql.TableId;
+import dev.freno.client.change.syntax.Expression;
+import dev.freno.client.change.syntax.Node;
+import dev.freno.client.change.syntax.SqlStatement;
+import dev.freno.client.change.syntax.TableSource;
+import dev.freno.client.change.syntax.TableSource.Table;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -32,32 +38,93 @@ final class ArchiveMoveCheck {
 
     private final Connection connection;
     private final Dialect dialect;
-    private final DependencyAnalyzer dependencies;
+
     private final Catalog catalog;
     private final boolean isPostgres;
 
-    ArchiveMoveCheck(Connection connection, Dialect dialect, DependencyAnalyzer dependencies) {
-        this.connection = connection;
-        this.dialect = dialect;
-        this.dependencies = dependencies;
-        this.catalog = dependencies.catalog().withCrossDatabaseForeignKeys();
+    ArchiveMoveCheck(Planning planning) {
+        this.connection = planning.connection();
+        this.dialect = planning.dialect();
+        this.catalog = planning.catalog();
         this.isPostgres = dialect instanceof PostgreSqlDialect;
     }
 
     /**
-     * Checks the cascades and triggers of a move's source table.
+     * Applies the checks of a move to statements that copy and delete rows of a table in any other way, such as
+     * {@code WITH gone AS (DELETE …) INSERT …}. Returns the queries with which each chunk repeats the search for children.
+     */
+    List<ChildRowsQuery> checkStatements(List<ChunkedStatement> statements) throws SQLException {
+        List<TableId> copied = new ArrayList<>();
+        List<TableId> handled = new ArrayList<>();
+        List<ChildRowsQuery> queries = new ArrayList<>();
+        for (ChunkedStatement statement : statements) {
+            Scopes scopes = statement.scopes;
+            if (!scopes.root.descendants(SqlStatement.Insert.class).isEmpty()) {
+                for (Table table : scopes.root.descendants(Table.class)) {
+                    TableId id = scopes.tableOf(table);
+                    if (id != null && scopes.enclosing(table, Expression.class) == null) {
+                        copied.add(id);
+                        handled.add(id);
+                    }
+                }
+            }
+            for (ChunkedStatement.Target target : statement.targets()) {
+                handled.add(catalog.resolveExisting(target.table().name().text()));
+            }
+            for (ChunkedStatement.Target target : statement.targets()) {
+                TableId table = catalog.resolveExisting(target.table().name().text());
+                if (target.statement() instanceof SqlStatement.Delete delete
+                        && copied.stream().anyMatch(table::sharesRowsWith)) {
+                    queries.addAll(checkDelete(scopes.sql, delete, target.table(), handled));
+                }
+            }
+        }
+        return queries;
+    }
+
+    private List<ChildRowsQuery> checkDelete(
+            SqlTemplate sql, SqlStatement.Delete delete, Table target, List<TableId> handled) throws SQLException {
+        TableId table = catalog.resolveExisting(target.name().text());
+        String from = delete.from().stream().map(Node::text).collect(Collectors.joining(", "));
+        String where = delete.where() == null ? "TRUE" : delete.where().text();
+        TableSource.Alias alias = target.alias();
+        String qualifier = (alias == null ? target.name() : alias.name()).text() + ".";
+        SqlTemplate condition = sql.of(sql.of(where).replacePlaceholders(prefix -> "TRUE"));
+        List<ChildRowsQuery> queries = new ArrayList<>();
+        for (ForeignKey key : check(table, new Parents(from, qualifier, condition.toString()), condition, handled)) {
+            String children = selectChildrenSql(key, selectParentsSql(key, new Parents(from, qualifier, where)));
+            // InnoDB must also wait for a child that is being inserted. On PostgreSQL, the cascade then fails to
+            // serialize.
+            String locked =
+                    selectChildrenSql(key, selectParentsSql(key, new Parents(from, qualifier, where)) + " FOR UPDATE");
+            queries.add(new ChildRowsQuery(key, sql.of(isPostgres ? children : locked + " LOCK IN SHARE MODE")));
+        }
+        return queries;
+    }
+
+    /**
+     * The rows that a move deletes.
      *
      * @param from the table with its alias, as the condition names it
-     * @throws IllegalArgumentException if rows would be lost, or if the account cannot see all foreign keys
+     * @param qualifier the prefix of the table's columns; can be empty
      */
-    ArchiveMoveForeignKeys check(String table, String from, SqlTemplate condition) throws SQLException {
-        refuseSideEffectsOnSourceTable(table);
-        String name = dependencies.displayName(table);
-        for (TableChange effect : TriggerAndCascadeEffects.of(catalog, table, TriggerEvent.DELETE, null)) {
-            if (effect.isCausedByTrigger() && effect.event() == TriggerEvent.DELETE) {
+    record Parents(String from, String qualifier, String where) {}
+
+    /**
+     * Checks the cascades and triggers of a move's source table, and returns the cascades that each chunk must check.
+     *
+     * @param handled the tables whose rows the job's own statements copy or change
+     * @throws RefusedException if rows would be lost, or if the account cannot see all foreign keys
+     */
+    List<ForeignKey> check(TableId id, Parents parents, SqlTemplate condition, List<TableId> handled)
+            throws SQLException {
+        String table = id.name();
+        String name = id.displayName();
+        for (Write write : WriteFinder.findWritesOfDelete(catalog, condition.syntax, id)) {
+            if (write.cause().origin() == Write.Origin.TRIGGER && write.event() == TriggerEvent.DELETE) {
                 throw new RefusedException(
                         Reason.LOSES_DATA,
-                        effect.cause() + " deletes further rows when one of " + name
+                        write.cause().describe() + " deletes further rows when one of " + name
                                 + " is deleted, and these would have no copy. There is no command that moves them, too");
             }
         }
@@ -68,8 +135,13 @@ final class ArchiveMoveCheck {
                     "the account cannot see whether a foreign key of another table deletes"
                             + " its rows together with those of " + name + ". Run first: " + grant);
         }
-        List<ForeignKey> cascades = cascadingForeignKeys(table);
-        for (ForeignKey key : cascades) {
+        List<ForeignKey> cascades = new ArrayList<>();
+        for (ForeignKey key : cascadingForeignKeys(table)) {
+            TableId child = catalog.resolveExisting(key.child());
+            if (handled.stream().anyMatch(child::sharesRowsWith)) {
+                continue;
+            }
+            cascades.add(key);
             if (dialect.hasRowLevelSecurity(connection, key.child())) {
                 throw new RefusedException(
                         Reason.LOSES_DATA,
@@ -77,12 +149,12 @@ final class ArchiveMoveCheck {
                                 + ", which would be deleted without a copy. Move " + name
                                 + " as a role that sees all of them");
             }
-            if (hasChildRows(key, from, condition.toString())) {
-                String commands = adviceToMoveChildrenFirst(table, from, condition);
+            if (hasChildRows(key, parents)) {
+                String commands = adviceToMoveChildrenFirst(id, parents, condition);
                 throw new UncopiedChildRowsException(
                         commands.isEmpty() ? Reason.LOSES_DATA : Reason.UNCOPIED_CHILD_ROWS,
                         "the foreign key " + key.name() + " would delete rows of "
-                                + dependencies.displayName(key.child()) + " without a copy. "
+                                + child.displayName() + " without a copy. "
                                 + (commands.isEmpty()
                                         ? "Moving the children first is not possible, because the condition depends on them, or the foreign"
                                                 + " keys form a cycle. Copy each table in a job of its own, with INSERT … SELECT, and then delete"
@@ -90,27 +162,7 @@ final class ArchiveMoveCheck {
                         key.child());
             }
         }
-        return new ArchiveMoveForeignKeys(cascades);
-    }
-
-    /**
-     * Refuses a move if deleting one row changes other rows of the same table, which a later chunk would then copy in
-     * their changed state.
-     */
-    void refuseSideEffectsOnSourceTable(String table) throws SQLException {
-        String rootTable = catalog.partitionRoot(table);
-        for (TableChange effect :
-                TriggerAndCascadeEffects.of(dependencies.catalog(), table, TriggerEvent.DELETE, null)) {
-            boolean isDirect = effect.foreignKey() != null || effect.isCausedByTrigger();
-            if (isDirect && (effect.rootTable() == null ? isPostgres : rootTable.equals(effect.rootTable()))) {
-                throw new RefusedException(
-                        Reason.LOSES_DATA,
-                        effect.cause() + " can change or delete other rows of "
-                                + dependencies.displayName(table)
-                                + " when some are deleted, and these would not be copied as they are now. First copy all rows"
-                                + " in a job of its own, with INSERT … SELECT, and then delete them");
-            }
-        }
+        return cascades;
     }
 
     private List<ForeignKey> cascadingForeignKeys(String table) throws SQLException {
@@ -119,32 +171,39 @@ final class ArchiveMoveCheck {
                 .toList();
     }
 
-    private boolean hasChildRows(ForeignKey key, String from, String where) throws SQLException {
+    private boolean hasChildRows(ForeignKey key, Parents parents) throws SQLException {
+        String sample = selectParentsSql(key, parents) + " LIMIT " + MAX_CHECKED_PARENTS;
+        return !Sql.queryString(connection, selectChildrenSql(key, sample)).isEmpty();
+    }
+
+    private static String selectChildrenSql(ForeignKey key, String selectParents) {
         String join = IntStream.range(0, key.columns().size())
                 .mapToObj(i -> "child." + key.columns().get(i) + " = parent."
                         + key.parentColumns().get(i))
                 .collect(Collectors.joining(" AND "));
-        String parents = selectParentsSql(key, from, where) + " LIMIT " + MAX_CHECKED_PARENTS;
-        return !Sql.queryString(
-                        connection,
-                        "SELECT 1 FROM (" + parents + ") parent JOIN " + key.child() + " child ON " + join + " LIMIT 1")
-                .isEmpty();
+        return "SELECT 1 FROM (" + selectParents + ") parent JOIN " + key.child() + " child ON " + join + " LIMIT 1";
     }
 
-    private static String selectParentsSql(ForeignKey key, String from, String where) {
-        return "SELECT " + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + ")";
+    private static String selectParentsSql(ForeignKey key, Parents parents) {
+        return key.parentColumns().stream()
+                        .map(column -> parents.qualifier() + column)
+                        .collect(Collectors.joining(", ", "SELECT ", " FROM "))
+                + parents.from() + " WHERE (" + parents.where() + ")";
     }
 
     /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. Empty if there are no such commands. */
-    private String adviceToMoveChildrenFirst(String table, String from, SqlTemplate condition) throws SQLException {
+    private String adviceToMoveChildrenFirst(TableId table, Parents parents, SqlTemplate condition)
+            throws SQLException {
         Set<String> children = new LinkedHashSet<>();
         List<String> moves = new ArrayList<>();
-        Set<String> path = new HashSet<>(Set.of(catalog.partitionRoot(table)));
-        TableReads reads = TableReads.of(catalog, condition);
-        boolean isPossible = !reads.isNondeterministic()
-                && suggestChildArchiveCommands(table, from, condition.toString(), path, children, moves);
-        for (String child : children) {
-            isPossible &= !reads.mayReadTable(catalog.partitionRoot(child));
+        ExpressionEffects effects = ExpressionEffects.of(catalog, condition);
+        boolean isPossible = !effects.isRandom()
+                && effects.unknowns().isEmpty()
+                && suggestChildArchiveCommands(table.name(), parents, new HashSet<>(Set.of(table)), children, moves);
+        for (String name : children) {
+            TableId child = catalog.resolveExisting(name);
+            isPossible &=
+                    effects.reads().stream().noneMatch(read -> read.table().sharesRowsWith(child));
         }
         if (!isPossible) {
             return "";
@@ -164,20 +223,19 @@ final class ArchiveMoveCheck {
      * cycle.
      */
     private boolean suggestChildArchiveCommands(
-            String table, String from, String where, Set<String> path, Set<String> children, List<String> moves)
+            String table, Parents parents, Set<TableId> path, Set<String> children, List<String> moves)
             throws SQLException {
         for (ForeignKey key : cascadingForeignKeys(table)) {
-            if (!hasChildRows(key, from, where)) {
+            if (!hasChildRows(key, parents)) {
                 continue;
             }
             String child = key.child();
-            String ofParents =
-                    "(" + String.join(", ", key.columns()) + ") IN (" + selectParentsSql(key, from, where) + ")";
-            if (!path.add(catalog.partitionRoot(child))
-                    || !suggestChildArchiveCommands(child, child, ofParents, path, children, moves)) {
+            String ofParents = "(" + String.join(", ", key.columns()) + ") IN (" + selectParentsSql(key, parents) + ")";
+            if (!path.add(catalog.resolveExisting(child))
+                    || !suggestChildArchiveCommands(child, new Parents(child, "", ofParents), path, children, moves)) {
                 return false;
             }
-            path.remove(catalog.partitionRoot(child));
+            path.remove(catalog.resolveExisting(child));
             children.add(child);
             moves.add("freno change --delete-from " + shellQuote(child) + " --move-to "
                     + shellQuote(archiveTableName(child)) + " --where " + shellQuote(ofParents));

@@ -8,6 +8,7 @@ import java.util.List;
  * <p>Immutable.
  *
  * @param keyListReason a message that explains how the job can change which rows match; empty if the job cannot
+ * @param keyListOrder the {@code ORDER BY} expression in whose order the listed rows must be deleted; usually empty
  * @param stableCondition the {@code AND} terms of the condition whose value the job cannot change. If these terms are false
  *     for a row of the key list, another session has changed the row, and the job skips it
  * @param readsOtherRows whether the condition has a subquery, or calls a function that reads tables
@@ -18,6 +19,7 @@ import java.util.List;
  */
 public record ConditionAnalysis(
         String keyListReason,
+        String keyListOrder,
         String stableCondition,
         boolean readsOtherRows,
         boolean readsOwnTable,
@@ -27,6 +29,27 @@ public record ConditionAnalysis(
 
     /** The columns of a table or view on which the condition depends. */
     public record ChecksummedTable(String name, List<String> columns) {}
+
+    /** Returns this analysis with a reason for a key list, unless it has one already. */
+    ConditionAnalysis withKeyListFor(String reason) {
+        return with(keyListReason.isEmpty() ? reason : keyListReason, keyListOrder);
+    }
+
+    ConditionAnalysis withKeyListOrder(String order) {
+        return with(keyListReason, order);
+    }
+
+    private ConditionAnalysis with(String reason, String order) {
+        return new ConditionAnalysis(
+                reason,
+                order,
+                stableCondition,
+                readsOtherRows,
+                readsOwnTable,
+                isNondeterministic,
+                checksummedTables,
+                hasSideEffects);
+    }
 
     /** Whether a matching row keeps matching the condition unless another session writes. */
     public boolean isUnaffectedByOwnWrites() {

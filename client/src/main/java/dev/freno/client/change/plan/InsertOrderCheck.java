@@ -3,6 +3,7 @@ package dev.freno.client.change.plan;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.TableId;
 import dev.freno.client.change.syntax.QueryBody.SelectItem;
 import dev.freno.client.change.syntax.Span;
 import dev.freno.client.change.syntax.SqlStatement.Insert;
@@ -30,7 +31,7 @@ final class InsertOrderCheck {
         String table =
                 dialect.quotedTableName(connection, insert.target().name().text());
         Catalog catalog = Catalog.of(connection, dialect);
-        if (catalog.isView(table)
+        if (catalog.resolveExisting(table).kind() == TableId.Kind.VIEW
                 || !catalog.triggers(table, Catalog.TriggerEvent.INSERT).isEmpty()) {
             return "can matter to the triggers of " + insert.target().name().text();
         }

@@ -33,7 +33,7 @@ public sealed interface JobKind {
      * @param uncopiedChildren the queries that must find no row before the statements run; empty unless the
      *     statements copy and delete rows to which a cascading foreign key refers
      */
-    record Statements(List<ChildRowsQuery> uncopiedChildren) implements JobKind {}
+    record Statements(boolean endsWithDelete, List<ChildRowsQuery> uncopiedChildren) implements JobKind {}
 
     /** A query with {@code {chunk}} that finds a row which a foreign key would delete together with the chunk's rows. */
     record ChildRowsQuery(ForeignKey key, SqlTemplate query) {}

@@ -1,11 +1,10 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.ColumnEquality;
 import dev.freno.client.change.sql.ParsedQuery.FromItem;
 import dev.freno.client.change.sql.ParsedQuery.JoinType;
-import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
@@ -28,7 +27,7 @@ final class JoinAnalysis {
 
     private final Connection connection;
     private final Dialect dialect;
-    private final DependencyAnalyzer dependencies;
+    private final Catalog catalog;
     private final ParsedQuery query;
     private final SqlTemplate sql;
     private final FromItem chunkedTable;
@@ -38,7 +37,7 @@ final class JoinAnalysis {
             Connection connection, Dialect dialect, ParsedQuery query, FromItem chunkedTable, TableKey key) {
         this.connection = connection;
         this.dialect = dialect;
-        this.dependencies = new DependencyAnalyzer(connection, dialect);
+        this.catalog = Catalog.of(connection, dialect);
         this.query = query;
         this.sql = query.sql;
         this.chunkedTable = chunkedTable;
@@ -80,7 +79,7 @@ final class JoinAnalysis {
         List<FromItem> targets = query.changedTables();
         List<String> tables = new ArrayList<>();
         for (FromItem target : targets) {
-            tables.add(dependencies.normalizedName(target.table()));
+            tables.add(catalog.resolveExisting(target.table()).name());
         }
         boolean areTargetsDistinct = Set.copyOf(tables).size() == tables.size();
         if (areTargetsDistinct && descendantsOfChunkedTable().containsAll(targets)) {
@@ -160,95 +159,5 @@ final class JoinAnalysis {
         return IntStream.range(0, columns.size())
                 .mapToObj(i -> source.qualifier() + "." + columns.get(i) + " AS " + prefix + i)
                 .collect(Collectors.joining(", "));
-    }
-
-    /**
-     * Whether a self-join or subquery on the changed table reads the same values regardless of earlier chunks. That
-     * holds if only the row being changed is read, or only columns that the {@code UPDATE} does not assign.
-     */
-    boolean isUnaffectedByEarlierChunks(SqlTemplate.TableReference use) throws SQLException {
-        return query.changedTables().equals(List.of(chunkedTable))
-                && dependencies.normalizedName(use.table()).equals(dependencies.normalizedName(key.table()))
-                && (readsOnlyTheChangedRow(use)
-                        || (query.startsWithKeyword("UPDATE")
-                                && query.verb == 0
-                                && new SelfJoinCheck(connection, dependencies, query, chunkedTable)
-                                        .readsOnlyUnchangedColumns()));
-    }
-
-    /**
-     * Whether a subquery on the changed table reads only the row being changed, as in {@code UPDATE t SET … FROM
-     * (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id} or {@code WHERE id IN (SELECT id FROM t WHERE …)}.
-     */
-    private boolean readsOnlyTheChangedRow(SqlTemplate.TableReference use) throws SQLException {
-        if (!key.isUnique()) {
-            return false;
-        }
-        if (isSelfLookupByKey(use)) {
-            return true;
-        }
-        for (FromItem source : query.sources) {
-            ParsedQuery inner = query.subquery(source);
-            if (inner == null || inner.verb != use.enclosingQueryStart() || !hasNoGroupingOrLimit(inner)) {
-                continue;
-            }
-            return inner.sources.stream()
-                    .filter(table -> table.start() == use.at() && table.join() == JoinType.INNER)
-                    .anyMatch(table -> key.columnNames().stream()
-                            .map(sql::unquoteIdentifier)
-                            .allMatch(column -> columnsJoinedToKey(source, inner, column).stream()
-                                    .anyMatch(item ->
-                                            inner.refersToColumn(sql.qualifiedNameAt(item.start()), table, column))));
-        }
-        return false;
-    }
-
-    private boolean isSelfLookupByKey(SqlTemplate.TableReference use) throws SQLException {
-        ParsedQuery inner = new ParsedQuery(sql, use.enclosingQueryStart());
-        String column = sql.unquoteIdentifier(key.columnNames().get(0));
-        List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
-        return key.columnNames().size() == 1
-                && hasNoGroupingOrLimit(inner)
-                && sql.tokenEquals(inner.verb + 2 * selected.size(), "FROM")
-                && inner.sources.stream()
-                        .anyMatch(table -> table.start() == use.at() && inner.refersToColumn(selected, table, column))
-                && query.conjuncts(query.where + 1, query.tail).stream().anyMatch(part -> {
-                    List<String> tested = sql.qualifiedNameAt(part.start());
-                    int in = part.start() + 2 * tested.size() - 1;
-                    return query.refersToColumn(tested, chunkedTable, column)
-                            && sql.tokenEquals(in, "IN")
-                            && in + 2 == inner.verb
-                            && inner.end + 1 == part.end();
-                });
-    }
-
-    private boolean hasNoGroupingOrLimit(ParsedQuery inner) throws SQLException {
-        return inner.tail == inner.end
-                && inner.sources.stream().noneMatch(source -> source.join() == JoinType.OTHER)
-                && UnchunkableClauseCheck.worksRowByRow(connection, dialect, sql, inner.verb);
-    }
-
-    /** Returns the columns in a subquery's select list that the join equates with a column of the chunked table. */
-    private List<TokenRange> columnsJoinedToKey(FromItem source, ParsedQuery inner, String driverColumn) {
-        List<TokenRange> joined = new ArrayList<>();
-        for (TokenRange item : inner.splitAtCommas(
-                new TokenRange(inner.verb + 1, inner.findKeyword(inner.verb, inner.where, "FROM")))) {
-            int nameEnd = item.start() + 2 * sql.qualifiedNameAt(item.start()).size() - 1;
-            List<String> label = sql.qualifiedNameAt(item.end() - 1);
-            boolean isPlain = nameEnd == item.end() || nameEnd == item.end() - (sql.tokenEquals(nameEnd, "AS") ? 2 : 1);
-            if (!isPlain || label.isEmpty() || nameEnd < item.start()) {
-                continue;
-            }
-            for (ColumnEquality equality : query.columnEqualities(source)) {
-                // JOIN … USING (id) does not name the table on its left side. Assume the chunked table only if the
-                // query joins exactly two tables.
-                if ((equality.left().size() > 1 || query.sources.size() == 2)
-                        && query.refersToColumn(equality.left(), chunkedTable, driverColumn)
-                        && query.refersToColumn(equality.right(), source, label.get(0))) {
-                    joined.add(item);
-                }
-            }
-        }
-        return joined;
     }
 }

@@ -9,6 +9,7 @@ import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.sql.TableId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -49,7 +50,7 @@ final class KeylessTableCheck {
      *     possible
      */
     void check() throws SQLException {
-        if (Catalog.of(connection, dialect).isView(table)) {
+        if (Catalog.of(connection, dialect).resolveExisting(table).kind() == TableId.Kind.VIEW) {
             throw new RefusedException(
                     Reason.NO_USABLE_KEY,
                     table.replace("`", "") + " is a view, which has no key. Name the table whose rows are to change");
@@ -77,8 +78,8 @@ final class KeylessTableCheck {
                     "freno cannot list the rows that match, which is needed because the condition " + cause,
                     ADD_KEY_ADVICE);
         }
-        ArchiveMoveForeignKeys move = matching.move();
-        if (move != null && !move.cascades().isEmpty()) {
+        if (plan.kind() instanceof JobKind.Move move
+                && !move.foreignKeys().cascades().isEmpty()) {
             throw refusalException("freno cannot make sure that a moved row has no children", ADD_KEY_ADVICE);
         }
         if (!(dialect instanceof PostgreSqlDialect)) {
@@ -124,7 +125,7 @@ final class KeylessTableCheck {
 
     private void checkHasUsableIndex(List<Index> indexes, ChangePlan.ChangeWithWhereClause matching)
             throws SQLException {
-        boolean isMove = matching.move() != null;
+        boolean isMove = plan.kind() instanceof JobKind.Move;
         long values =
                 indexes.stream().mapToLong(Index::estimatedDistinctValues).max().orElse(0);
         if (isMove

@@ -3,6 +3,11 @@ package dev.freno.client.change.plan;
 import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.syntax.Expression;
+import dev.freno.client.change.syntax.QueryBody;
+import dev.freno.client.change.syntax.RowSelection;
+import dev.freno.client.change.syntax.SqlParser;
+import dev.freno.client.change.syntax.SqlStatement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,14 +82,34 @@ public record SingleTableChange(
                 : statement.textOfTokenRange(first, end);
     }
 
-    /** Whether the second statement deletes the rows that the first one copies. */
+    /**
+     * Whether the second statement deletes the rows that the first one copies, and each of them must be inserted. With
+     * {@code ON CONFLICT} or {@code ON DUPLICATE KEY UPDATE}, the user has said what happens to an existing copy.
+     */
     public static boolean isCopyThenDelete(SqlTemplate copy, SqlTemplate delete) {
         return (copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE"))
                 && delete.tokenEquals(0, "DELETE")
-                && normalizedTextAfterFrom(copy).equals(normalizedTextAfterFrom(delete));
+                && SqlParser.parse(copy) instanceof SqlStatement.Insert insert
+                && insert.upsert() == null
+                && selectsSameRows(insert, SqlParser.parse(delete));
     }
 
-    private static String normalizedTextAfterFrom(SqlTemplate statement) {
-        return String.join(" ", statement.normalizedTokens(statement.findKeyword(1, "FROM"), statement.tokens.size()));
+    /** Whether an {@code INSERT … SELECT} and a {@code DELETE} have the same text from their tables to the end of the condition. */
+    static boolean selectsSameRows(SqlStatement.Insert insert, SqlStatement other) {
+        QueryBody.Select select = insert.source().select();
+        return select != null
+                && other instanceof SqlStatement.Delete delete
+                && !tablesAndCondition(delete).isEmpty()
+                && tablesAndCondition(select).equals(tablesAndCondition(delete));
+    }
+
+    private static List<String> tablesAndCondition(RowSelection query) {
+        Expression where = query.where();
+        return where == null || query.from().isEmpty()
+                ? List.of()
+                : where.span()
+                        .source()
+                        .normalizedTokens(
+                                query.from().get(0).span().start(), where.span().end());
     }
 }

@@ -3,6 +3,7 @@ package dev.freno.client.change.plan;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Routine;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,12 +37,12 @@ public final class TenantScope {
         if (!(dialect instanceof PostgreSqlDialect)) {
             return CURRENT_ROLE_PATTERN.matcher(condition).find() ? dialect.currentAccount(connection) : "";
         }
-        String words = String.join(",", SqlTextSearch.findKeywordsAndIdentifiers(condition));
+        String words = String.join(",", Names.findWords(condition));
         String policies = String.join(
                 "\n", Sql.queryColumn(connection, POLICIES_QUERY, plan.key().table(), words));
         StringBuilder text = new StringBuilder(condition + "\n" + policies);
-        for (Catalog.Routine function :
-                Catalog.of(connection, dialect).routines(SqlTextSearch.findCalledRoutines(policies))) {
+        for (Routine function : Catalog.of(connection, dialect)
+                .routines(new SqlCode(plan.statements().get(0).of(policies)).calls())) {
             text.append('\n').append(function.source());
         }
         StringBuilder tenant = new StringBuilder(

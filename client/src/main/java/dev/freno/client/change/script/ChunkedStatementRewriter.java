@@ -87,9 +87,7 @@ final class ChunkedStatementRewriter {
                     Reason.UNSUPPORTED_STATEMENT,
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
-        if (query.startsWithKeyword("SELECT")) {
-            refuseIfReadingInsertTarget(query);
-        }
+        
         List<ChangeTask> tasks = new ArrayList<>(chunkingCandidatesPerTable(
                 query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
         // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
@@ -335,115 +333,6 @@ final class ChunkedStatementRewriter {
             }
         }
         return new ParsedQuery(qualified, 0);
-    }
-
-    /**
-     * Refuses an {@code INSERT … SELECT} that reads its own target table. A single statement does not see its own
-     * inserted rows, but each chunk would see the rows of earlier chunks. Reading the target is allowed if the
-     * statement only looks up each row's copy by key.
-     */
-    private void refuseIfReadingInsertTarget(ParsedQuery select) throws SQLException {
-        SqlTemplate sql = select.sql;
-        List<SqlTemplate.TableReference> uses = sql.tableReferences();
-        FromItem first = select.sources.get(0);
-        for (SqlTemplate.TableReference use : uses.subList(1, uses.size())) {
-            boolean isTarget = use.name().equalsIgnoreCase(uses.get(0).name())
-                    && dialect.quotedTableName(connection, use.table())
-                            .equals(dialect.quotedTableName(
-                                    connection, uses.get(0).table()));
-            if (isTarget && use.at() != first.start() && !isLookedUpByKey(use, select, first)) {
-                throw new RefusedException(
-                        Reason.READS_OWN_WRITES,
-                        "this statement reads " + use.table()
-                                + ", into which it inserts, so each chunk would see the rows of the chunks before it");
-            }
-        }
-    }
-
-    private boolean isLookedUpByKey(SqlTemplate.TableReference use, ParsedQuery select, FromItem copied)
-            throws SQLException {
-        SqlTemplate sql = select.sql;
-        List<String> key = copied.table().isEmpty()
-                ? List.of()
-                : UniqueKeyFinder.findColumns(connection, dialect, copied.table()).stream()
-                        .map(column -> sql.unquoteIdentifier(column))
-                        .toList();
-        ParsedQuery lookup = new ParsedQuery(sql, use.enclosingQueryStart());
-        int open = sql.tokens.get(lookup.verb).group();
-        FromItem target = lookup.sources.stream()
-                .filter(source -> source.start() == use.at())
-                .findFirst()
-                .orElse(null);
-        if (key.isEmpty() || target == null) {
-            return false;
-        }
-        if (key.size() == 1 && sql.tokenEquals(open - 1, "IN") && sql.tokenEquals(open - 2, "NOT")) {
-            return select.refersToColumn(
-                            sql.qualifiedNameAt(sql.tokenEquals(open - 4, ".") ? open - 5 : open - 3),
-                            copied,
-                            key.get(0))
-                    && isCopiedColumn(
-                            lookup,
-                            sql.qualifiedNameAt(lookup.verb + (sql.tokenEquals(lookup.verb + 1, "DISTINCT") ? 2 : 1)),
-                            target,
-                            findTargetColumn(key.get(0), select, copied));
-        }
-        List<ParsedQuery.ColumnEquality> equalities = lookup.columnEqualities(target);
-        for (String column : key) {
-            String copy = findTargetColumn(column, select, copied);
-            if (equalities.stream()
-                    .noneMatch(equality -> select.refersToColumn(equality.left(), copied, column)
-                            && isCopiedColumn(lookup, equality.right(), target, copy))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Returns whether a column name refers to the column of the {@code INSERT} target that receives the copied key. */
-    private static boolean isCopiedColumn(
-            ParsedQuery lookup, List<String> name, FromItem target, @Nullable String copy) {
-        return !name.isEmpty() && lookup.refersToColumn(name, target, copy == null ? name.get(name.size() - 1) : copy);
-    }
-
-    /**
-     * Returns the target column that an {@code INSERT … SELECT} fills from the given column of the source table.
-     *
-     * @return empty if no column is filled from that column; null if the target columns cannot be paired with the
-     *     selected values, as after several consecutive constants
-     */
-    private @Nullable String findTargetColumn(String column, ParsedQuery select, FromItem copied) throws SQLException {
-        SqlTemplate sql = select.sql;
-        SqlTemplate.TableReference into = sql.tableReferences().get(0);
-        int open = into.at() + 2 * sql.qualifiedNameAt(into.at()).size() - 1;
-        List<String> filled = sql.tokenEquals(open, "(") && open + 1 < select.verb
-                ? IntStream.iterate(open + 1, i -> i < sql.findClosingParenthesis(open), i -> i + 2)
-                        .mapToObj(i -> sql.textOfTokenRange(i, i + 1))
-                        .toList()
-                : dialect.writableColumns(connection, into.table());
-        List<List<String>> values = new ArrayList<>();
-        for (ParsedQuery.TokenRange item : select.splitAtCommas(new ParsedQuery.TokenRange(
-                select.tokenIndexAfterModifiers(), select.findKeyword(select.verb, select.where, "FROM")))) {
-            if (sql.tokenEquals(item.end() - 1, "*")) {
-                dialect.writableColumns(connection, copied.table())
-                        .forEach(name -> values.add(List.of(sql.unquoteIdentifier(name))));
-            } else {
-                List<String> name = sql.qualifiedNameAt(item.start());
-                int end = item.start() + 2 * name.size() - 1;
-                // Check whether this SELECT item is a plain column, with or without an alias.
-                boolean isPlain = end == item.end() || !sql.qualifiedNameAt(end).isEmpty();
-                values.add(isPlain ? name : List.of());
-            }
-        }
-        if (values.size() != filled.size()) {
-            return null;
-        }
-        for (int i = 0; i < filled.size(); i++) {
-            if (select.refersToColumn(values.get(i), copied, column)) {
-                return sql.unquoteIdentifier(filled.get(i));
-            }
-        }
-        return "";
     }
 
     /**

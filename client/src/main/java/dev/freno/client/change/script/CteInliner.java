@@ -1,6 +1,6 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.plan.TableReads;
+import dev.freno.client.change.plan.ExpressionEffects;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
@@ -199,8 +199,7 @@ final class CteInliner {
         for (Cte query : clause.with.queries()) {
             if (query.body() instanceof Query
                     && !clause.isEvaluatedOnce(query)
-                    && TableReads.of(catalog, sql.of("(" + query.body().text() + ")"))
-                            .isNondeterministic()) {
+                    && ExpressionEffects.of(catalog, sql.of("(" + query.body().text() + ")")).isRandom()) {
                 throw new RefusedException(
                         Reason.UNKNOWN_EFFECTS,
                         "the WITH query " + query.name().text()

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the catalog of MySQL and MariaDB from {@code information_schema}, as far as the account's privileges allow. */
@@ -23,10 +26,39 @@ final class MySqlCatalog implements Catalog {
             FROM information_schema.key_column_usage WHERE referenced_table_schema = ? AND table_schema %s
             ORDER BY table_schema, table_name, constraint_name, ordinal_position""";
 
+    private static final String TABLES = "SELECT table_schema AS db, table_name AS name, table_type AS type, engine,"
+            + " @@lower_case_table_names AS ignores_case FROM information_schema.tables WHERE ";
+    private static final String COLUMNS = """
+            SELECT column_name AS name, generation_expression AS generation, column_default AS initial, extra
+            FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY ordinal_position""";
+
+    /** A table of any other engine, such as MERGE, FEDERATED or Spider, may show the rows of another table. */
+    private static final Set<String> ENGINES_WITH_OWN_ROWS = Set.of(
+            "INNODB",
+            "MYISAM",
+            "ARIA",
+            "MEMORY",
+            "CSV",
+            "ARCHIVE",
+            "BLACKHOLE",
+            "ROCKSDB",
+            "TOKUDB",
+            "NDBCLUSTER",
+            "COLUMNSTORE",
+            "S3",
+            "SEQUENCE",
+            "MROONGA",
+            "PERFORMANCE_SCHEMA");
+
+    /** Only the body of a stored aggregate function of MariaDB has {@code FETCH GROUP NEXT ROW}. */
+    private static final Pattern FETCH_GROUP = Pattern.compile("(?is)\\bFETCH\\b.*\\bGROUP\\b.*\\bNEXT\\b");
+
     private static final int NO_SUCH_TABLE = 1146;
 
     private final Connection connection;
-    private final boolean searchesAllDatabases;
+    private final CatalogQueries queries;
+
+    private final Map<String, @Nullable TableId> resolvedTables = new HashMap<>();
 
     /**
      * A cache of foreign key columns by the parent table's database, because MariaDB opens every table of a database to
@@ -34,14 +66,9 @@ final class MySqlCatalog implements Catalog {
      */
     private final Map<String, List<Map<String, String>>> foreignKeyColumns = new HashMap<>();
 
-    MySqlCatalog(Connection connection, boolean searchesAllDatabases) {
+    MySqlCatalog(Connection connection) {
         this.connection = connection;
-        this.searchesAllDatabases = searchesAllDatabases;
-    }
-
-    @Override
-    public Catalog withCrossDatabaseForeignKeys() {
-        return new MySqlCatalog(connection, true);
+        this.queries = new CatalogQueries(connection);
     }
 
     private String schemaOf(String table) throws SQLException {
@@ -53,27 +80,92 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
-    public String canonicalName(String table) throws SQLException {
-        return tableType(table).isEmpty() ? "" : fullName(schemaOf(table), MySqlDialect.unqualifiedName(table));
+    public @Nullable TableId resolve(String table) throws SQLException {
+        if (!resolvedTables.containsKey(table)) {
+            List<Map<String, String>> rows = queries.rows(
+                    TABLES + "table_schema = ? AND table_name = ?",
+                    schemaOf(table),
+                    MySqlDialect.unqualifiedName(table));
+            resolvedTables.put(table, rows.isEmpty() ? null : toTableId(rows.get(0)));
+        }
+        return resolvedTables.get(table);
     }
 
-    private String tableType(String table) throws SQLException {
-        return Sql.queryString(
-                connection,
-                "SELECT table_type FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
-                schemaOf(table),
-                MySqlDialect.unqualifiedName(table));
+    private TableId toTableId(Map<String, String> row) throws SQLException {
+        String schema = row.getOrDefault("db", "");
+        String table = row.getOrDefault("name", "");
+        String name = fullName(schema, table);
+        boolean ignoresCase = !"0".equals(row.get("ignores_case"));
+        TableId.Kind kind = row.getOrDefault("type", "").endsWith("VIEW")
+                ? TableId.Kind.VIEW
+                : ENGINES_WITH_OWN_ROWS.contains(row.getOrDefault("engine", "").toUpperCase(Locale.ROOT))
+                        ? TableId.Kind.TABLE
+                        : TableId.Kind.PROXY;
+        return new TableId(
+                name,
+                schema.equals(connection.getCatalog()) ? table : schema + "." + table,
+                kind,
+                Set.of(ignoresCase ? name.toLowerCase(Locale.ROOT) : name));
     }
 
     @Override
-    public String partitionRoot(String table) throws SQLException {
-        return fullName(schemaOf(table), MySqlDialect.unqualifiedName(table)).toLowerCase(Locale.ROOT);
+    public List<TableId> findTables(Collection<Name> names, Set<String> schemas) throws SQLException {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        Set<String> defaultSchemas = new HashSet<>(schemas);
+        defaultSchemas.add(String.valueOf(connection.getCatalog()).toLowerCase(Locale.ROOT));
+        Set<Name> qualified = new HashSet<>();
+        for (Name name : names) {
+            for (String schema : name.schema().isEmpty() ? defaultSchemas : Set.of(name.schema())) {
+                qualified.add(new Name(schema, name.name()));
+            }
+        }
+        List<String> searchedSchemas =
+                qualified.stream().map(Name::schema).distinct().toList();
+        List<String> searchedNames =
+                qualified.stream().map(Name::name).distinct().toList();
+        List<TableId> tables = new ArrayList<>();
+        for (Map<String, String> row : queries.rows(
+                TABLES + "LOWER(table_schema) IN " + placeholders(searchedSchemas) + " AND LOWER(table_name) IN "
+                        + placeholders(searchedNames) + " ORDER BY 1, 2",
+                Stream.concat(searchedSchemas.stream(), searchedNames.stream()).toArray())) {
+            if (qualified.contains(new Name(lowerCase(row, "db"), lowerCase(row, "name")))) {
+                tables.add(toTableId(row));
+            }
+        }
+        return tables;
+    }
+
+    private static String placeholders(Collection<String> values) {
+        return "(" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
+    }
+
+    private static String lowerCase(Map<String, String> row, String column) {
+        return row.getOrDefault(column, "").toLowerCase(Locale.ROOT);
     }
 
     @Override
-    public List<String> findTablesByName(String name) throws SQLException {
-        String table = canonicalName(name);
-        return table.isEmpty() ? List.of() : List.of(table);
+    public List<ColumnDefinition> columns(TableId table) throws SQLException {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (Map<String, String> row :
+                queries.rows(COLUMNS, schemaOf(table.name()), MySqlDialect.unqualifiedName(table.name()))) {
+            String generation = row.getOrDefault("generation", "");
+            String extra = lowerCase(row, "extra");
+            // MySQL shows a literal default without quotes, and marks an expression as DEFAULT_GENERATED.
+            boolean isDefaultSql = isMariaDb() || extra.contains("default_generated");
+            columns.add(new ColumnDefinition(
+                    row.getOrDefault("name", ""),
+                    generation,
+                    isDefaultSql ? row.getOrDefault("initial", "") : "",
+                    // ROW START is the period column of a system-versioned table in MariaDB.
+                    extra.contains("on update") || generation.equals("ROW START")));
+        }
+        return columns;
+    }
+
+    private boolean isMariaDb() throws SQLException {
+        return connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
     }
 
     @Override
@@ -81,7 +173,7 @@ final class MySqlCatalog implements Catalog {
         String schema = schemaOf(table);
         String select = "SELECT table_name FROM information_schema.tables"
                 + " WHERE table_schema = ? AND table_type <> 'VIEW' ORDER BY table_name";
-        return Sql.queryColumn(connection, select, schema).stream()
+        return queries.column(select, schema).stream()
                 .map(name -> fullName(schema, name))
                 .toList();
     }
@@ -118,15 +210,30 @@ final class MySqlCatalog implements Catalog {
     private List<Map<String, String>> foreignKeyColumns(String schema) throws SQLException {
         List<Map<String, String>> columns = foreignKeyColumns.get(schema);
         if (columns == null) {
-            boolean isMariaDb =
-                    connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
             String others = "NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')";
-            columns = isMariaDb && !searchesAllDatabases
-                    ? Sql.queryRows(connection, FOREIGN_KEY_COLUMNS.formatted("= ?"), schema, schema)
-                    : Sql.queryRows(connection, FOREIGN_KEY_COLUMNS.formatted(others), schema);
+            columns = isMariaDb() && hasNoForeignKeyAcrossDatabases()
+                    ? queries.rows(FOREIGN_KEY_COLUMNS.formatted("= ?"), schema, schema)
+                    : queries.rows(FOREIGN_KEY_COLUMNS.formatted(others), schema);
             foreignKeyColumns.put(schema, columns);
         }
         return columns;
+    }
+
+    /**
+     * Whether InnoDB's dictionary, which needs the right {@code PROCESS}, proves that searching one database suffices. To
+     * search all databases, MariaDB opens every table that the account can see.
+     */
+    private boolean hasNoForeignKeyAcrossDatabases() throws SQLException {
+        String select = "SELECT 1 FROM information_schema.innodb_sys_foreign"
+                + " WHERE BINARY SUBSTRING_INDEX(for_name, '/', 1) <> SUBSTRING_INDEX(ref_name, '/', 1) LIMIT 1";
+        try {
+            return Sql.queryString(connection, select).isEmpty();
+        } catch (SQLException refused) {
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            return false;
+        }
     }
 
     private static List<String> quotedColumnNames(List<Map<String, String>> rows, String column) {
@@ -144,9 +251,8 @@ final class MySqlCatalog implements Catalog {
         String worst = "ON DELETE CASCADE ON UPDATE CASCADE";
         try {
             Pattern start = Pattern.compile("CONSTRAINT [`\"]?" + Pattern.quote(constraint) + "[`\"]? FOREIGN KEY .*");
-            Matcher line = start.matcher(Sql.queryRows(connection, "SHOW CREATE TABLE " + child)
-                    .get(0)
-                    .getOrDefault("create table", ""));
+            Matcher line = start.matcher(
+                    queries.rows("SHOW CREATE TABLE " + child).get(0).getOrDefault("create table", ""));
             return line.find() ? line.group() : worst;
         } catch (SQLException refused) {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
@@ -165,36 +271,72 @@ final class MySqlCatalog implements Catalog {
 
     @Override
     public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
-        return routines(Sql.queryRows(
-                connection,
-                "SELECT trigger_name AS name, action_statement AS source FROM information_schema.triggers"
-                        + " WHERE event_object_schema = ? AND event_object_table = ? AND event_manipulation = ?",
-                schemaOf(table),
-                MySqlDialect.unqualifiedName(table),
-                event.name()));
-    }
-
-    @Override
-    public List<Routine> routines(Collection<String> names) throws SQLException {
-        if (names.isEmpty()) {
-            return List.of();
-        }
-        return routines(Sql.queryRows(
-                connection,
-                "SELECT routine_name AS name, routine_definition AS source FROM information_schema.routines"
-                        + " WHERE routine_schema <> 'sys' AND LOWER(routine_name) IN ("
-                        + String.join(", ", Collections.nCopies(names.size(), "?")) + ")",
-                names.toArray()));
+        String select = "SELECT trigger_name AS name, trigger_schema AS db, action_statement AS source, action_timing"
+                + " FROM information_schema.triggers"
+                + " WHERE event_object_schema = ? AND event_object_table = ? AND event_manipulation = ?";
+        return queries.rows(select, schemaOf(table), MySqlDialect.unqualifiedName(table), event.name()).stream()
+                .map(row -> toRoutine(
+                        row,
+                        "BEFORE".equals(row.get("action_timing"))
+                                ? Routine.Kind.BEFORE_ROW_TRIGGER
+                                : Routine.Kind.OTHER_TRIGGER))
+                .toList();
     }
 
     /**
-     * Converts catalog rows to routines. No routine counts as pure, because MySQL does not enforce
-     * {@code DETERMINISTIC}.
+     * Looks up built-in names among the stored routines, too: {@code NVL} is built into MariaDB, but a stored function
+     * on MySQL. The declarations {@code DETERMINISTIC} and {@code NO SQL} are ignored, because no server enforces them.
      */
-    private static List<Routine> routines(List<Map<String, String>> rows) {
-        return rows.stream()
-                .map(row -> new Routine(row.getOrDefault("name", ""), nullIfUnreadable(row.get("source")), false))
+    @Override
+    public List<Routine> routines(Collection<Name> names) throws SQLException {
+        List<Name> calls = names.stream()
+                .filter(name -> !name.schema().isEmpty() || !MySqlBuiltIns.isSyntax(name.name()))
                 .toList();
+        if (calls.isEmpty()) {
+            return List.of();
+        }
+        List<String> plainNames = calls.stream().map(Name::name).distinct().toList();
+        List<Map<String, String>> stored = queries.rows(
+                "SELECT routine_name AS name, routine_schema AS db, routine_definition AS source"
+                        + " FROM information_schema.routines WHERE LOWER(routine_name) IN " + placeholders(plainNames),
+                plainNames.toArray());
+        List<Routine> routines = new ArrayList<>();
+        for (Name call : calls) {
+            int before = routines.size();
+            for (Map<String, String> row : stored) {
+                String schema = lowerCase(row, "db");
+                if (lowerCase(row, "name").equals(call.name())
+                        && (call.schema().isEmpty()
+                                ? !schema.equals("sys")
+                                : call.schema().equals(schema))) {
+                    boolean isAggregate =
+                            FETCH_GROUP.matcher(row.getOrDefault("source", "")).find();
+                    routines.add(toRoutine(row, isAggregate ? Routine.Kind.AGGREGATE : Routine.Kind.FUNCTION));
+                }
+            }
+            Routine builtIn = call.schema().isEmpty() ? MySqlBuiltIns.find(call.name()) : null;
+            if (builtIn != null) {
+                routines.add(builtIn);
+            } else if (routines.size() == before) {
+                routines.add(Routine.withoutSource(call.name(), Routine.Behavior.UNKNOWN));
+            }
+        }
+        return routines;
+    }
+
+    private static Routine toRoutine(Map<String, String> row, Routine.Kind kind) {
+        String source = nullIfUnreadable(row.get("source"));
+        return new Routine(
+                row.getOrDefault("name", ""),
+                lowerCase(row, "db"),
+                kind,
+                source == null ? Routine.Behavior.UNKNOWN : Routine.Behavior.AS_IN_SOURCE,
+                source);
+    }
+
+    @Override
+    public boolean hasOracleSyntax() throws SQLException {
+        return Sql.queryString(connection, "SELECT @@sql_mode").contains("ORACLE");
     }
 
     private static @Nullable String nullIfUnreadable(@Nullable String source) {
@@ -202,17 +344,12 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
-    public boolean isView(String table) throws SQLException {
-        return tableType(table).equals("VIEW");
-    }
-
-    @Override
-    public @Nullable String viewDefinition(String view) throws SQLException {
+    public @Nullable String viewDefinition(TableId view) throws SQLException {
         return nullIfUnreadable(Sql.queryString(
                 connection,
                 "SELECT view_definition FROM information_schema.views WHERE table_schema = ? AND table_name = ?",
-                schemaOf(view),
-                MySqlDialect.unqualifiedName(view)));
+                schemaOf(view.name()),
+                MySqlDialect.unqualifiedName(view.name())));
     }
 
     /**
@@ -222,7 +359,7 @@ final class MySqlCatalog implements Catalog {
     @Override
     public String missingGrantSql(String table) throws SQLException {
         try {
-            Sql.queryRows(connection, "SHOW CREATE TABLE " + fullName(schemaOf(table), "freno: no such table"));
+            queries.rows("SHOW CREATE TABLE " + fullName(schemaOf(table), "freno: no such table"));
             return "";
         } catch (SQLException refused) {
             if (refused.getErrorCode() == NO_SUCH_TABLE) {

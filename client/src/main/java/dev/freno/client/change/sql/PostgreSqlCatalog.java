@@ -5,14 +5,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads PostgreSQL's system catalogs, which every role can read completely. */
 final class PostgreSqlCatalog implements Catalog {
     /** A recursive {@code WITH} query that lists a table, its partitions, and the tables that inherit from it. */
-    private static final String PARTS = """
+    static final String PARTS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             """;
@@ -32,80 +35,125 @@ final class PostgreSqlCatalog implements Catalog {
                 FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)) AS parent_columns
             FROM found WHERE conparentid NOT IN (SELECT id FROM found) ORDER BY 2, 1""";
 
-    private static final String ROOT = """
-            WITH RECURSIVE ancestor (id, depth) AS (
-              SELECT to_regclass(?)::oid, 0
-              UNION SELECT inhparent, depth + 1 FROM pg_inherits JOIN ancestor ON inhrelid = id)
-            SELECT id::regclass::text FROM ancestor ORDER BY depth DESC, id LIMIT 1""";
+    /** A foreign table whose server names another database or a file cannot show rows of this database. */
+    private static final String TABLES = """
+            SELECT c.oid::regclass::text AS name, lower(relname) AS relname, lower(nspname) AS nspname,
+                pg_table_is_visible(c.oid) AS is_visible, relkind = 'v' AS is_view,
+                EXISTS (SELECT 1 FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver
+                    WHERE ftrelid = c.oid AND NOT EXISTS (SELECT 1 FROM unnest(srvoptions || ftoptions) o
+                        WHERE o LIKE 'filename=%' OR o LIKE 'dbname=%' AND o <> 'dbname=' || current_database())) AS is_proxy,
+                (WITH RECURSIVE part (id) AS (SELECT c.oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+                    SELECT string_agg(id::regclass::text, chr(10)) FROM part) AS storage
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND\s""";
 
-    /**
-     * Selects the source of a function. A {@code BEGIN ATOMIC} body is not stored in {@code prosrc}, and for a C
-     * function {@code prosrc} holds only a symbol name.
-     */
-    private static final String SOURCE = """
-            CASE WHEN p.prolang IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal')) THEN ''
-              WHEN p.prosrc = '' THEN pg_get_functiondef(p.oid) ELSE p.prosrc END AS source""";
+    private static final String COLUMNS = """
+            SELECT attname, attgenerated <> '' AS is_generated,
+                CASE WHEN attidentity <> '' THEN 'nextval()' ELSE pg_get_expr(adbin, adrelid) END AS expression
+            FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
 
-    private static final String TRIGGERS = PARTS + "SELECT DISTINCT tgname AS name, " + SOURCE + """
-             FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
-            WHERE tgrelid IN (SELECT id FROM part) AND NOT tgisinternal AND tgenabled <> 'D' AND tgtype & %d <> 0
-            UNION ALL
-            SELECT rulename, substring(pg_get_ruledef(oid) FROM '\\mDO\\M.*') FROM pg_rewrite
-            WHERE ev_class IN (SELECT id FROM part) AND ev_type = '%s'""";
+    private static final String POLICIES = """
+            SELECT pg_get_expr(polqual, polrelid) FROM pg_policy
+            WHERE polrelid = to_regclass(?) AND polqual IS NOT NULL AND row_security_active(polrelid)
+                AND EXISTS (SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)""";
 
-    /**
-     * Looks up functions by name. Built-in functions are left out because they read no user tables, except for
-     * functions such as {@code query_to_xml}, which execute a query that is passed as text.
-     */
-    private static final String ROUTINES = "SELECT proname AS name, provolatile, " + SOURCE + """
-            , proname ~ '_to_xml|^ts_stat|^dblink' AS executes_text
-            FROM pg_proc p WHERE lower(proname) = ANY (string_to_array(?, ',')) AND prokind <> 'a'
-              AND (pronamespace <> 'pg_catalog'::regnamespace OR proname ~ '_to_xml|^ts_stat')""";
+    private static final String DEFERRABLE_CONSTRAINTS = PARTS + """
+            SELECT conname, contype, string_agg(quote_ident(attname), chr(10) ORDER BY attnum) AS columns,
+                string_agg(format_type(atttypid, atttypmod), chr(10) ORDER BY attnum) AS types
+            FROM pg_constraint c JOIN pg_attribute ON attrelid = conrelid AND attnum > 0 AND NOT attisdropped
+                AND (attnum = ANY (conkey) OR 0 = ANY (conkey))
+            WHERE conrelid IN (SELECT id FROM part) AND condeferrable AND contype IN ('p', 'u', 'x') AND conparentid = 0
+            GROUP BY c.oid, conname, contype""";
 
     private final Connection connection;
+    private final CatalogQueries queries;
     private final Dialect dialect;
+    private final PostgreSqlRoutines routines;
+    private final Map<String, @Nullable TableId> resolvedTables = new HashMap<>();
 
     PostgreSqlCatalog(Connection connection, Dialect dialect) {
         this.connection = connection;
+        this.queries = new CatalogQueries(connection);
         this.dialect = dialect;
+        this.routines = new PostgreSqlRoutines(queries);
+    }
+
+    private String canonicalName(String table) throws SQLException {
+        TableId id = resolve(table);
+        return id == null ? "" : id.name();
     }
 
     @Override
-    public String canonicalName(String table) throws SQLException {
-        return dialect.quotedTableName(connection, table);
+    public @Nullable TableId resolve(String table) throws SQLException {
+        if (!resolvedTables.containsKey(table)) {
+            String name = dialect.quotedTableName(connection, table);
+            List<Map<String, String>> rows =
+                    name.isEmpty() ? List.of() : queries.rows(TABLES + "c.oid = to_regclass(?)", name);
+            resolvedTables.put(table, rows.isEmpty() ? null : toTableId(rows.get(0)));
+        }
+        return resolvedTables.get(table);
+    }
+
+    private static TableId toTableId(Map<String, String> row) {
+        String name = row.getOrDefault("name", "");
+        TableId.Kind kind = "t".equals(row.get("is_view"))
+                ? TableId.Kind.VIEW
+                : "t".equals(row.get("is_proxy")) ? TableId.Kind.PROXY : TableId.Kind.TABLE;
+        return new TableId(name, name, kind, Set.copyOf(lines(row, "storage")));
+    }
+
+    private static List<String> lines(Map<String, String> row, String column) {
+        return row.getOrDefault(column, "").lines().toList();
     }
 
     @Override
-    public String partitionRoot(String table) throws SQLException {
-        return Sql.queryString(connection, ROOT, canonicalName(table));
+    public List<TableId> findTables(Collection<Name> names, Set<String> schemas) throws SQLException {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        // Schemas without USAGE are left out, because to_regclass fails for their tables.
+        String select = TABLES + "lower(relname) = ANY (string_to_array(?, chr(10)))"
+                + " AND has_schema_privilege(n.oid, 'USAGE') AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
+        List<TableId> tables = new ArrayList<>();
+        for (Map<String, String> row :
+                queries.rows(select, names.stream().map(Name::name).collect(Collectors.joining("\n")))) {
+            String schema = row.getOrDefault("nspname", "");
+            String name = row.getOrDefault("relname", "");
+            boolean isInSearchPath = "t".equals(row.get("is_visible")) || schemas.contains(schema);
+            if (names.contains(new Name(schema, name)) || (isInSearchPath && names.contains(new Name("", name)))) {
+                tables.add(toTableId(row));
+            }
+        }
+        return tables;
     }
 
     @Override
-    public List<String> findTablesByName(String name) throws SQLException {
-        String[] parts = name.replace("\"", "").toLowerCase(Locale.ROOT).split("\\.", -1);
-        String schema = parts.length > 1 ? parts[parts.length - 2] : "";
-        // Search pg_class directly, because to_regclass fails for a schema on which the role lacks USAGE.
-        return Sql.queryColumn(
-                connection,
-                "SELECT c.oid::regclass::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
-                        + " WHERE relkind IN ('r', 'p', 'v', 'f') AND lower(relname) = ? AND ? IN ('', lower(nspname))"
-                        + " AND has_schema_privilege(n.oid, 'USAGE') AND nspname !~ '^(pg_|information_schema)'"
-                        + " ORDER BY pg_table_is_visible(c.oid) DESC LIMIT 10",
-                parts[parts.length - 1],
-                schema);
+    public List<ColumnDefinition> columns(TableId table) throws SQLException {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (Map<String, String> row : queries.rows(COLUMNS, table.name())) {
+            boolean isGenerated = "t".equals(row.get("is_generated"));
+            String expression = row.getOrDefault("expression", "");
+            columns.add(new ColumnDefinition(
+                    row.getOrDefault("attname", ""),
+                    isGenerated ? expression : "",
+                    isGenerated ? "" : expression,
+                    false));
+        }
+        return columns;
     }
 
     @Override
     public List<String> tablesInSameSchema(String table) throws SQLException {
         String select = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition"
                 + " AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?)) ORDER BY 1";
-        return Sql.queryColumn(connection, select, canonicalName(table));
+        return queries.column(select, canonicalName(table));
     }
 
     @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();
-        for (Map<String, String> row : Sql.queryRows(connection, FOREIGN_KEYS, canonicalName(table))) {
+        for (Map<String, String> row : queries.rows(FOREIGN_KEYS, canonicalName(table))) {
             keys.add(new ForeignKey(
                     row.getOrDefault("conname", ""),
                     row.getOrDefault("child", ""),
@@ -128,40 +176,36 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
-        // The arguments are the event's bit in pg_trigger.tgtype and the event's code in pg_rewrite.ev_type.
-        String query =
-                switch (event) {
-                    case INSERT -> String.format(Locale.ROOT, TRIGGERS, 4, "3");
-                    case UPDATE -> String.format(Locale.ROOT, TRIGGERS, 16, "2");
-                    case DELETE -> String.format(Locale.ROOT, TRIGGERS, 8, "4");
-                };
-        return Sql.queryRows(connection, query, canonicalName(table)).stream()
-                .map(row -> new Routine(row.getOrDefault("name", ""), row.getOrDefault("source", ""), false))
+        return routines.findTriggers(canonicalName(table), event);
+    }
+
+    @Override
+    public List<Routine> routines(Collection<Name> names) throws SQLException {
+        return routines.findByName(names);
+    }
+
+    @Override
+    public List<ImplicitCall> implicitCalls(Set<String> attributes) throws SQLException {
+        return routines.findImplicitCalls(attributes);
+    }
+
+    @Override
+    public List<String> rowSecurityConditions(TableId table) throws SQLException {
+        return queries.column(POLICIES, table.name());
+    }
+
+    @Override
+    public List<DeferrableConstraint> deferrableConstraints(TableId table) throws SQLException {
+        return queries.rows(DEFERRABLE_CONSTRAINTS, table.name()).stream()
+                .map(row -> new DeferrableConstraint(
+                        row.getOrDefault("conname", ""),
+                        lines(row, "columns"),
+                        "x".equals(row.get("contype")) ? List.of() : lines(row, "types")))
                 .toList();
     }
 
     @Override
-    public List<Routine> routines(Collection<String> names) throws SQLException {
-        if (names.isEmpty()) {
-            return List.of();
-        }
-        return Sql.queryRows(connection, ROUTINES, String.join(",", names)).stream()
-                .map(row -> new Routine(
-                        row.getOrDefault("name", ""),
-                        "t".equals(row.get("executes_text")) ? null : row.getOrDefault("source", ""),
-                        "i".equals(row.get("provolatile"))))
-                .toList();
-    }
-
-    @Override
-    public boolean isView(String table) throws SQLException {
-        return Sql.queryString(
-                        connection, "SELECT relkind FROM pg_class WHERE oid = to_regclass(?)", canonicalName(table))
-                .equals("v");
-    }
-
-    @Override
-    public String viewDefinition(String view) throws SQLException {
-        return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", canonicalName(view));
+    public String viewDefinition(TableId view) throws SQLException {
+        return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", view.name());
     }
 }

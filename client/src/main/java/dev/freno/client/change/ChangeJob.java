@@ -316,6 +316,7 @@ public final class ChangeJob implements AutoCloseable {
         }
         serverIdentity = currentServerIdentity;
         isCheckpointStale = false;
+        cleanup = null;
     }
 
     private StepResult startChunkExecution() throws SQLException {
@@ -469,11 +470,12 @@ public final class ChangeJob implements AutoCloseable {
         if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
             close();
             transactions.connect();
+            confirmEarlierJobs(true);
         }
         return transactions;
     }
 
-    /** Sets the jobs of the same script on whose results this job builds. */
+    /** Sets the finished jobs of the same command. The caller adds this job to the list when it has finished, too. */
     void setEarlierJobs(List<FinishedJob> jobs) {
         earlierJobs = jobs;
     }

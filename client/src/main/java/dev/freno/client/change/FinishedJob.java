@@ -43,8 +43,7 @@ record FinishedJob(
         }
         if (!isIntact) {
             throw new JobStoppedException(
-                    "after a failover, the server may lack the last changes of an earlier statement of"
-                            + " the script, so freno does not continue with this one. Run the same command again");
+                    "after a failover, the server may lack the last changes of a job that had finished, so freno stops here. Run the same command again");
         }
     }
 

@@ -118,9 +118,30 @@ interface ChangeRunnerContract {
                         "DELETE FROM counters", "INSERT INTO counters SELECT * FROM replica_counters",
                         "DELETE FROM freno_jobs", "INSERT INTO freno_jobs SELECT * FROM replica_jobs");
 
-        assertThatIllegalStateException().isThrownBy(runner::runToEnd).withMessageContaining("an earlier statement");
+        assertThatIllegalStateException().isThrownBy(runner::runToEnd).withMessageContaining("a job that had finished");
         runScript();
 
         assertThat(database().countRows("counters WHERE n = 22")).isEqualTo(400);
+    }
+
+    @Test
+    default void commandFailsIfItsLastConnectionLeadsToAServerWithoutItsChanges() throws Exception {
+        createCounters();
+        runScript();
+        database().executeSql("CREATE TABLE replica_jobs AS SELECT * FROM freno_jobs");
+        List<Connection> connections = new ArrayList<>();
+        ChangeRunner runner = createRunner(
+                () -> {
+                    connections.add(database().connect());
+                    return connections.get(connections.size() - 1);
+                },
+                FIRST);
+        runner.runToEnd();
+        connections.get(0).close();
+        database().executeSql("DELETE FROM freno_jobs", "INSERT INTO freno_jobs SELECT * FROM replica_jobs");
+
+        assertThatIllegalStateException()
+                .isThrownBy(runner::markResultShownToUser)
+                .withMessageContaining("a job that had finished");
     }
 }

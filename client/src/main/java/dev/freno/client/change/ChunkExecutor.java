@@ -112,7 +112,10 @@ final class ChunkExecutor {
                 ? strategy.chunker(size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows);
         ChunkTransaction writer = new ChunkTransaction(
-                transactions, planned, strategy.chunkSql(), strategy.writer(list != null, storage.refusalIfStillMatching()));
+                transactions,
+                planned,
+                strategy.chunkSql(),
+                strategy.writer(list != null, storage.refusalIfStillMatching()));
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
@@ -124,7 +127,9 @@ final class ChunkExecutor {
                 : chunker.resumePosition(earlierCheckpoint.position());
         TableSample sample = earlierCheckpoint == null ? TableSample.NONE : earlierCheckpoint.sample();
         if (detector != null && earlierCheckpoint == null) {
-            sample = transactions.runReadOnly(TransactionPurpose.CHANGE, detector::initialSample);
+            List<String> listed = parts;
+            sample = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE, connection -> detector.initialSample(connection, listed));
         }
         Checkpoint first = new Checkpoint(
                         State.RUNNING,

@@ -10,10 +10,12 @@ import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -273,5 +275,34 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         runToEnd(job);
 
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROW", "STATEMENT"})
+    void purgeHoldsNoLockOnRowsThatDoNotMatch(String binlogFormat) throws SQLException {
+        executeSql(
+                "CREATE TABLE events (id INT PRIMARY KEY, old INT)",
+                "INSERT INTO events SELECT n, n % 2 FROM numbers",
+                "SET innodb_lock_wait_timeout = 1");
+        AtomicInteger updates = new AtomicInteger();
+        JobConnectionFactory writingBeforeEachCommit = () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET binlog_format = " + binlogFormat);
+            return (Connection) Proxy.newProxyInstance(
+                    Connection.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("commit")) {
+                            executeSql("UPDATE events SET old = old + 2 WHERE id = 50");
+                            updates.incrementAndGet();
+                        }
+                        return method.invoke(connection, arguments);
+                    });
+        };
+
+        runToEnd(createJob(new ChangeTask.Delete("events", "old = 1", null), writingBeforeEachCommit));
+
+        assertThat(countRows("events")).isEqualTo(500);
+        assertThat(updates.get()).isGreaterThan(10);
     }
 }

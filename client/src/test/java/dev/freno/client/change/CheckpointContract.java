@@ -329,4 +329,26 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
         assertThat(countRows("counters WHERE n = 9")).isEqualTo(CHUNK_ROWS);
         assertThat(countRows("counters WHERE n = 5")).isEqualTo(1_000 - CHUNK_ROWS);
     }
+
+    @Test
+    void deleteWithOneListedRowLeftNoticesALoadWithOtherKeys() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300.replace("300", "101"), null);
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
+    }
+
+    @Test
+    void deleteResumesIfTheApplicationHasDeletedItsLastListedRow() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300.replace("300", "101"), null);
+        runOneChunk(createJob(task));
+        executeSql("DELETE FROM counters WHERE id <= 101");
+
+        assertThat(runToEnd(createJob(task)).changed()).isEqualTo(CHUNK_ROWS);
+    }
 }

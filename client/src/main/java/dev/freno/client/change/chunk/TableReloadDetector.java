@@ -47,6 +47,10 @@ public final class TableReloadDetector {
     /** The placeholder for the hash of a row that does not exist. */
     private static final String DELETED = "";
 
+    private static final int WITNESSES = 2;
+
+    private static final ChunkRows ALL_ROWS = new ChunkRows.ByCondition(alias -> Condition.TRUE, 0);
+
     private final Dialect dialect;
     private final ChangePlan plan;
     private final String hash;
@@ -67,9 +71,31 @@ public final class TableReloadDetector {
         this.hash = dialect.hashExpression(isReadable ? columns : plan.key().columnNames());
     }
 
-    /** Returns the empty sample with which a new job starts, including the identity of the table's storage. */
-    public TableSample initialSample(Connection connection) throws SQLException {
-        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), List.of());
+    /**
+     * Returns the sample with which a new job starts, including the identity of the table's storage. For a delete with a
+     * key list, the sample begins with two witnesses: rows that are not listed, and that a load with other keys removes.
+     */
+    public TableSample initialSample(Connection connection, List<String> keyListParts) throws SQLException {
+        List<TableSample.Row> witnesses = List.of();
+        if (plan.isDelete() && !keyListParts.isEmpty()) {
+            Map<RowKey, String> rows = readRowHashes(connection, plan.key().table(), "", "TRUE", ALL_ROWS, CANDIDATES);
+            RowKey last = plan.key().queryLastKey(connection);
+            Map<String, String> unlisted = new LinkedHashMap<>();
+            readRowHashes(connection, last == null ? List.of() : List.of(last))
+                    .forEach((key, value) -> unlisted.put(key.encode(), value));
+            rows.forEach((key, value) -> unlisted.put(key.encode(), value));
+            keyListParts.forEach(part -> part.lines().forEach(unlisted::remove));
+            witnesses = unlisted.entrySet().stream()
+                    .filter(row -> row.getKey().length() <= LONGEST_KEY)
+                    .limit(WITNESSES)
+                    .map(row -> new TableSample.Row(row.getKey(), row.getValue(), row.getValue()))
+                    .toList();
+        }
+        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), witnesses);
+    }
+
+    private boolean isWitness(TableSample.Row row) {
+        return plan.isDelete() && row.before().equals(row.after());
     }
 
     /** Returns whether rows of the chunk with this number should be added to the sample of changed rows. */
@@ -126,13 +152,15 @@ public final class TableReloadDetector {
         if (hasSameRelfilenode(connection, sample)) {
             return false;
         }
+        List<TableSample.Row> changed =
+                sample.rows().stream().filter(row -> !isWitness(row)).toList();
         Map<RowKey, String> now = readRowHashes(
                 connection,
-                sample.rows().stream().map(row -> RowKey.decode(row.key())).toList());
+                changed.stream().map(row -> RowKey.decode(row.key())).toList());
         int intact = 0;
         int reverted = 0;
         int updatedAgain = 0;
-        for (TableSample.Row row : sample.rows()) {
+        for (TableSample.Row row : changed) {
             String value = now.getOrDefault(RowKey.decode(row.key()), DELETED);
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
@@ -142,7 +170,7 @@ public final class TableReloadDetector {
         // that
         // started again because of such values would overwrite them.
         int withoutSignOfReload = intact + (samplesUnchangedRows() ? 0 : updatedAgain);
-        return !sample.rows().isEmpty() && (withoutSignOfReload == 0 || reverted > withoutSignOfReload);
+        return !changed.isEmpty() && (withoutSignOfReload == 0 || reverted > withoutSignOfReload);
     }
 
     /**
@@ -152,13 +180,25 @@ public final class TableReloadDetector {
     public boolean areUpcomingKeysMissing(Connection connection, TableSample sample, List<RowKey> next)
             throws SQLException {
         ChangeWithWhereClause matching = plan.matching();
-        if (matching == null || next.size() < ROWS_PER_CHUNK || hasSameRelfilenode(connection, sample)) {
+        if (matching == null || next.isEmpty() || hasSameRelfilenode(connection, sample)) {
             return false;
         }
         List<RowKey> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
-        boolean isMostlyGone = 2 * readRowHashes(connection, examined).size() < examined.size();
+        int present = readRowHashes(connection, examined).size();
+        // The application may well have deleted the last few listed rows, so for those the witnesses must be gone, too.
+        boolean isMostlyGone = examined.size() >= ROWS_PER_CHUNK
+                ? 2 * present < examined.size()
+                : present == 0 && hasRowsButNoWitness(connection, sample);
         // The missing rows may have been deleted by cascades or triggers of the job's own deletes.
         return isMostlyGone && !plan.deleteCascadesToSameTable(connection, dialect);
+    }
+
+    private boolean hasRowsButNoWitness(Connection connection, TableSample sample) throws SQLException {
+        List<RowKey> witnesses = sample.rows().stream()
+                .filter(this::isWitness)
+                .map(row -> RowKey.decode(row.key()))
+                .toList();
+        return readRowHashes(connection, witnesses).isEmpty() && plan.key().queryLastKey(connection) != null;
     }
 
     /**

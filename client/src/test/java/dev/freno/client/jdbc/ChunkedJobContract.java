@@ -9,7 +9,10 @@ import dev.freno.client.FakeFreno;
 import dev.freno.client.Freno;
 import dev.freno.client.Throttler;
 import dev.freno.client.Wait;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -225,12 +228,11 @@ abstract class ChunkedJobContract {
         fillTable(1000);
         AtomicInteger tries = new AtomicInteger();
         ConnectionSource impatient = () -> {
-            tries.incrementAndGet();
             Connection connection = connect();
             try (Statement statement = connection.createStatement()) {
                 statement.execute(shortLockTimeoutStatement());
             }
-            return connection;
+            return countingFailures(Connection.class, connection, tries);
         };
         CompletableFuture<Progress> done;
         try (Connection other = connect();
@@ -244,6 +246,22 @@ abstract class ChunkedJobContract {
 
         assertThat(done.get().finished()).isTrue();
         assertEachRowWasChangedOnce(1000);
+    }
+
+    /** Wraps a connection or one of its prepared statements, and counts the calls that fail. */
+    private static <T> T countingFailures(Class<T> type, T target, AtomicInteger failures) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    try {
+                        Object result = method.invoke(target, arguments);
+                        return result instanceof PreparedStatement statement
+                                ? countingFailures(PreparedStatement.class, statement, failures)
+                                : result;
+                    } catch (InvocationTargetException failed) {
+                        failures.incrementAndGet();
+                        throw failed.getCause();
+                    }
+                }));
     }
 
     @Test

@@ -244,6 +244,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         try (Connection other = connect();
                 Statement insert = other.createStatement()) {
             other.setAutoCommit(false);
+            insert.execute("SELECT * FROM t WHERE id = 3 FOR UPDATE");
             insert.execute("INSERT INTO t (id) SELECT seq + 1000 FROM (" + NUMBERS + ") numbers WHERE seq < 5000");
             done = runInBackground(newJob(), ONCE_MORE);
             Wait.until("a chunk that waits for a lock", this::isLocked);

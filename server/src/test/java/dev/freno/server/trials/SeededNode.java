@@ -43,7 +43,6 @@ final class SeededNode implements AutoCloseable {
     static SeededNode ofPostgres(Path directory, String seed) {
         return startAlone(directory, """
                 {"PostgreSQL": {"User": "watcher", "Password": "secret", "Clusters": {"app": {
-                  "Metrics": {"standbys": {"MetricQuery": "standbys-until-skipped"}},
                   "ReplicationSettings": {"Seeds": ["%s"]}}}}}
                 """.formatted(seed));
     }

@@ -62,12 +62,28 @@ public final class PostgresStoreKind implements StoreKind {
                     own == null ? store.emptyInheritingSubsection("Metrics", builtIn.configName()) : own);
         }
         metrics.putAll(named);
-        if (findSingleStaticHost(store) != null && shouldAddStandbyLagMetric(metrics)) {
+        boolean needsStandbys = discoversOnlyThePrimary(store)
+                ? lacksStandbyLagMetric(metrics)
+                : findSingleStaticHost(store) != null && shouldAddStandbyLagMetric(metrics);
+        if (needsStandbys) {
             metrics.put(
                     BuiltInMetric.STANDBYS.configName(),
                     store.emptyInheritingSubsection("Metrics", BuiltInMetric.STANDBYS.configName()));
         }
         return metrics;
+    }
+
+    /** Returns whether the store finds its primary from a seed, and leaves the standbys to that primary. */
+    private boolean discoversOnlyThePrimary(ConfigSection store) {
+        return HostDiscoverySettings.read(store, defaultPort(store)) instanceof HostDiscoverySettings.Replication found
+                && found.replicas().isEmpty();
+    }
+
+    private static boolean lacksStandbyLagMetric(Map<String, ConfigSection> metrics) {
+        return !metrics.containsKey(BuiltInMetric.STANDBYS.configName())
+                && metrics.entrySet().stream()
+                        .map(metric -> readMetricQuery(metric.getKey(), metric.getValue()))
+                        .noneMatch(query -> query instanceof BuiltInMetric builtIn && builtIn.isStandbyLag());
     }
 
     /** Returns the store's host if its static host list has exactly one entry; otherwise null. */
@@ -84,18 +100,14 @@ public final class PostgresStoreKind implements StoreKind {
      * {@code Watch}, which is how the manual configures a primary that freno cannot log in to.
      */
     private static boolean shouldAddStandbyLagMetric(Map<String, ConfigSection> metrics) {
-        Map<String, PostgresMetricQuery> queries = new LinkedHashMap<>();
-        metrics.forEach((name, metric) -> queries.put(name, readMetricQuery(name, metric)));
+        ConfigSection lag = Objects.requireNonNull(metrics.get(BuiltInMetric.LAG.configName()));
         boolean needsPrimary = Stream.of(BuiltInMetric.SLOTS, BuiltInMetric.ARCHIVER)
                 .anyMatch(builtIn -> !Objects.requireNonNull(metrics.get(builtIn.configName()))
                         .readBoolean("Watch"));
         return needsPrimary
-                && queries.get(BuiltInMetric.LAG.configName()) == BuiltInMetric.LAG
-                && !Objects.requireNonNull(metrics.get(BuiltInMetric.LAG.configName()))
-                        .readBoolean("Watch")
-                && !queries.containsKey(BuiltInMetric.STANDBYS.configName())
-                && queries.values().stream()
-                        .noneMatch(query -> query instanceof BuiltInMetric builtInQuery && builtInQuery.isStandbyLag());
+                && readMetricQuery(BuiltInMetric.LAG.configName(), lag) == BuiltInMetric.LAG
+                && !lag.readBoolean("Watch")
+                && lacksStandbyLagMetric(metrics);
     }
 
     /**
@@ -104,6 +116,9 @@ public final class PostgresStoreKind implements StoreKind {
     private PostgresMetricQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
         boolean isAdded = name.equals(BuiltInMetric.STANDBYS.configName())
                 && !store.namedSubsections("Metrics", store, null).containsKey(name);
+        if (isAdded && discoversOnlyThePrimary(store)) {
+            return BuiltInMetric.STANDBYS_UNTIL_SKIPPED;
+        }
         InstanceKey host = isAdded ? findSingleStaticHost(store) : null;
         return host == null ? readMetricQuery(name, metric) : new PostgresMetricQuery.SingleHostStandbysQuery(host);
     }

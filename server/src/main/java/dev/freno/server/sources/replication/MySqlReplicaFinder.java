@@ -217,10 +217,14 @@ record MySqlReplicaFinder(
             round.servers()
                     .put(new KnownServer(source, server.aliases(), server.identity(), server.isReplica(), hasUnlisted));
         }
-        // MySQL does not reveal whether it has replicas. Only a primary is assumed to have some: the account of a
+        // MySQL does not reveal whether it has replicas. Only a primary or seed is assumed to have some: the account of
+        // a
         // replica often has fewer privileges, and a replica seldom has replicas of its own.
-        boolean mayHaveUnlisted =
-                report.replicas() == null && report.connectedReplicas() < 0 && (server == null || !server.isReplica());
+        boolean mayHaveUnlisted = report.replicas() == null
+                && report.connectedReplicas() < 0
+                && (server == null
+                        || !server.isReplica()
+                        || round.seeds().stream().anyMatch(server::hasAddress));
         MySqlGrants grants = report.grants();
         if (hasUnlisted || mayHaveUnlisted) {
             int count = report.connectedReplicas();

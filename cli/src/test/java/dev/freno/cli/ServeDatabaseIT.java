@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
@@ -157,6 +158,35 @@ class ServeDatabaseIT {
             second.execute("set global read_only = on");
             lab.changeReplicationSource(1, lab.primary().port());
             lab.repairAllServers();
+            lab.primary().execute("drop user watcher@'%'");
+        }
+    }
+
+    @Test
+    void serve_printsFiveLinesAndNoLog_andStartsAgainWhileItsAddressIsDown() throws IOException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        lab.primary()
+                .execute(
+                        "create or replace user watcher@'%' identified by '" + PASSWORD + "'",
+                        "grant replica monitor, replication master admin on *.* to watcher@'%'");
+        lab.repairAllServers();
+        try (FaultProxy seed = FaultProxy.startForPort(lab.primary().port())) {
+            String url = "mysql://watcher@127.0.0.1:" + seed.port() + "/shop";
+            try (FrenoProcess node = serve(url)) {
+                assertThat(node.out().lines().limit(5).map(line -> line.split(" ")[0]))
+                        .containsExactly("shop", "Watching", "Check:", "Page:", "Rules");
+                assertThat(node.err()).doesNotContain("starting", "this node leads", "serving 1 stores");
+                awaitAllowed("mysql/shop");
+                get("/throttle-app/held");
+            }
+            seed.closeAndRefuseConnections();
+            try (FrenoProcess node = serve(url)) {
+                awaitOutput(node, "freno keeps trying");
+                awaitAnswer("/check/held/mysql/shop", "{\"StatusCode\":417,");
+                // The known servers answer at their own addresses.
+                awaitAllowed("mysql/shop");
+            }
+        } finally {
             lab.primary().execute("drop user watcher@'%'");
         }
     }

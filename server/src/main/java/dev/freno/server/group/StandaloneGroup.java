@@ -3,11 +3,9 @@ package dev.freno.server.group;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.group.raft.disk.RulesSnapshot;
-import dev.freno.server.net.AtomicFiles;
+import dev.freno.server.group.raft.RulesFile;
 import dev.freno.server.net.BackgroundWorker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,9 +56,7 @@ public final class StandaloneGroup implements Group {
 
     private static Rules readRules(@Nullable Path file) throws GroupStartException {
         try {
-            return file == null || !Files.exists(file)
-                    ? Rules.NONE
-                    : RulesSnapshot.decode(Files.readAllBytes(file)).rules();
+            return file == null ? Rules.NONE : new RulesFile(file).read();
         } catch (IOException unusable) {
             throw new GroupStartException(
                     "cannot read the rules in " + file + ": " + unusable.getMessage()
@@ -88,7 +84,7 @@ public final class StandaloneGroup implements Group {
         }
         try {
             if (file != null) {
-                AtomicFiles.write(file, new RulesSnapshot(0, 0, change.rules(), null).encode());
+                new RulesFile(file).write(change.rules());
             }
         } catch (IOException failed) {
             // An operator must be able to stop a job even if the disk is full.

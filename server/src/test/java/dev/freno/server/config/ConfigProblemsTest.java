@@ -168,7 +168,7 @@ class ConfigProblemsTest {
                 Arguments.of(
                         "",
                         ": no source of hosts: needs one of HAProxySettings, ProxySQLSettings, VitessSettings,"
-                                + " PatroniSettings, DnsSettings, StaticHostsSettings"),
+                                + " PatroniSettings, DnsSettings, ReplicationSettings, StaticHostsSettings"),
                 Arguments.of(
                         "\"StaticHostsSettings\":{\"Hosts\":[\"ok\",\"a b\"]}",
                         ".StaticHostsSettings.Hosts[1]: 'a b' is not a host name or address"),

@@ -1,0 +1,70 @@
+package dev.freno.server.sources.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.sources.KnownStandbys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KnownClusterFileTest {
+    private static final StoreKey STORE = new StoreKey("mysql", "shop");
+
+    /** Later releases must find a file of this name, and read this text. */
+    private static final String NAME = "mysql-shop-d67c8043.json";
+
+    private static final String VERSION_1 = """
+            {"Version":1,"Seeds":["vip:3306"],
+             "Servers":[{"Address":"[::1]:3307","ServerId":"2","Uuid":"u2","Location":"db2:3307:/data/","Origins":["u1","u2"],
+                         "Progress":8,"Aliases":["vip:3306"],"IsReplica":true,"HasUnlistedReplicas":true}],
+             "Forgotten":[{"Address":"db3:3306","ServerId":"","Uuid":"","Location":"","Origins":[],"Progress":0}],
+             "AppliedCommands":["1800000000000 db3@/forgotten"],
+             "Timeline":"7/00000002","Standbys":["standby.b"],"UsedSlots":["b"]}
+            """;
+
+    private static final KnownCluster CLUSTER = new KnownCluster(
+            List.of(new InstanceKey("vip", 3306)),
+            List.of(new KnownServer(
+                    new InstanceKey("::1", 3307),
+                    Set.of(new InstanceKey("vip", 3306)),
+                    new ServerIdentity("2", "u2", "db2:3307:/data/", Set.of("u1", "u2"), 8),
+                    true,
+                    true)),
+            Map.of(new InstanceKey("db3", 3306), ServerIdentity.UNKNOWN),
+            Set.of("1800000000000 db3@/forgotten"),
+            new KnownStandbys("7/00000002", Set.of(new InstanceKey("standby.b", InstanceKey.NO_PORT)), Set.of("b")));
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void version1_isReadAndWritten() throws IOException {
+        Path file = Files.writeString(directory.resolve(NAME), VERSION_1);
+        assertThat(new KnownClusterFile(directory, STORE).read()).isEqualTo(CLUSTER);
+        Files.delete(file);
+        assertThat(new KnownClusterFile(directory, STORE).write(CLUSTER)).isNull();
+        assertThat(Files.readString(file)).isEqualToIgnoringWhitespace(VERSION_1);
+    }
+
+    @Test
+    void aNewerVersion_isRefusedWithTheNameOfTheFile() throws IOException {
+        Files.writeString(directory.resolve(NAME), VERSION_1.replace("\"Version\":1", "\"Version\":2"));
+        assertThatThrownBy(new KnownClusterFile(directory, STORE)::read)
+                .hasMessageContainingAll(NAME, "a newer freno wrote it");
+    }
+
+    @Test
+    void anUnwritableDirectory_givesAWarning_andTheServersStayInMemory() throws IOException {
+        KnownClusterFile file = new KnownClusterFile(Files.createFile(directory.resolve("no-directory")), STORE);
+        assertThat(file.write(CLUSTER)).contains("a restart forgets");
+        assertThat(file.read()).isEqualTo(CLUSTER);
+    }
+}

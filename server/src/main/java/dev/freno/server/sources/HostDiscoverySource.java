@@ -31,6 +31,9 @@ public interface HostDiscoverySource {
         return HostControls.CONFIGURATION;
     }
 
+    /** Writes to disk what has changed since the last fetch. Does not wait for a running fetch. */
+    default void saveState() {}
+
     /** Closes the connections that this discovery keeps between fetches. May block until a running fetch has ended. */
     default void close() {}
 

@@ -146,6 +146,7 @@ public final class HostInventory implements AutoCloseable {
     public void close() {
         thread.close(Duration.ZERO);
         var _ = fetching.shutdownNow();
+        stores.forEach(StoreHostInventory::saveSourceState);
         stores.forEach(StoreHostInventory::closeSource);
     }
 

@@ -126,6 +126,11 @@ public final class StoreHostInventory {
         return deliveredFindings;
     }
 
+    /** Lets the source save its state before the node stops. Blocks while a file is written. */
+    void saveSourceState() {
+        source.saveState();
+    }
+
     /** Closes the source's connections, on a thread of its own because a running fetch may delay that. */
     void closeSource() {
         if (source instanceof ReplicationDiscovery) {

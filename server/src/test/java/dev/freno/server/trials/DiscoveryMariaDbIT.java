@@ -37,6 +37,106 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void afterASwitchoverToTheSkippedReplicaOfAPair_theOldPrimaryIsWatched() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            node.run("skip-host", second.address());
+            set.setReadOnly(first, true);
+            node.awaitRefusal("read-only");
+            node.restartAndExpectRefusal("read-only");
+            promote(second);
+            set.replicate(first, second);
+            expectWatched(node, first, second);
+        }
+    }
+
+    @Test
+    void aReplicaThatIsCutOff_holdsJobsAcrossARestartUntilItIsForgotten() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            node.awaitRefusal(third.address());
+            node.restartAndExpectRefusal(third.address());
+            node.run("forget-host", third.address());
+            node.awaitAllowed();
+            node.restart();
+            node.awaitAllowed();
+
+            // The old command does not apply to a replica that has returned since.
+            third.execute("start replica");
+            node.awaitHost(third.address());
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            node.restartAndExpectRefusal(third.address());
+        }
+    }
+
+    @Test
+    void aStartWhileThePrimaryIsDown_refusesChecksUntilAllReplicasAreFound() {
+        third.execute("stop replica sql_thread");
+        set.insertOrder(first);
+        try (FaultProxy seed = FaultProxy.startForPort(first.port())) {
+            seed.closeAndRefuseConnections();
+            try (SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + seed.port())) {
+                node.expectRefusalWithoutAny200("127.0.0.1:" + seed.port());
+                seed.clearFaults();
+                node.expectRefusalWithoutAny200(third.address());
+                third.execute("start replica");
+                node.awaitAllowed();
+            }
+        }
+    }
+
+    @Test
+    void aPassivePrimaryThatIsDownAtTheStart_isWatchedWhenItIsBack() {
+        set.replicate(first, second);
+        set.shutDown(second);
+        try (SeededNode node = startNode()) {
+            node.expectRefusalWithoutAny200(second.address(), "freno skip-host");
+            node.run("skip-host", second.address());
+            node.awaitAllowed();
+            second.start();
+            set.setReadOnly(second, true);
+            set.replicate(second, first);
+            node.run("recover-host", second.address());
+            expectWatched(node, second, first);
+        }
+    }
+
+    @Test
+    void aPairBehindAFloatingAddress_allowsWritesOnceTheDeadPrimaryIsForgotten() {
+        detach(third, first);
+        try (FaultProxy floating = FaultProxy.startForPort(first.port());
+                SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + floating.port())) {
+            node.awaitAllowed();
+            set.shutDown(first);
+            promote(second);
+            floating.redirectToPort(second.port());
+            node.restartAndExpectRefusal(first.address(), "freno forget-host");
+            node.run("forget-host", first.address());
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void theReplicasOfASkippedServerThatWasSplitOff_doNotBelongToTheStore() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            node.run("skip-host", second.address());
+            set.insertOrder(first);
+            promote(second);
+            set.replicate(third, second);
+            set.insertOrder(first);
+            node.restart();
+            node.awaitAllowed();
+            assertThat(node.hasHost(third.address())).isFalse();
+        }
+    }
+
+    @Test
     void throttles_outlastARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");

@@ -4,7 +4,6 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -87,21 +86,6 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void afterASwitchoverToTheSkippedReplicaOfAPair_theOldPrimaryIsWatched() {
-        detach(third, first);
-        try (SeededNode node = startNode()) {
-            node.awaitAllowed();
-            node.run("skip-host", second.address());
-            set.setReadOnly(first, true);
-            node.awaitRefusal("read-only");
-            node.restartAndExpectRefusal("read-only");
-            promote(second);
-            set.replicate(first, second);
-            expectWatched(node, first, second);
-        }
-    }
-
-    @Test
     void aFirstStartAfterASwitchover_findsThePrimaryAndItsOtherReplica() {
         set.setReadOnly(first, true);
         promote(second);
@@ -132,28 +116,6 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void aReplicaThatIsCutOff_holdsJobsAcrossARestartUntilItIsForgotten() {
-        try (SeededNode node = startNode()) {
-            node.awaitAllowed();
-            third.execute("stop replica");
-            awaitUnlisted(third, first);
-            node.awaitRefusal(third.address());
-            node.restartAndExpectRefusal(third.address());
-            node.run("forget-host", third.address());
-            node.awaitAllowed();
-            node.restart();
-            node.awaitAllowed();
-
-            // The old command does not apply to a replica that has returned since.
-            third.execute("start replica");
-            node.awaitHost(third.address());
-            third.execute("stop replica");
-            awaitUnlisted(third, first);
-            node.restartAndExpectRefusal(third.address());
-        }
-    }
-
-    @Test
     void aReplacedReplica_holdsJobsUntilItIsForgotten_andItsSuccessorIsWatched() {
         detach(third, first);
         try (SeededNode node = startNode()) {
@@ -164,53 +126,6 @@ abstract class DiscoveryScenarios {
             node.awaitRefusal(second.address(), "freno forget-host");
             node.run("forget-host", second.address());
             expectWatched(node, third, first);
-        }
-    }
-
-    @Test
-    void aStartWhileThePrimaryIsDown_refusesChecksUntilAllReplicasAreFound() {
-        third.execute("stop replica sql_thread");
-        set.insertOrder(first);
-        try (FaultProxy seed = FaultProxy.startForPort(first.port())) {
-            seed.closeAndRefuseConnections();
-            try (SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + seed.port())) {
-                node.expectRefusalWithoutAny200("127.0.0.1:" + seed.port());
-                seed.clearFaults();
-                node.expectRefusalWithoutAny200(third.address());
-                third.execute("start replica");
-                node.awaitAllowed();
-            }
-        }
-    }
-
-    @Test
-    void aPassivePrimaryThatIsDownAtTheStart_isWatchedWhenItIsBack() {
-        set.replicate(first, second);
-        set.shutDown(second);
-        try (SeededNode node = startNode()) {
-            node.expectRefusalWithoutAny200(second.address(), "freno skip-host");
-            node.run("skip-host", second.address());
-            node.awaitAllowed();
-            second.start();
-            set.setReadOnly(second, true);
-            set.replicate(second, first);
-            node.run("recover-host", second.address());
-            expectWatched(node, second, first);
-        }
-    }
-
-    @Test
-    void aPairBehindAFloatingAddress_allowsWritesOnceTheDeadPrimaryIsForgotten() {
-        detach(third, first);
-        try (FaultProxy floating = FaultProxy.startForPort(first.port());
-                SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + floating.port())) {
-            node.awaitAllowed();
-            set.shutDown(first);
-            promote(second);
-            floating.redirectToPort(second.port());
-            node.restartAndExpectRefusal(first.address(), "freno forget-host");
-            node.run("forget-host", first.address());
-            node.awaitAllowed();
         }
     }
 
@@ -230,22 +145,6 @@ abstract class DiscoveryScenarios {
                 node.run("skip-host", "127.0.0.1:" + port);
                 node.awaitAllowed();
             }
-        }
-    }
-
-    @Test
-    void theReplicasOfASkippedServerThatWasSplitOff_doNotBelongToTheStore() {
-        detach(third, first);
-        try (SeededNode node = startNode()) {
-            node.awaitAllowed();
-            node.run("skip-host", second.address());
-            set.insertOrder(first);
-            promote(second);
-            set.replicate(third, second);
-            set.insertOrder(first);
-            node.restart();
-            node.awaitAllowed();
-            assertThat(node.hasHost(third.address())).isFalse();
         }
     }
 }

@@ -80,6 +80,14 @@ public final class KnownClusterFile {
         return writeFailure;
     }
 
+    /** Replaces only the standbys. Does nothing before the file has been read. */
+    synchronized void writeStandbys(KnownStandbys latest) {
+        if (current != null) {
+            var _ = write(new KnownCluster(
+                    current.seeds(), current.servers(), current.forgotten(), current.appliedCommands(), latest));
+        }
+    }
+
     static byte[] encode(KnownCluster cluster) {
         JsonWriter json = JsonWriter.startObject()
                 .put("Version", VERSION)

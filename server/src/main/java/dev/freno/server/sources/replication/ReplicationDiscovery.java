@@ -177,6 +177,15 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 + settings.seeds().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
     }
 
+    /** Saves the standbys that the probes have seen since the last round. */
+    @Override
+    public void saveState() {
+        KnownStandbys latest = Objects.requireNonNull(standbys.get());
+        if (!latest.equals(KnownStandbys.NONE)) {
+            file.writeStandbys(latest);
+        }
+    }
+
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -420,6 +420,17 @@ class LoginsIT {
         }
     }
 
+    @Test
+    void anOptionThatIsRefusedForMySqlDoesNotStopALoginToPostgres() throws IOException, SQLException {
+        linkPostgresSocket();
+        logins.writeMyCnf("ssl-cipher=AES256-SHA");
+        assertThat(query(logins.logIn("shop"), "SELECT current_user")).isEqualTo("system user");
+        linkMariaDbSocket(mariaDb.primary());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> logins.resolveDatabaseUrl("only_in_mariadb"))
+                .withMessageContaining("ssl-cipher in");
+    }
+
     /** Executes each GRANT that an error prints until the statements succeed, and returns those GRANTs. */
     private List<String> followAdvice(Database administrator, String address, String... statements)
             throws SQLException {

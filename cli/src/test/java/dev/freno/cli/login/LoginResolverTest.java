@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.freno.cli.login.DatabaseUrl.Transport;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ServerLogin;
+import dev.freno.server.net.ServerLogin.ClearTextPassword;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -501,5 +503,31 @@ class LoginResolverTest {
         assertThatIOException()
                 .isThrownBy(new Database(complete(address, Map.of()))::detectTlsSettings)
                 .withMessageContainingAll("Nothing was written", protection);
+    }
+
+    @Test
+    void aClearTextPasswordAndTheServersRsaKeyNeedTheOptionsOfMySql() throws IOException {
+        ServerLogin byDefault = CommandSessions.buildLogin(withOptions("mysql://db1/shop", "user=job"));
+        assertThat(byDefault.clearText()).isEqualTo(ClearTextPassword.ONLY_TO_PROTECTED_MARIADB);
+        assertThat(byDefault.driverOptions()).isEmpty();
+        ServerLogin permissive = CommandSessions.buildLogin(
+                withOptions("mysql://db1/shop", "enable-cleartext-plugin get-server-public-key"));
+        assertThat(permissive.clearText()).isEqualTo(ClearTextPassword.ALLOWED);
+        assertThat(permissive.driverOptions()).isEqualTo(Map.of("allowPublicKeyRetrieval", "true"));
+    }
+
+    @Test
+    void aDefaultSocketThatAnotherUserCreatedInAPublicDirectoryIsRefused() throws IOException {
+        Path socket = Files.createFile(home.resolve("first.sock"));
+        if (Files.getOwner(socket).getName().equals("root")) {
+            Files.setAttribute(socket, "unix:uid", 54321);
+        }
+        assertThat(complete("mysql:///shop", Map.of()).socket()).isEqualTo(socket);
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> complete("mysql:///shop", Map.of()))
+                .withMessageContaining("any user can create a socket there");
+        assertThat(complete("mysql:///shop?socket=" + socket, Map.of()).socket())
+                .isEqualTo(socket);
     }
 }

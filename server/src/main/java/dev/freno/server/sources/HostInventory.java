@@ -118,8 +118,12 @@ public final class HostInventory implements AutoCloseable {
         });
     }
 
-    /** Unsubscribes a store from a host list. Returns at once, so the store's listener may be called once more. */
+    /**
+     * Unsubscribes a store from a host list, and saves what the store's probes have added to the discovery's state. The
+     * store's listener may be called once more.
+     */
     public void unsubscribe(StoreHostInventory watched, HostProbeStatus probeStatus) {
+        watched.saveSourceState();
         runOnInventoryThread(() -> {
             if (watched.removeSubscriber(probeStatus)) {
                 stores.remove(watched);
@@ -146,7 +150,6 @@ public final class HostInventory implements AutoCloseable {
     public void close() {
         thread.close(Duration.ZERO);
         var _ = fetching.shutdownNow();
-        stores.forEach(StoreHostInventory::saveSourceState);
         stores.forEach(StoreHostInventory::closeSource);
     }
 

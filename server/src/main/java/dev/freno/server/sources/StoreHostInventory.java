@@ -126,7 +126,7 @@ public final class StoreHostInventory {
         return deliveredFindings;
     }
 
-    /** Lets the source save its state before the node stops. Blocks while a file is written. */
+    /** Lets the source save its state from any thread. Blocks while a file is written. */
     void saveSourceState() {
         source.saveState();
     }

@@ -66,8 +66,16 @@ public final class ChunkStrategy {
         return !plan.reasonToCollectKeysFirst().isEmpty()
                 || !key.supportsKeysetPagination()
                 || (canChangeTwice
-                        && keyStartsWithStatusColumn(key)
+                        && (keyStartsWithStatusColumn(key) || hiddenTriggerMaySetKey())
                         && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
+    }
+
+    /** MySQL hides triggers from most accounts, and a trigger may set the time in a key such as {@code (id, changed)}. */
+    private boolean hiddenTriggerMaySetKey() throws SQLException {
+        return !(dialect instanceof PostgreSqlDialect)
+                && !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")
+                && key.columns().size() > 1
+                && key.columns().stream().anyMatch(column -> column.sqlType() == Types.TIMESTAMP);
     }
 
     /**

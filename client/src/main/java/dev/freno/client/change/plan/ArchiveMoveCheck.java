@@ -59,7 +59,7 @@ final class ArchiveMoveCheck {
         List<ChildRowsQuery> queries = new ArrayList<>();
         for (ChunkedStatement statement : statements) {
             Scopes scopes = statement.scopes;
-            if (!scopes.root.descendants(SqlStatement.Insert.class).isEmpty()) {
+            if (!scopes.root.descendants(SqlStatement.Insert.class).stream().allMatch(CopiedRows::onlyMarksRows)) {
                 for (Table table : scopes.root.descendants(Table.class)) {
                     TableId id = scopes.tableOf(table);
                     if (id != null && scopes.enclosing(table, Expression.class) == null) {

@@ -35,7 +35,16 @@ import org.jspecify.annotations.Nullable;
 public record CopiedRows(
         TableId source, TableId archive, @Nullable Set<String> readColumns, Map<String, String> comparableColumns) {
 
-    /** Finds what a statement copies. A single column, such as {@code SELECT id}, only marks rows, and is no copy. */
+    /** Whether an {@code INSERT} selects a single column, such as {@code id}, which marks rows instead of copying them. */
+    static boolean onlyMarksRows(Insert insert) {
+        Select select = insert.source().select();
+        List<SelectItem> items = select == null ? List.of() : select.items();
+        return items.size() == 1
+                && !items.get(0).isStar()
+                && items.get(0).value().asName() != null;
+    }
+
+    /** Finds what a statement copies. */
     public static List<CopiedRows> findIn(Catalog catalog, SqlTemplate statement) throws SQLException {
         Scopes scopes = new Scopes(catalog, statement);
         if (!(scopes.root instanceof Insert insert)) {
@@ -43,7 +52,7 @@ public record CopiedRows(
         }
         Select select = insert.source().select();
         List<SelectItem> items = select == null ? List.of() : select.items();
-        if (items.size() == 1 && !items.get(0).isStar() && items.get(0).value().asName() != null) {
+        if (onlyMarksRows(insert)) {
             return List.of();
         }
         TableId archive = catalog.resolveExisting(insert.target().name().text());

@@ -179,7 +179,7 @@ final class EffectsAnalyzer {
             if (defaulted.contains(Names.normalize(column.name()))) {
                 SqlTemplate value = statement.scopes.sql.of(column.defaultValue());
                 reads.add(Read.of(table, new SqlCode(value).words(), Purpose.VALUE, Rows.OF_CHUNK));
-                addCalls(value, Purpose.VALUE, reads, indirect);
+                addIndirect(ExpressionEffects.ofDefaultValue(catalog, value), Purpose.VALUE, reads, indirect);
             }
         }
     }
@@ -189,8 +189,7 @@ final class EffectsAnalyzer {
         List<ExpressionEffects> effects = new ArrayList<>();
         addPart(statement, term, Purpose.CONDITION, otherReads, effects);
         SqlCode code = new SqlCode(statement.scopes.sql.of(term.text()));
-        boolean usesWholeRow =
-                statement.scopes.findColumnsRead(target, List.of(term)) == null;
+        boolean usesWholeRow = statement.scopes.findColumnsRead(target, List.of(term)) == null;
         Read ownRow = Read.of(chunkedTable.id(), usesWholeRow ? null : code.words(), Purpose.CONDITION, Rows.OF_CHUNK);
         return new ConditionTerm(term, ownRow, List.copyOf(otherReads), List.copyOf(effects), isAntiJoin(term));
     }

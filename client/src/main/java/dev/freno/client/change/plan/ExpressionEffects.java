@@ -42,7 +42,7 @@ public final class ExpressionEffects {
     private final List<IndirectRead> reads = new ArrayList<>();
     private final List<Unknown> unknowns = new ArrayList<>();
     private final List<Routine> calledRoutines = new ArrayList<>();
-    
+
     private final List<Routine> writingRoutines = new ArrayList<>();
     private String orderDependentCall = "";
     private boolean isRandom;
@@ -64,6 +64,14 @@ public final class ExpressionEffects {
     static ExpressionEffects ofCalls(Catalog catalog, SqlTemplate sql) throws SQLException {
         ExpressionEffects effects = new ExpressionEffects(catalog, sql.syntax);
         effects.addCalls(new SqlCode(sql));
+        return effects;
+    }
+
+    /** Analyses a column's default. Whoever asks for the default of a serial column accepts any unused number. */
+    static ExpressionEffects ofDefaultValue(Catalog catalog, SqlTemplate value) throws SQLException {
+        ExpressionEffects effects = ofCalls(catalog, value);
+        effects.isRandom |= !effects.orderDependentCall.isEmpty();
+        effects.orderDependentCall = "";
         return effects;
     }
 
@@ -90,7 +98,7 @@ public final class ExpressionEffects {
     }
 
     private void addBody(SqlCode body, String schema, boolean readsAllColumns) throws SQLException {
-        
+
         Set<Name> names = body.possibleTables();
         if (!syntax.isPostgres && !schema.isEmpty() && !names.isEmpty()) {
             // information_schema drops the escapes from the strings in a routine, so a string may seem to be longer.
@@ -99,7 +107,8 @@ public final class ExpressionEffects {
         for (TableId table : findTables(catalog, names, body, schema)) {
             List<String> name = body.sql().of(table.name()).qualifiedNameAt(0);
             if (table.kind() != TableId.Kind.VIEW) {
-                boolean readsAll = readsAllColumns || body.mayReadUnnamedColumns(Names.normalize(name.get(name.size() - 1)));
+                boolean readsAll =
+                        readsAllColumns || body.mayReadUnnamedColumns(Names.normalize(name.get(name.size() - 1)));
                 reads.add(new IndirectRead(table, readsAll ? null : body.words()));
             }
             addDefinition(table);

@@ -55,7 +55,10 @@ final class KeyChangeCheck {
                         table,
                         statement,
                         column + ", and this statement, a trigger or the definition of the table updates that column."
-                                + " Write the new values as subqueries of an UPDATE without a join");
+                                + " Write the new values as subqueries of an UPDATE without a join"
+                                + (effects.isPostgres()
+                                        ? ""
+                                        : ", or grant TRIGGER if the source of a trigger is hidden from the account"));
             }
         }
     }

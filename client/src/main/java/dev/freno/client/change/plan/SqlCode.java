@@ -208,7 +208,9 @@ final class SqlCode {
             }
             boolean isAssigned = (sql.tokenEquals(i + 2, ":") && sql.tokenEquals(i + 3, "="))
                     || sql.tokenEquals(i - 1, "INTO")
-                    || ((sql.tokenEquals(i - 1, "SET") || sql.tokenEquals(i - 1, ",")) && sql.tokenEquals(i + 2, "="));
+                    || ((sql.tokenEquals(i - 1, "SET") || sql.tokenEquals(i - 1, ","))
+                            && sql.tokens.get(i).group() < 0
+                            && sql.tokenEquals(i + 2, "="));
             if (sql.tokenEquals(i, "@") && isAssigned) {
                 return "the assignment to @" + word(i + 1);
             }

@@ -7,6 +7,7 @@ import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.StepResult;
 import dev.freno.client.change.script.Script;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
@@ -33,6 +34,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class EffectsContract {
     private static final int CHUNK_ROWS = 25;
+    private static final Map<Reason, String> EXPLANATIONS = Map.of(
+            Reason.READS_OWN_WRITES, "would depend on the order|into which it inserts|which the copy changes",
+            Reason.CHANGES_ROW_TWICE, "changed twice|copy the new rows",
+            Reason.LOSES_DATA, "an earlier statement copies",
+            Reason.UNCOPIED_CHILD_ROWS, "would delete rows of items without a copy",
+            Reason.NEEDS_ALL_ROWS, "something else for a chunk|deferrable constraint",
+            Reason.UNKNOWN_EFFECTS, "order of the rows|can read any table|random values|which changes a table");
 
     final List<String> notices = new ArrayList<>();
     Connection connection;
@@ -101,9 +109,13 @@ abstract class EffectsContract {
     }
 
     void run(ChangeTask task, boolean childrenFirst) throws SQLException {
+        run(task, childrenFirst, this::connect);
+    }
+
+    void run(ChangeTask task, boolean childrenFirst, JobConnectionFactory sessions) throws SQLException {
         ChangeJob.Options options =
                 new ChangeJob.Options(null, null, Duration.ofSeconds(30), CHUNK_ROWS, childrenFirst);
-        try (ChangeJob job = new ChangeJob(task, options, this::connect, notices::add)) {
+        try (ChangeJob job = new ChangeJob(task, options, sessions, notices::add)) {
             while (true) {
                 StepResult step = job.runNextStep();
                 if (step instanceof StepResult.Failed failed) {
@@ -134,7 +146,9 @@ abstract class EffectsContract {
     RefusedException assertRefused(Reason reason, String... statements) {
         RefusedException refusal = catchThrowableOfType(RefusedException.class, () -> validate(statements));
         assertThat(refusal).as("the refusal of " + List.of(statements)).isNotNull();
-        assertThat(refusal.reason()).as(refusal.getMessage()).isEqualTo(reason);
+        // The reason is replaced if the refusal goes on to list the steps that work instead.
+        assertThat(refusal.reason()).as(refusal.getMessage()).isIn(reason, Reason.NEEDS_SEPARATE_STEPS);
+        assertThat(refusal).hasMessageFindingMatch(EXPLANATIONS.get(reason));
         return refusal;
     }
 
@@ -206,13 +220,11 @@ abstract class EffectsContract {
                 "INSERT INTO old_orders SELECT * FROM shop.orders WHERE total < 60",
                 "INSERT INTO old_orders SELECT o.* FROM shops s JOIN orders o ON o.total > s.id",
                 "INSERT INTO old_orders SELECT * FROM (SELECT * FROM orders) c WHERE total < 60",
-                "INSERT INTO old_orders SELECT * FROM all_orders WHERE total < 60"
+                "INSERT INTO old_orders SELECT o.* FROM shops s JOIN all_orders o ON o.total > s.id"
             })
     void deleteAfterASeparateCopyOfTheSameTableIsRefused(String copy) throws SQLException {
         execute("CREATE TABLE shops (id INT PRIMARY KEY)", "CREATE VIEW all_orders AS SELECT * FROM orders");
-        RefusedException refusal = catchThrowableOfType(
-                RefusedException.class, () -> validate(copy, "DELETE FROM orders WHERE total < 50"));
-        assertThat(refusal).isNotNull();
+        assertRefused(Reason.LOSES_DATA, copy, "DELETE FROM orders WHERE total < 50");
     }
 
     /** Regression: a row that was updated after its copy was deleted, and the archive kept the old values. */
@@ -231,6 +243,13 @@ abstract class EffectsContract {
 
         assertThat(Sql.queryColumn(connection, "SELECT id FROM orders WHERE total < 60 ORDER BY id"))
                 .containsExactly("7", "8");
+    }
+
+    /** The plain {@code DELETE} finds all rows in the archive, and deletes none. */
+    @Test
+    void copyAndDeleteWhoseConditionReadsTheArchiveAreNoMove() {
+        String rows = " FROM orders WHERE id NOT IN (SELECT id FROM old_orders)";
+        assertRefused(Reason.READS_OWN_WRITES, "INSERT INTO old_orders SELECT *" + rows, "DELETE" + rows);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.freno.client.change.plan;
 
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -12,12 +11,14 @@ import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Routine;
 import dev.freno.client.change.sql.Routine.Behavior;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.DatabaseAccount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,34 @@ class EffectsIT extends EffectsContract {
     }
 
     @Test
+    void comparingAVariableIsNoAssignment() throws SQLException {
+        assertThat(validate("SET @mode = 1", "UPDATE orders SET total = IF(id > 1, @mode = 1, 2) WHERE true")
+                        .jobs())
+                .hasSize(1);
+    }
+
+    /** MariaDB shows such a trigger without its source, and MySQL does not show it at all. */
+    @Test
+    void rowWhoseKeyAHiddenTriggerChangesIsUpdatedOnce() throws SQLException {
+        execute(
+                "CREATE TABLE prices (id INT, changed DATETIME, cents INT, PRIMARY KEY (id, changed))",
+                "INSERT INTO prices SELECT id, '2020-01-01', 5 FROM orders",
+                "CREATE USER IF NOT EXISTS pricing IDENTIFIED BY 'secret'",
+                "GRANT SELECT, UPDATE ON shop.* TO pricing");
+        createTriggerOnPrices("changed", "NOW()");
+
+        run(new ChangeTask.Update("prices", "cents = cents * 100", "true"), false, () -> {
+            Connection opened = standalone
+                    .server()
+                    .connect(new DatabaseAccount("pricing", "secret"), "&allowPublicKeyRetrieval=true");
+            opened.setCatalog("shop");
+            return opened;
+        });
+
+        assertThat(countRows("prices WHERE cents = 500")).isEqualTo(100);
+    }
+
+    @Test
     void clockAndChanceAreAcceptedAsNewValues() throws SQLException {
         run(
                 "UPDATE orders SET note = UUID(), total = RAND() * 9 + RAND(id) + YEAR(NOW()) + YEAR(SYSDATE()) WHERE true");
@@ -170,7 +199,7 @@ class EffectsIT extends EffectsContract {
                 String call = name + "(" + String.join(", ", Collections.nCopies(arguments, "total")) + ")";
                 String select = "SELECT HEX(" + call + ") FROM orders";
                 List<String> values = queryUnlessRejected(select + " ORDER BY id");
- if (values != null) {
+                if (values != null) {
                     assertThat(values).as(call).hasSize(3);
                     assertThat(Sql.queryColumn(connection, select + " WHERE id >= 2 ORDER BY id DESC"))
                             .as(call)

@@ -127,6 +127,14 @@ class EffectsPostgresIT extends EffectsContract {
     }
 
     @Test
+    void sequenceCanFillAColumnAsItsDefault() throws SQLException {
+        execute("CREATE SEQUENCE numbers START 500", "ALTER TABLE orders ALTER total SET DEFAULT nextval('numbers')");
+        run("UPDATE orders SET total = DEFAULT WHERE true");
+        assertThat(countRows("(SELECT DISTINCT total FROM orders WHERE total >= 500) numbered"))
+                .isEqualTo(100);
+    }
+
+    @Test
     void clockChanceAndSetReturningFunctionsAreAcceptedAsNewValues() throws SQLException {
         run("UPDATE orders SET note = gen_random_uuid(), total = random() * 9 + extract(year FROM age(now()))"
                 + " + length(clock_timestamp()::text) WHERE true");
@@ -142,6 +150,12 @@ class EffectsPostgresIT extends EffectsContract {
         String move =
                 "WITH gone AS (DELETE FROM orders WHERE id %s RETURNING *) INSERT INTO old_orders SELECT * FROM gone";
         assertRefused(Reason.UNCOPIED_CHILD_ROWS, move.formatted("> 0"));
+
+        assertThat(validate("WITH gone AS (DELETE FROM orders WHERE id > 0 RETURNING id)"
+                                + " INSERT INTO old_orders (id) SELECT id FROM gone")
+                        .jobs())
+                .as("noting the keys is no move")
+                .hasSize(1);
 
         ChangeTask childless = validate(move.formatted("<= 70")).jobs().get(0).task();
         run(childless, false);

@@ -66,9 +66,12 @@ final class ExpectedStandbys {
         return new KnownStandbys(systemIdAndTimeline, connectedNanos.keySet(), usedSlots);
     }
 
-    /** Returns whether the primary is on a new timeline, so that {@link #recordPromotion} must be called. */
+    /**
+     * Returns whether the primary is on a later timeline, so that {@link #recordPromotion} must be called. A server on an
+     * earlier timeline is a former primary that has returned, and not one of the expected standbys.
+     */
     boolean isNewTimeline(String primaryTimeline) {
-        return promotionCandidates == null && !primaryTimeline.equals(systemIdAndTimeline);
+        return promotionCandidates == null && primaryTimeline.compareTo(systemIdAndTimeline) > 0;
     }
 
     /**

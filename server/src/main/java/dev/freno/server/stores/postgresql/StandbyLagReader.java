@@ -173,7 +173,7 @@ final class StandbyLagReader {
     private synchronized boolean mayHavePromotedStandby(QueryResult position) {
         AtomicReference<KnownStandbys> saved = savedStandbys;
         KnownStandbys known = saved == null ? expected.toKnownStandbys() : Objects.requireNonNull(saved.get());
-        return !known.names().isEmpty() && !known.systemIdAndTimeline().equals(timelineOf(position));
+        return !known.names().isEmpty() && timelineOf(position).compareTo(known.systemIdAndTimeline()) > 0;
     }
 
     private static String timelineOf(QueryResult position) {

@@ -272,4 +272,11 @@ class StandbyLagReaderTest {
         standbys.recordPhysicalSlots(table("archive", "f"));
         assertThat(readPrimary(2, "1", 10)).isEmpty();
     }
+
+    @Test
+    void formerPrimaryThatReturnsOnItsOldTimeline_isNotTakenForTheMissingStandby() {
+        restore("7/2", "c");
+        wasStandbyOfUnknownName = true;
+        assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(standby("c"));
+    }
 }

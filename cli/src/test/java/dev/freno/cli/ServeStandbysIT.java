@@ -1,0 +1,137 @@
+package dev.freno.cli;
+
+import static dev.freno.cli.ServedDatabase.PASSWORD;
+import static dev.freno.lab.Eventually.eventually;
+
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** PostgreSQL standbys that come and go under {@code freno serve --database}, which restarts in between. */
+@Tag("slow")
+@ExtendWith(LogsOnFailure.class)
+class ServeStandbysIT {
+    private static final String STANDBY = "standby.standby0";
+
+    private final PostgresCluster lab =
+            PostgresCluster.start(TestClusterConfig.ofReplicas(1).withSetting("wal_sender_timeout", "0"));
+    private final PostgresServer primary = lab.primary();
+    private final PostgresServer standby = lab.standby(0);
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void createAccount() {
+        primary.execute(
+                "create role watcher login password '" + PASSWORD + "' in role pg_monitor",
+                "create table orders (id int)");
+        lab.awaitCaughtUp(standby, primary);
+    }
+
+    @AfterEach
+    void stopServers() {
+        lab.close();
+    }
+
+    private ServedDatabase serve(int port) {
+        return new ServedDatabase(home, "postgresql://watcher@127.0.0.1:" + port + "/postgres");
+    }
+
+    private void awaitOnPrimary(String condition) {
+        eventually(condition, () -> primary.queryText("select " + condition).equals("t"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void promotedStandbyWhoseNameIsLost_holdsNoJob(boolean isFrenoStoppedMeanwhile) {
+        try (FaultProxy floating = FaultProxy.startForPort(primary.port());
+                ServedDatabase freno = serve(floating.port())) {
+            freno.awaitAllowed();
+            primary.stop();
+            freno.awaitAdvice("127.0.0.1", "");
+            if (isFrenoStoppedMeanwhile) {
+                freno.stop();
+            }
+            lab.promote(0);
+            standby.alterSystemSetting("primary_conninfo", "");
+            floating.redirectToPort(standby.port());
+            if (isFrenoStoppedMeanwhile) {
+                freno.start();
+            }
+            freno.awaitAllowed();
+        }
+    }
+
+    @Test
+    void deadWalSenderOfAStandbyThatHasReconnected_holdsNoJob() {
+        try (FaultProxy link = FaultProxy.startForPort(primary.port())) {
+            String direct = primary.queryText("select pid from pg_stat_replication");
+            standby.replicateFrom(link.port());
+            awaitOnPrimary("count(*) = 1 from pg_stat_replication where state = 'streaming' and pid <> " + direct);
+            try (ServedDatabase freno = serve(primary.port())) {
+                freno.awaitAllowed();
+                link.blockTraffic();
+                primary.execute("insert into orders values (1)");
+                freno.awaitRefusal("THRESHOLD_EXCEEDED", STANDBY);
+
+                standby.kill();
+                standby.replicateFrom(primary.port());
+                awaitOnPrimary("count(*) = 2 from pg_stat_replication where replay_lsn is not null");
+                freno.awaitAllowed();
+                freno.restart();
+                freno.awaitAllowed();
+
+                primary.execute(
+                        "select pg_terminate_backend(pid) from pg_stat_replication order by backend_start limit 1");
+                awaitOnPrimary("count(*) = 1 from pg_stat_replication");
+                standby.pauseReplay();
+                primary.execute("insert into orders values (2)");
+                freno.awaitRefusal("THRESHOLD_EXCEEDED", STANDBY);
+                standby.resumeReplay();
+                freno.awaitAllowed();
+            }
+        }
+    }
+
+    @Test
+    void standbyThatIsGone_holdsJobsAcrossARestartUntilItIsForgotten() {
+        try (ServedDatabase freno = serve(primary.port())) {
+            freno.awaitAllowed();
+            standby.stop();
+            freno.awaitRefusal("PROBE_FAILED", STANDBY);
+            freno.restart();
+            freno.awaitRefusalAndNoApproval("PROBE_FAILED", STANDBY);
+            freno.followAdvice("forget-host", STANDBY);
+            freno.awaitAllowed();
+        }
+    }
+
+    @Test
+    void inactivePhysicalSlot_holdsJobsUntilItsStandbyIsBackOrTheSlotIsDropped() {
+        primary.execute("select pg_create_physical_replication_slot('db2', true)");
+        standby.alterSystemSetting("primary_slot_name", "db2");
+        standby.stop();
+        try (ServedDatabase freno = serve(primary.port())) {
+            freno.awaitRefusalAndNoApproval("PROBE_FAILED", "slot.db2");
+            freno.awaitAdvice("slot.db2", "Start the slot's standby");
+            standby.start();
+            freno.awaitAllowed();
+
+            primary.execute("select pg_create_physical_replication_slot('retired', true)");
+            freno.awaitAdvice("slot.retired", "pg_drop_replication_slot");
+            primary.execute("select pg_drop_replication_slot('retired')");
+            freno.awaitAllowed();
+        }
+    }
+}

@@ -8,6 +8,7 @@ import dev.freno.client.change.checkpoint.JobPosition;
 import dev.freno.client.change.checkpoint.KeyListMetadata;
 import dev.freno.client.change.checkpoint.TableCheckpointStore;
 import dev.freno.client.change.chunk.ChunkSize;
+import dev.freno.client.change.chunk.RepeatChunkException;
 import dev.freno.client.change.chunk.TableReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;

@@ -3,6 +3,7 @@ package dev.freno.client.change;
 import dev.freno.client.change.chunk.CandidateFilter;
 import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.LockFirstChunkWriter;
+import dev.freno.client.change.chunk.RepeatChunkException;
 import dev.freno.client.change.cost.ChunkSql;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.JobKind;

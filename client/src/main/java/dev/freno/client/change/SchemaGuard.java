@@ -1,5 +1,6 @@
 package dev.freno.client.change;
 
+import dev.freno.client.change.chunk.RepeatChunkException;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.JobKind;
 import dev.freno.client.change.sql.Catalog;

@@ -29,7 +29,8 @@ import java.util.Set;
  * Otherwise the row is skipped and reported.
  *
  * <p>The condition and the checksum can scan whole tables, so they are evaluated in the transaction's snapshot before any
- * row is locked. The rows that are chosen in this way are then locked and confirmed.
+ * row is locked. The rows that are chosen in this way are then locked and confirmed. On InnoDB, the confirmation
+ * repeats the test. So as long as the test is cheap and all listed rows pass it, only the test with locks is made.
  */
 public final class KeyListChunkWriter implements ChunkWriter {
     /** A test of the condition is repeated with locks if it has read at most this many rows per listed row. */
@@ -40,12 +41,21 @@ public final class KeyListChunkWriter implements ChunkWriter {
 
     private static final long SLOW_TEST_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** The number of easy chunks after which the test without locks is left out. A dry run has fewer chunks. */
+    private static final int FIRST_EASY_CHUNKS_NEEDED = 3;
+
     private final TransactionRunner transactions;
     private final TableKey key;
     private final ChangeWithWhereClause matching;
     private final RowSelector selector;
     private final LockingChunkWriter writer;
     private final WhereClauseDataChecksum checksums;
+
+    /** The number of consecutive chunks in which the test was cheap, and all listed rows passed it. */
+    private long easyChunks;
+
+    /** Doubles whenever a chunk had to be repeated with both tests. */
+    private long easyChunksNeeded = FIRST_EASY_CHUNKS_NEEDED;
 
     public KeyListChunkWriter(
             TransactionRunner transactions,
@@ -69,15 +79,63 @@ public final class KeyListChunkWriter implements ChunkWriter {
 
     @Override
     public Result writeChunk(Connection connection, Request request) throws SQLException {
+        ConditionAnalysis analysis = matching.analysis();
+        boolean canTestOnce = !(transactions.dialect() instanceof PostgreSqlDialect)
+                && !analysis.isNondeterministic()
+                && !analysis.hasSideEffects();
+        return canTestOnce && easyChunks >= easyChunksNeeded
+                ? lockAndTestOnce(connection, request)
+                : testAndConfirm(connection, request);
+    }
+
+    /**
+     * Locks the listed rows on InnoDB, and changes them if all of them pass a test with locks.
+     *
+     * @throws RepeatChunkException if a row does not pass, because the checksum must not be computed while locks are held
+     */
+    private Result lockAndTestOnce(Connection connection, Request request) throws SQLException {
+        long easyBefore = easyChunks;
+        easyChunks = 0; // After any failure, such as a timeout, the next attempt tests without locks first.
+        List<RowKey> locked = selector.lockRows(connection, "TRUE", request.rows());
+        long readsBefore = transactions.dialect().rowsReadBySession(connection);
+        long began = System.nanoTime();
+        if (locked.isEmpty() || !selector.doAllRowsMatch(connection, matching.where(), locked)) {
+            easyChunksNeeded *= 2;
+            throw new RepeatChunkException("a listed row no longer matches", null);
+        }
+        boolean isTestCheap = wasTestCheap(connection, began, readsBefore, locked.size());
+        ChunkRows rows = new ChunkRows.ByKeys(locked);
+        BigInteger checksum = request.checksum();
+        checksum = checksum == null ? null : checksum.subtract(checksums.computeForLockedRows(connection, rows));
+        Result result = writer.changeLockedRows(connection, locked, request.size());
+        checksum = checksum == null ? null : checksum.add(checksums.computeForLockedRows(connection, rows));
+        easyChunks = isTestCheap ? easyBefore : 0;
+        return new Result(
+                result.changed(),
+                result.tables(),
+                result.nanos(),
+                result.kept(),
+                List.of(),
+                checksum,
+                result.isComplete());
+    }
+
+    private boolean wasTestCheap(Connection connection, long beganNanos, long readsBefore, int rows)
+            throws SQLException {
+        return System.nanoTime() - beganNanos < SLOW_TEST_NANOS
+                && transactions.dialect().rowsReadBySession(connection) - readsBefore
+                        <= Math.max(FEW_READS, (long) MAX_LOCKED_READS_PER_ROW * rows);
+    }
+
+    private Result testAndConfirm(Connection connection, Request request) throws SQLException {
         // Use the longer timeout of a search, because the condition and the checksum can scan whole tables.
         transactions.applyTimeouts(TransactionPurpose.SEARCH);
         List<RowKey> listed = selector.selectMatchingRows(connection, "TRUE", request.rows());
         long readsBefore = transactions.dialect().rowsReadBySession(connection);
         long began = System.nanoTime();
         List<RowKey> stillMatching = selector.selectMatchingKeys(connection, matching.where(), listed);
-        boolean isTestCheap = System.nanoTime() - began < SLOW_TEST_NANOS
-                && transactions.dialect().rowsReadBySession(connection) - readsBefore
-                        <= Math.max(FEW_READS, (long) MAX_LOCKED_READS_PER_ROW * listed.size());
+        boolean isTestCheap = wasTestCheap(connection, began, readsBefore, listed.size());
+        easyChunks = isTestCheap && stillMatching.size() == listed.size() ? easyChunks + 1 : 0;
         List<RowKey> chosen = stillMatching;
         Set<RowKey> matches = new HashSet<>(chosen);
         List<RowKey> others =

@@ -91,7 +91,7 @@ public final class RowSelector {
      * {@code SELECT … FOR SHARE} would not lock the rows of subqueries. But in {@code REPEATABLE READ}, InnoDB locks
      * everything that a statement other than {@code SELECT} reads, so the query is wrapped in a {@code SET}.
      */
-    private boolean doAllRowsMatch(Connection connection, String condition, List<RowKey> locked) throws SQLException {
+    boolean doAllRowsMatch(Connection connection, String condition, List<RowKey> locked) throws SQLException {
         if (locked.isEmpty()) {
             return true;
         }

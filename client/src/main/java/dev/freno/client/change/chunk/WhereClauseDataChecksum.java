@@ -58,8 +58,8 @@ final class WhereClauseDataChecksum {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < tables.size(); i++) {
             // Weight each table differently, so that moving a row from one table to another changes the checksum.
-            sum = sum.add(
-                    sumRowHashes(connection, tables.get(i), Condition.TRUE).multiply(BigInteger.valueOf(2L * i + 1)));
+            sum = sum.add(sumRowHashes(connection, tables.get(i), Condition.TRUE, "")
+                    .multiply(BigInteger.valueOf(2L * i + 1)));
         }
         return sum;
     }
@@ -68,12 +68,21 @@ final class WhereClauseDataChecksum {
     BigInteger computeForAffectedRows(Connection connection, ChunkRows rows) throws SQLException {
         return needsScans
                 ? computeForAllRows(connection)
-                : sumRowHashes(connection, tables.get(0), key.chunkCondition(rows));
+                : sumRowHashes(connection, tables.get(0), key.chunkCondition(rows), "");
     }
 
-    private BigInteger sumRowHashes(Connection connection, ChecksummedTable table, Condition rows) throws SQLException {
+    /**
+     * Computes the part of the checksum for the latest version of these rows, which the transaction's snapshot may not
+     * show. Only for a job that has no side effects on the watched tables.
+     */
+    BigInteger computeForLockedRows(Connection connection, ChunkRows rows) throws SQLException {
+        return sumRowHashes(connection, tables.get(0), key.chunkCondition(rows), " FOR UPDATE");
+    }
+
+    private BigInteger sumRowHashes(Connection connection, ChecksummedTable table, Condition rows, String lock)
+            throws SQLException {
         String select = "SELECT COALESCE(SUM(" + dialect.hashExpression(table.columns()) + "), 0) FROM " + table.name()
-                + " WHERE " + rows.sql();
+                + " WHERE " + rows.sql() + lock;
         return new BigDecimal(Sql.queryString(connection, select, rows.values().toArray())).toBigIntegerExact();
     }
 }

@@ -81,7 +81,7 @@ public final class ChunkSql {
         List<SqlTemplate> limited = new ArrayList<>();
         for (SqlTemplate statement : planned) {
             List<TableLimit> limits = readsSeveralTables(statement) ? findLimits(tables, statement) : List.of();
-            SqlTemplate form = limits.isEmpty() ? null : TableLimit.applyAll(statement, limits, key, tables.dialect);
+            SqlTemplate form = limits.isEmpty() ? null : TableLimit.applyAll(statement, limits, key);
             limited.add(form != null && isAccepted(tables, form) ? form : statement);
         }
         return limited;
@@ -120,7 +120,7 @@ public final class ChunkSql {
         if (limits.isEmpty()) {
             return null;
         }
-        SqlTemplate form = TableLimit.applyAll(select, limits, key, tables.dialect);
+        SqlTemplate form = TableLimit.applyAll(select, limits, key);
         int open = form.findKeyword(0, "WHERE") + 1;
         SqlTemplate inParentheses = form.of(form.textOfTokenRange(open + 1, form.findClosingParenthesis(open)));
         SqlTemplate limited = matching.analysis().isNondeterministic()

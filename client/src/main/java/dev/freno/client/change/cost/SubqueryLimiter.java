@@ -212,8 +212,8 @@ final class SubqueryLimiter {
                         false));
             }
         }
-        if (!values.isEmpty()) {
-            limits.add(new TableLimit.SameValues(scope.query, table, alias, values));
+        if (definition != null) {
+            addLimit(scope, table, definition, alias, values);
         }
     }
 
@@ -239,12 +239,23 @@ final class SubqueryLimiter {
                 .distinct()
                 .skip(MAX_NULLABLE_KEYS)
                 .toList());
+        addLimit(
+                scope,
+                table,
+                chunk.definition(),
+                Scope.qualifierAsWritten(table),
+                values.stream().distinct().toList());
+    }
+
+    private void addLimit(
+            Scope scope, Table table, Definition definition, String chunkAlias, List<TableLimit.Value> values)
+            throws SQLException {
         if (!values.isEmpty()) {
-            limits.add(new TableLimit.SameValues(
-                    scope.query,
-                    table,
-                    Scope.qualifierAsWritten(table),
-                    values.stream().distinct().toList()));
+            Set<String> indexed = scope.tables.leadingIndexColumns(definition);
+            boolean hasIndex = values.stream()
+                    .anyMatch(value -> value.column() != null
+                            && indexed.contains(value.column().quoted()));
+            limits.add(new TableLimit.SameValues(scope.query, table, chunkAlias, values, hasIndex));
         }
     }
 }

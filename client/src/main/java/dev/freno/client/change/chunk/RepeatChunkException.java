@@ -1,13 +1,13 @@
-package dev.freno.client.change;
+package dev.freno.client.change.chunk;
 
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a chunk must be rolled back and tried again at once, with the same size and without a warning. */
-final class RepeatChunkException extends SQLException {
+public final class RepeatChunkException extends SQLException {
     private static final long serialVersionUID = 1;
 
-    RepeatChunkException(String reason, @Nullable SQLException cause) {
+    public RepeatChunkException(String reason, @Nullable SQLException cause) {
         super(reason, cause);
     }
 }

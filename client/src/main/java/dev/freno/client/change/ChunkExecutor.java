@@ -110,7 +110,7 @@ final class ChunkExecutor {
         }
         Chunker chunker = list == null
                 ? strategy.chunker(size.keysPerIndexRead())
-                : new KeyListChunker(transactions, store, list, listedRows);
+                : new KeyListChunker(transactions, store, list, listedRows, strategy.groupBoundaries());
         ChunkTransaction writer = new ChunkTransaction(
                 transactions,
                 planned,

@@ -124,7 +124,8 @@ final class DryRun {
             store.writeKeyListPart(
                     transactions.connection(), "", part, search.parts().get(part));
         }
-        return new KeyListChunker(transactions, store, new KeyListMetadata("", parts, parts, 0, null), search.rows());
+        return new KeyListChunker(
+                transactions, store, new KeyListMetadata("", parts, parts, 0, null), search.rows(), null);
     }
 
     private JobPosition positionInMiddleOfTable(Connection connection, JobPosition first) throws SQLException {

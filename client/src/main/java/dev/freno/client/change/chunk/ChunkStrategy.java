@@ -19,6 +19,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the {@link Chunker} and the {@link ChunkWriter} for a job's plan. Queries the catalog and {@code EXPLAIN} in
@@ -46,6 +47,14 @@ public final class ChunkStrategy {
         this.key = plan.key();
         this.sql = transactions.runReadOnly(
                 TransactionPurpose.SEARCH, open -> new ChunkSql(open, transactions.dialect(), plan));
+    }
+
+    /** Returns null unless the job's condition groups rows, and its key list is therefore sorted by groups. */
+    public @Nullable GroupBoundaries groupBoundaries() {
+        ChangeWithWhereClause matching = plan.matching();
+        return matching == null || sql.groupColumns().isEmpty()
+                ? null
+                : new GroupBoundaries(key, matching, sql.groupColumns());
     }
 
     public ChunkSql chunkSql() {

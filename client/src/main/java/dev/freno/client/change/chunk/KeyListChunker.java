@@ -21,6 +21,7 @@ public final class KeyListChunker implements Chunker {
     private final CheckpointStore store;
     private final KeyListMetadata list;
     private final long rows;
+    private final @Nullable GroupBoundaries groups;
 
     private int openPart = -1;
     private List<RowKey> openKeys = List.of();
@@ -30,12 +31,19 @@ public final class KeyListChunker implements Chunker {
      * Creates a chunker for a key list, without reading the list yet.
      *
      * @param rows the number of keys in the list
+     * @param groups null unless the list is sorted by groups
      */
-    public KeyListChunker(TransactionRunner transactions, CheckpointStore store, KeyListMetadata list, long rows) {
+    public KeyListChunker(
+            TransactionRunner transactions,
+            CheckpointStore store,
+            KeyListMetadata list,
+            long rows,
+            @Nullable GroupBoundaries groups) {
         this.transactions = transactions;
         this.store = store;
         this.list = list;
         this.rows = rows;
+        this.groups = groups;
         this.rowsLeft = rows;
     }
 
@@ -78,7 +86,13 @@ public final class KeyListChunker implements Chunker {
                     TransactionPurpose.CHANGE, connection -> store.readKeyListPart(connection, list.name(), part)));
             openPart = part;
         }
-        int end = Math.min(openKeys.size(), first + size);
+        int latestEnd = Math.min(openKeys.size(), first + size);
+        GroupBoundaries boundaries = groups;
+        int end = boundaries == null || latestEnd == openKeys.size()
+                ? latestEnd
+                : transactions.runReadOnly(
+                        TransactionPurpose.CHANGE,
+                        connection -> boundaries.findChunkEnd(connection, openKeys, first, latestEnd));
         boolean isEndOfPart = end == openKeys.size();
         JobPosition after = before.advancePastChunk(isEndOfPart ? (part + 1) + ",0" : part + "," + end, end - first);
         return new Chunk(

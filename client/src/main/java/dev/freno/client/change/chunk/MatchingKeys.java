@@ -75,11 +75,13 @@ if (matching.hasChildren()) {
         }
         String order = sortKeys.isEmpty() ? "" : " ORDER BY " + String.join(", ", sortKeys);
         // The explicit LIMIT also overrides MySQL's sql_select_limit, which would silently truncate the result.
-        String select = plan.selectKeysSql("(" + matching.where() + ")") + order + " LIMIT " + (MAX_ROWS + 1);
+        GroupBoundaries groups = new GroupBoundaries(plan.key(), matching, groupColumns);
+        String select = groups.selectSql() + "(" + matching.where() + ")" + order + " LIMIT " + (MAX_ROWS + 1);
         List<String> parts = new ArrayList<>();
         StringBuilder part = new StringBuilder();
         long rows = 0;
         long bytes = 0;
+        List<@Nullable String> lastGroup = List.of();
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setFetchSize(FETCH_SIZE);
             try (ResultSet row = statement.executeQuery()) {
@@ -89,7 +91,11 @@ if (matching.hasChildren()) {
                     if (++rows > MAX_ROWS || bytes > maxBytes) {
                         throw tooManyRowsException(rows - 1, plan.reasonToCollectKeysFirst());
                     }
-                    if (part.length() + key.length() >= LONGEST_PART) {
+                    List<@Nullable String> group = groups.readGroup(row);
+                    // A chunk ends with its part, so prefer to end a part between two groups.
+                    int longest = group.equals(lastGroup) ? LONGEST_PART : LONGEST_PART * 3 / 4;
+                    lastGroup = group;
+                    if (part.length() + key.length() >= longest) {
                         parts.add(part.toString());
                         part.setLength(0);
                     }

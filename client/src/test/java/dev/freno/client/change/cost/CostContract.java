@@ -173,6 +173,7 @@ abstract class CostContract {
     @ValueSource(
             strings = {
                 "id NOT IN (SELECT id FROM (SELECT MIN(id) AS id FROM visits GROUP BY url, site) firsts)",
+                "url IN (SELECT url FROM (SELECT url FROM visits GROUP BY url HAVING COUNT(*) > 2) thrice)",
                 "id IN (SELECT id FROM (SELECT id, ROW_NUMBER() OVER (PARTITION BY url ORDER BY id) AS n FROM visits) r WHERE n > 1)",
                 "id IN (SELECT id FROM (SELECT v.*, RANK() OVER (PARTITION BY team ORDER BY id DESC) n FROM visits v) r WHERE n > 150)",
                 "id IN (SELECT id FROM (SELECT a.id FROM visits a JOIN (SELECT mail, url, MAX(id) AS newest FROM visits"

@@ -4,6 +4,7 @@ import dev.freno.client.change.cost.Scope.Link;
 import dev.freno.client.change.cost.Scope.Origin;
 import dev.freno.client.change.cost.TableDefinitions.Column;
 import dev.freno.client.change.cost.TableDefinitions.Definition;
+import dev.freno.client.change.sql.TableId;
 import dev.freno.client.change.syntax.TableSource.Derived;
 import dev.freno.client.change.syntax.TableSource.Factor;
 import dev.freno.client.change.syntax.TableSource.Table;
@@ -116,7 +117,7 @@ final class IndexAdvice {
                 .toList();
         if (columns.isEmpty()
                 || lookedUp.stream().anyMatch(column -> indexed.contains(column.quoted()) || column.isSystem())
-                || table.isView()
+                || table.id().kind() != TableId.Kind.TABLE
                 || tables.dialect.estimatedRows(tables.connection, table.quoted()) < SMALL_TABLE) {
             return "";
         }

@@ -44,11 +44,9 @@ final class TableDefinitions {
     /**
      * A table or a view.
      *
-     * @param id the same text for all spellings of the table's name
      * @param hasHeirs whether other PostgreSQL tables inherit from this one. They can repeat its keys
      */
-    record Definition(
-            String id, String quoted, List<Column> columns, boolean isView, boolean isPartitioned, boolean hasHeirs) {
+    record Definition(TableId id, String quoted, List<Column> columns, boolean isPartitioned, boolean hasHeirs) {
         @Nullable Column column(String name) {
             return columns.stream()
                     .filter(column -> column.name().equals(name))
@@ -60,18 +58,21 @@ final class TableDefinitions {
     final Connection connection;
     final Dialect dialect;
     final boolean isPostgres;
+    private final Catalog catalog;
     private final Map<String, @Nullable Definition> definitions = new HashMap<>();
 
     TableDefinitions(Connection connection, Dialect dialect) {
         this.connection = connection;
         this.dialect = dialect;
+        this.catalog = Catalog.of(connection, dialect);
         this.isPostgres = dialect instanceof PostgreSqlDialect;
     }
 
     /** Returns the definition of a table whose name is given as in SQL; null if there is no such table. */
     @Nullable Definition find(String table) throws SQLException {
         if (!definitions.containsKey(table)) {
-            definitions.put(table, dialect.hasTable(connection, table) ? read(table) : null);
+            TableId id = catalog.resolve(table);
+            definitions.put(table, id == null ? null : read(id, table));
         }
         return definitions.get(table);
     }
@@ -105,7 +106,7 @@ final class TableDefinitions {
                 .collect(Collectors.toSet());
     }
 
-    private Definition read(String table) throws SQLException {
+    private Definition read(TableId id, String table) throws SQLException {
         String quoted = dialect.quotedTableName(connection, table);
         List<Map<String, String>> rows = isPostgres
                 ? Sql.queryRows(connection, POSTGRESQL_COLUMNS, quoted)
@@ -126,10 +127,6 @@ final class TableDefinitions {
                     row.getOrDefault("attnum", "").startsWith("-")
                             || row.getOrDefault("extra", "").contains("INVISIBLE")));
         }
-        String id = isPostgres || quoted.contains("`.`") ? quoted : "`" + connection.getCatalog() + "`." + quoted;
-        boolean isView = isPostgres
-                ? rows.stream().noneMatch(row -> row.getOrDefault("relkind", "").matches("[rmp]"))
-                : Catalog.of(connection, dialect).resolveExisting(id).kind() == TableId.Kind.VIEW;
-        return new Definition(id, quoted, columns, isView, isPartitioned, hasHeirs);
+        return new Definition(id, quoted, columns, isPartitioned, hasHeirs);
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -120,19 +121,27 @@ abstract class CostContract {
                 .get(0);
     }
 
-    private void run(ChangeTask task) throws SQLException {
-        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofSeconds(1), CHUNK_ROWS);
-        try (ChangeJob job = new ChangeJob(task, options, this::connect, notice -> {})) {
-            while (true) {
-                StepResult step = job.runNextStep();
-                if (step instanceof StepResult.Failed failed) {
-                    throw failed.failure().cause();
-                }
-                if (step instanceof StepResult.ChunkDone done && done.isLast()) {
-                    assertThat(done.kept()).isZero();
-                    return;
-                }
+    ChangeJob startJob(String sql, @Nullable String name) throws SQLException {
+        ChangeJob.Options options = new ChangeJob.Options(name, null, Duration.ofSeconds(1), CHUNK_ROWS);
+        return new ChangeJob(validate(sql).task(), options, this::connect, notice -> {});
+    }
+
+    /** Runs a job until it has finished, or has done the given number of chunks in total. */
+    static StepResult.ChunkDone runChunks(ChangeJob job, long chunks) throws SQLException {
+        while (true) {
+            StepResult step = job.runNextStep();
+            if (step instanceof StepResult.Failed failed) {
+                throw failed.failure().cause();
             }
+            if (step instanceof StepResult.ChunkDone done && (done.isLast() || done.chunks() >= chunks)) {
+                return done;
+            }
+        }
+    }
+
+    List<String> queryColumn(String sql) throws SQLException {
+        try (Connection connection = connect()) {
+            return Sql.queryColumn(connection, sql);
         }
     }
 
@@ -154,7 +163,9 @@ abstract class CostContract {
         }
         long beforeJob = countRowsRead();
         long plainReads = Math.max(ROWS, (beforeChecksums - beforePlain) - (beforeJob - beforeChecksums));
-        run(validate(sql).task());
+        try (ChangeJob job = startJob(sql, null)) {
+            assertThat(runChunks(job, Long.MAX_VALUE).kept()).isZero();
+        }
         long jobReads = countRowsRead() - beforeJob;
         try (Connection connection = connect()) {
             assertThat(checksums(connection)).isEqualTo(expected);
@@ -181,6 +192,19 @@ abstract class CostContract {
             })
     void duplicatesAreDeletedWithoutComputingAllGroupsInEachChunk(String condition) throws SQLException {
         assertCheapWithoutWarning("DELETE FROM visits WHERE " + condition);
+    }
+
+    @Test
+    void duplicateStaysIfItsOriginalIsDeletedLateInTheJob() throws SQLException {
+        try (ChangeJob job = startJob(
+                "DELETE FROM visits WHERE url > 3000 AND id NOT IN (SELECT id FROM (SELECT MIN(id) AS id FROM visits GROUP BY url) firsts)",
+                null)) {
+            assertThat(runChunks(job, 5).isLast()).isFalse();
+            executeSql("DELETE FROM visits WHERE id = 3998");
+            assertThat(runChunks(job, Long.MAX_VALUE).kept()).isOne();
+        }
+        assertThat(queryColumn("SELECT id FROM visits WHERE url IN (3998, 3999) ORDER BY id"))
+                .containsExactly("3999", "7998");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.freno.client.change.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.client.StandaloneServer;
+import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -95,6 +96,21 @@ class CostIT extends CostContract {
                         + " WHERE v.site = 1",
                 "links",
                 "unindexed");
+    }
+
+    @Test
+    void deleteThatIsSplitByAnotherTableIsResumedAfterTheIndexIsAdded() throws SQLException {
+        String sql = "DELETE r FROM replies r JOIN links l ON l.unindexed = r.id WHERE l.id > 0";
+        try (ChangeJob job = startJob(sql, "reversed")) {
+            assertThat(runChunks(job, 5).isLast()).isFalse();
+        }
+        executeSql("ALTER TABLE links ADD INDEX (unindexed)");
+        try (ChangeJob job = startJob(sql, "reversed")) {
+            assertThat(runChunks(job, Long.MAX_VALUE).changed()).isEqualTo(11_999);
+        } finally {
+            dropAdvisedIndex();
+        }
+        assertThat(queryColumn("SELECT id FROM replies")).containsExactly("12000");
     }
 
     @Test

@@ -188,8 +188,9 @@ final class CteInliner {
     }
 
     /**
-     * Refuses a {@code WITH} query that is not known to be deterministic, such as one with {@code random()}, unless the
-     * inlined query would be evaluated once. The server evaluates a {@code WITH} query once for all its uses.
+     * Refuses a {@code WITH} query with a function such as {@code random()}, unless the inlined query would be evaluated
+     * once; and one with an unknown function if it would be copied to several places. The server evaluates a
+     * {@code WITH} query once for all its uses.
      */
     static void requireSameResultWhenInlined(Catalog catalog, SqlTemplate sql) throws SQLException {
         CteInliner clause = of(sql);
@@ -197,9 +198,12 @@ final class CteInliner {
             return;
         }
         for (Cte query : clause.with.queries()) {
-            if (query.body() instanceof Query
-                    && !clause.isEvaluatedOnce(query)
-                    && ExpressionEffects.of(catalog, sql.of("(" + query.body().text() + ")")).isRandom()) {
+            if (!(query.body() instanceof Query) || clause.isEvaluatedOnce(query)) {
+                continue;
+            }
+            ExpressionEffects effects =
+                    ExpressionEffects.of(catalog, sql.of("(" + query.body().text() + ")"));
+            if (effects.isRandom() || (!effects.isFreeOfSideEffects() && clause.isCopiedSeveralTimes(query))) {
                 throw new RefusedException(
                         Reason.UNKNOWN_EFFECTS,
                         "the WITH query " + query.name().text()
@@ -239,6 +243,18 @@ final class CteInliner {
                 .anyMatch(subquery -> sql.tokenEquals(subquery.span().start() - 2, "IN")
                         && readsOnly(subquery, use)
                         && subquery.span().end() == use.span().end());
+    }
+
+    private boolean isCopiedSeveralTimes(Cte query) {
+        List<CteReference> uses = usesOf(query).stream()
+                .filter(use -> !query.span().contains(use.span()))
+                .toList();
+        return uses.size() > 1
+                || with.queries().stream()
+                        .filter(later -> later.span().start() > query.span().start())
+                        .anyMatch(later ->
+                                uses.stream().anyMatch(use -> later.span().contains(use.span()))
+                                        && isCopiedSeveralTimes(later));
     }
 
     private static boolean readsOnly(Query query, CteReference use) {

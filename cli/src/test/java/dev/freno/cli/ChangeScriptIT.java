@@ -71,6 +71,23 @@ class ChangeScriptIT {
     }
 
     @Test
+    void dryRunRunsQueriesButNotAnalyze() throws Exception {
+        String script =
+                "SELECT COUNT(*) + 7000 FROM t; DELETE FROM t WHERE id > 100; ANALYZE TABLE t; SELECT COUNT(*) + 8000 FROM t";
+
+        try (FrenoProcess job = change(List.of(), "--dry-run", script)) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(job.out())
+                    .contains("7500", "A dry run skips ANALYZE TABLE t", "8500")
+                    .doesNotContain("Msg_text");
+        }
+        try (FrenoProcess job = change(List.of(), script)) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(job.out()).containsSubsequence("7500", "Done: 400 rows", "Msg_text", "8100");
+        }
+    }
+
+    @Test
     void refusal_printsACommandThatAShellCanRun() throws Exception {
         String command;
         try (FrenoProcess job = change(

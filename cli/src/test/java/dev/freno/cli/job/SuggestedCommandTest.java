@@ -26,6 +26,13 @@ class SuggestedCommandTest {
     }
 
     @Test
+    void withoutOtherWorkTheCommandKeepsItsFileAndName() {
+        assertThat(advised("change --name nightly --file purge.sql"))
+                .isEqualTo("freno change --name nightly --file purge.sql");
+        assertThat(advised("change --delete-from t --where true")).isEmpty();
+    }
+
+    @Test
     void of_leavesOutThePasswordOfAService() {
         assertThat(advised("change --freno http://job:hidden@freno1 --store main1", "x"))
                 .isEqualTo("freno change --freno http://freno1 --store main1 x");

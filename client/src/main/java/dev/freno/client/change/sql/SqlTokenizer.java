@@ -75,6 +75,9 @@ public final class SqlTokenizer {
     /** Whether the names of {@code WITH} queries ignore case even if quoted, as on MariaDB. */
     public final boolean ignoresCaseOfCteNames;
 
+    /** Whether the server is MySQL, or MariaDB 12 or later. On the others, a hint is a comment. */
+    private final boolean readsHints;
+
     private final boolean hasEscapes;
     private final boolean hasQuotedTexts;
 
@@ -85,7 +88,7 @@ public final class SqlTokenizer {
      * @param hasQuotedTexts whether double quotes enclose a string instead of an identifier
      */
     public SqlTokenizer(boolean isPostgres, boolean hasEscapes, boolean hasQuotedTexts) {
-        this(isPostgres, hasEscapes, hasQuotedTexts, false, false);
+        this(isPostgres, hasEscapes, hasQuotedTexts, false, false, !isPostgres);
     }
 
     private SqlTokenizer(
@@ -93,7 +96,9 @@ public final class SqlTokenizer {
             boolean hasEscapes,
             boolean hasQuotedTexts,
             boolean isOracleMode,
-            boolean ignoresCaseOfCteNames) {
+            boolean ignoresCaseOfCteNames,
+            boolean readsHints) {
+        this.readsHints = readsHints;
         this.isPostgres = isPostgres;
         this.hasEscapes = hasEscapes;
         this.hasQuotedTexts = hasQuotedTexts && !isPostgres;
@@ -115,12 +120,14 @@ public final class SqlTokenizer {
                         "SELECT @@sql_mode AS modes, @@version AS version, @@lower_case_table_names AS folds")
                 .get(0);
         String mode = server.getOrDefault("modes", "");
+        String version = server.getOrDefault("version", "");
         return new SqlTokenizer(
                 false,
                 !mode.contains("NO_BACKSLASH_ESCAPES"),
                 !mode.contains("ANSI_QUOTES"),
                 mode.contains("ORACLE"),
-                server.getOrDefault("version", "").contains("MariaDB") || !"0".equals(server.get("folds")));
+                version.contains("MariaDB") || !"0".equals(server.get("folds")),
+                !version.matches("1[01]\\..*MariaDB.*"));
     }
 
     /**
@@ -320,7 +327,7 @@ public final class SqlTokenizer {
     /** Returns the contents of the comments that begin with a plus sign, which MySQL reads as optimizer hints. */
     public List<String> optimizerHints(String sql) {
         List<String> hints = new ArrayList<>();
-        int at = isPostgres || !sql.contains("/*+") ? sql.length() : 0;
+        int at = !readsHints || !sql.contains("/*+") ? sql.length() : 0;
         while (at < sql.length()) {
             int end = endOfComment(sql, at);
             if (sql.startsWith("/*+", at)) {

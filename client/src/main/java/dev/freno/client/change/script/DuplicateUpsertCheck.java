@@ -1,5 +1,7 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.plan.ExpressionEffects;
+import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
@@ -21,7 +23,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -69,7 +70,10 @@ final class DuplicateUpsertCheck {
                 return;
             }
         }
-        if (statement.containsKeyword(Set.of("NEXTVAL"))) {
+        if (!ExpressionEffects.of(
+                        Catalog.of(connection, dialect),
+                        statement.of(insert.source().text()))
+                .isFreeOfSideEffects()) {
             return;
         }
         String key = positions.stream().map(position -> "c" + position).collect(Collectors.joining(", "));

@@ -1,13 +1,14 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.plan.ExpressionEffects;
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.JobConnectionFactory;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
-import dev.freno.client.change.syntax.Expression;
 import dev.freno.client.change.syntax.Span;
-import dev.freno.client.change.syntax.SqlParser;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A statement beside the jobs of a script that cannot harm: a query, {@code ANALYZE}, or {@code VACUUM} without
@@ -37,13 +39,6 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
 
     /** Functions that only report a size or the state of the server, although PostgreSQL declares them volatile. */
     private static final Set<String> REPORTING_FUNCTIONS = Set.of(
-            "COUNT",
-            "SUM",
-            "MIN",
-            "MAX",
-            "LENGTH",
-            "NOW",
-            "REPEAT",
             "PG_DATABASE_SIZE",
             "PG_INDEXES_SIZE",
             "PG_RELATION_SIZE",
@@ -57,10 +52,17 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
      * {@code pg_terminate_backend()}, and the jobs would not see the effect of {@code set_config()}.
      */
     static void requireOnlyReads(Connection connection, SqlTemplate query) throws SQLException {
-        boolean onlyReads = SqlParser.parse(query).descendants(Expression.class).stream()
-                .flatMap(value -> value.calls().stream())
-                .allMatch(call -> query.isKeyword(call.span().start(), REPORTING_FUNCTIONS));
-        if (!onlyReads) {
+        String withoutReports = IntStream.range(0, query.tokens.size())
+                .filter(i -> !query.isKeyword(i, REPORTING_FUNCTIONS))
+                .mapToObj(i -> query.textOfTokenRange(i, i + 1)
+                        + (i + 1 < query.tokens.size()
+                                        && query.tokens.get(i).end()
+                                                == query.tokens.get(i + 1).start()
+                                ? ""
+                                : " "))
+                .collect(Collectors.joining());
+        Catalog catalog = Catalog.of(connection, Dialect.of(connection));
+        if (!ExpressionEffects.of(catalog, query.of(withoutReports)).isFreeOfSideEffects()) {
             throw new RefusedException(
                     Reason.UNKNOWN_EFFECTS,
                     "freno runs a query only if it certainly changes nothing, but this one uses a function or view that"

@@ -2,11 +2,11 @@ package dev.freno.client.change.chunk;
 
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.TableRowCount;
 import dev.freno.client.change.sql.UniqueKeyFinder;
+import dev.freno.client.change.syntax.ParsedQuery;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -2,13 +2,13 @@ package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.FromItem;
-import dev.freno.client.change.sql.ParsedQuery.JoinType;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.UniqueKeyFinder;
+import dev.freno.client.change.syntax.ParsedQuery;
+import dev.freno.client.change.syntax.ParsedQuery.FromItem;
+import dev.freno.client.change.syntax.ParsedQuery.JoinType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

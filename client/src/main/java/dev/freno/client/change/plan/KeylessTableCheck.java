@@ -10,6 +10,7 @@ import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableId;
+import dev.freno.client.change.syntax.ParsedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -92,7 +93,7 @@ final class KeylessTableCheck {
         SqlTemplate first = plan.statements().get(0);
         boolean isCopy = plan.statements().size() == 1
                 && first.splitStatements().size() == 1
-                && first.changedTables().isEmpty()
+                && ParsedQuery.findChangedTables(first).isEmpty()
                 && first.chunkPlaceholderIndexes().stream()
                         .allMatch(chunk -> first.tokens.get(chunk).group() < 0)
                 && first.containsKeyword(Set.of("INSERT", "REPLACE"));

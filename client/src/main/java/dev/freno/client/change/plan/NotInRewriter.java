@@ -1,8 +1,8 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.ParsedQuery;
+import dev.freno.client.change.syntax.ParsedQuery.TokenRange;
 import java.util.List;
 import java.util.function.Predicate;
 

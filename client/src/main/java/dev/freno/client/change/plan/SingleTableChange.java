@@ -1,9 +1,9 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.syntax.Expression;
+import dev.freno.client.change.syntax.ParsedQuery;
 import dev.freno.client.change.syntax.QueryBody;
 import dev.freno.client.change.syntax.RowSelection;
 import dev.freno.client.change.syntax.SqlParser;
@@ -53,11 +53,7 @@ public record SingleTableChange(
         String from = buildFromClause(statement);
         String condition =
                 statement.of(statement.textOfTokenRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
-        boolean isJoin = from.contains("(")
-                || statement.tableReferences().stream()
-                                .filter(use -> use.enclosingQueryStart() == 0)
-                                .count()
-                        > 1;
+        boolean isJoin = from.contains("(") || new ParsedQuery(statement, 0).sources.size() > 1;
         if (!isJoin) {
             String values = isDelete ? null : statement.textOfTokenRange(set + 1, where);
             return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition, values);
@@ -74,7 +70,8 @@ public record SingleTableChange(
      * SELECT}.
      */
     public static String buildFromClause(SqlTemplate statement) {
-        int first = statement.tableReferences().get(0).at();
+        int start = new ParsedQuery(statement, 0).sources.get(0).start();
+        int first = statement.isPostgres() && statement.tokenEquals(start, "ONLY") ? start + 1 : start;
         int end = statement.findKeyword(first, statement.tokenEquals(0, "DELETE") ? "WHERE" : "SET");
         int using = statement.syntax.isPostgres ? statement.findKeyword(first, "USING") : end;
         return using < end

@@ -8,6 +8,7 @@ import dev.freno.client.change.sql.TableId;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.syntax.Expression;
 import dev.freno.client.change.syntax.Node;
+import dev.freno.client.change.syntax.ParsedQuery;
 import dev.freno.client.change.syntax.Query;
 import dev.freno.client.change.syntax.QueryBody.Select;
 import dev.freno.client.change.syntax.RowSelection;
@@ -57,8 +58,7 @@ final class StatementCheck {
      */
     static String changedTable(SqlTemplate statement) {
         Set<String> changed = statement.splitStatements().stream()
-                .flatMap(part -> part.changedTables().stream())
-                .map(SqlTemplate.TableReference::table)
+                .flatMap(part -> ParsedQuery.findChangedTables(part).stream())
                 .collect(Collectors.toSet());
         if (changed.size() != 1) {
             throw new RefusedException(

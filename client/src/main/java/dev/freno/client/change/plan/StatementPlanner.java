@@ -1,13 +1,13 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.syntax.Node;
+import dev.freno.client.change.syntax.ParsedQuery;
 import dev.freno.client.change.syntax.QueryBody;
 import dev.freno.client.change.syntax.RowSelection;
 import dev.freno.client.change.syntax.Span;

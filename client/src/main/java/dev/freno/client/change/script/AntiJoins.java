@@ -1,9 +1,9 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.FromItem;
-import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.ParsedQuery;
+import dev.freno.client.change.syntax.ParsedQuery.FromItem;
+import dev.freno.client.change.syntax.ParsedQuery.TokenRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

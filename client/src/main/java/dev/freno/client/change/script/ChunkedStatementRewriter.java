@@ -6,15 +6,15 @@ import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.plan.NotInRewriter;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.FromItem;
-import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
 import dev.freno.client.change.sql.UniqueKeyFinder;
+import dev.freno.client.change.syntax.ParsedQuery;
+import dev.freno.client.change.syntax.ParsedQuery.FromItem;
+import dev.freno.client.change.syntax.ParsedQuery.TokenRange;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -87,7 +87,7 @@ final class ChunkedStatementRewriter {
                     Reason.UNSUPPORTED_STATEMENT,
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
-        
+
         List<ChangeTask> tasks = new ArrayList<>(chunkingCandidatesPerTable(
                 query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
         // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.

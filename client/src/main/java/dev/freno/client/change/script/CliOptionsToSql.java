@@ -3,14 +3,12 @@ package dev.freno.client.change.script;
 import dev.freno.client.change.plan.ArchiveColumns;
 import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.RefusedException;
 import dev.freno.client.change.sql.RefusedException.Reason;
 import dev.freno.client.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Converts the options {@code --delete-from} and {@code --update} of {@code freno change} into the equivalent SQL
@@ -54,9 +52,9 @@ final class CliOptionsToSql {
         SqlTemplate first = where.splitStatements().isEmpty()
                 ? where
                 : where.splitStatements().get(0);
-        ParsedQuery query = new ParsedQuery(where.of("DELETE FROM t WHERE " + first), 0);
+
         return where.splitStatements().size() == 1
-                && (where.tokenEquals(end - 1, ";") || query.sql.isKeyword(query.tail, Set.of("ORDER", "LIMIT")));
+                && (where.tokenEquals(end - 1, ";") || first.findKeyword(0, "ORDER", "LIMIT") < first.tokens.size());
     }
 
     List<SqlTemplate> asStatements() throws SQLException {

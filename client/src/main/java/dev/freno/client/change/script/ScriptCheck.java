@@ -101,8 +101,7 @@ final class ScriptCheck {
             case SETTING -> SessionSettings.checkSetting(statement);
             case CHANGE -> checkChange(index);
             case QUERY -> checkQuery(index);
-            case UPKEEP ->
-                new RefusalReason("freno does not run this, because it can lock tables or is no change of rows", "");
+            case UPKEEP -> new RefusalReason("freno does not run this kind of maintenance or report", "");
             case FOR_CLIENT ->
                 new RefusalReason(
                         StatementKind.isInsertOfValues(statement)

@@ -1,11 +1,11 @@
 package dev.freno.client.change.script;
 
 import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.ParsedQuery;
-import dev.freno.client.change.sql.ParsedQuery.FromItem;
-import dev.freno.client.change.sql.ParsedQuery.JoinType;
-import dev.freno.client.change.sql.ParsedQuery.TokenRange;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.ParsedQuery;
+import dev.freno.client.change.syntax.ParsedQuery.FromItem;
+import dev.freno.client.change.syntax.ParsedQuery.JoinType;
+import dev.freno.client.change.syntax.ParsedQuery.TokenRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -164,14 +164,16 @@ final class SingleTableRewriter {
                 query.startsWithKeyword("DELETE") && !sql.tokenEquals(query.tokenIndexAfterModifiers(), "FROM")
                         ? query.tokenIndexAfterModifiers()
                         : -1;
+        if (ParsedQuery.findAllQueries(sql).stream()
+                .anyMatch(inner ->
+                        inner.verb > query.verb && usesTableNameOrAlias(inner, sql.unquoteIdentifier(table)))) {
+            return query;
+        }
         SqlTemplate renamed = sql;
         for (int i = sql.tokens.size() - 1; i > query.verb; i--) {
             List<String> name = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
             boolean isAlias = !name.isEmpty() && query.isTableNameOrAlias(name.get(0), source);
-            if (sql.tokenEquals(i, "SELECT")
-                    && usesTableNameOrAlias(new ParsedQuery(sql, i), sql.unquoteIdentifier(table))) {
-                return query;
-            } else if (i == source.end() - 1) {
+            if (i == source.end() - 1) {
                 renamed = sql.of(renamed.replaceTokens(nameEnd, source.end(), ""));
             } else if (i == deletedAlias) {
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, ""));

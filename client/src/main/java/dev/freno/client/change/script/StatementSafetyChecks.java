@@ -1,7 +1,7 @@
 package dev.freno.client.change.script;
 
-import dev.freno.client.change.sql.ParsedQuery;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.ParsedQuery;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

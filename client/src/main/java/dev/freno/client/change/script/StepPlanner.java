@@ -116,8 +116,7 @@ final class StepPlanner {
                 return addOrdinaryTable(index);
             }
             case PROCEDURE -> {
-                notes.add("freno cannot throttle a procedure. To replace one that deletes or updates in a loop, give"
-                        + " freno only that statement, without LIMIT, and with values in place of the variables.");
+                noteHowToReplaceLoop(script.written().get(index));
                 add(false, script.written().get(index));
             }
             case UPKEEP, FOR_CLIENT -> {
@@ -131,6 +130,15 @@ final class StepPlanner {
             }
         }
         return true;
+    }
+
+    private void noteHowToReplaceLoop(SqlTemplate procedure) {
+        int change = procedure.findKeyword(0, "DELETE", "UPDATE");
+        if (change < procedure.tokens.size() || procedure.tokenEquals(0, "DO")) {
+            notes.add("freno can replace a procedure that deletes or updates in a loop: give freno only that statement"
+                    + (change < procedure.tokens.size() ? " (line " + procedure.lineOf(change) + ")" : "")
+                    + ", without LIMIT, and with values in place of the variables.");
+        }
     }
 
     private static boolean endsAtCommit(SqlTemplate setting) {
@@ -347,7 +355,10 @@ final class StepPlanner {
                         .sum()
                 <= LONGEST_PRINTED_SQL;
         String client = script.statements().get(0).isPostgres() ? "psql" : "mysql";
-        StringBuilder text = new StringBuilder("\nRun these steps instead, one after the other.");
+        StringBuilder text = new StringBuilder(
+                steps.stream().anyMatch(Step::isForFreno)
+                        ? "\nRun these steps instead, one after the other."
+                        : "\nNo statement is left for freno. This runs the script without chunks, and without waiting for replicas.");
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             text.append("\n\nStep ")

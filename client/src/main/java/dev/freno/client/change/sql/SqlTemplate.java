@@ -5,13 +5,11 @@ import dev.freno.client.change.sql.SqlTokenizer.Token;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A tokenized SQL statement, which can contain the placeholder {@code {chunk}} for the condition that limits the
@@ -24,11 +22,6 @@ public final class SqlTemplate {
     public static final String CHUNK = "{chunk}";
 
     private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
-    private static final Set<String> BEFORE_TABLES = Set.of("FROM", "JOIN", "STRAIGHT_JOIN", "USING", "UPDATE", "INTO");
-
-    /** The keywords that begin a clause. The nearest such keyword before a comma determines the comma's clause. */
-    private static final Set<String> CLAUSES =
-            Set.of("FROM", "JOIN", "USING", "UPDATE", "SELECT", "SET", "WHERE", "BY", "LIMIT", "RETURNING");
 
     /**
      * After these keywords, {@code UPDATE} does not begin a new query, as in {@code FOR UPDATE} or {@code DO UPDATE}.
@@ -271,66 +264,6 @@ public final class SqlTemplate {
         return parts.isEmpty() ? name : parts.get(0);
     }
 
-    /**
-     * A reference to a table in a statement.
-     *
-     * @param table the table's name as written
-     * @param at the token index of the name
-     * @param enclosingQueryStart the token index of the keyword, such as {@code SELECT}, that begins the query with this reference
-     * @param name the unqualified name of the table, without quotes
-     * @param nextWord the word after the table's name, which is the alias if the table has one
-     */
-    public record TableReference(String table, int at, int enclosingQueryStart, String name, String nextWord) {}
-
-    public List<TableReference> tableReferences() {
-        List<TableReference> tables = new ArrayList<>();
-        for (int i = 1; i < tokens.size(); i++) {
-            List<String> name = qualifiedNameAt(i);
-            int next = i + 2 * name.size() - 1;
-            boolean isFunction = tokenEquals(next, "(") && !tokenEquals(i - 1, "INTO");
-            boolean isAlias = tokenEquals(next, "USING") && !tokenEquals(next + 1, "(") && !syntax.isPostgres;
-            if (!name.isEmpty()
-                    && !SqlTokenizer.isNumber(tokens.get(i).text())
-                    && !isFunction
-                    && !isAlias
-                    && !isKeyword(i, Set.of("SELECT", "WITH"))
-                    && !isModifierKeyword(i)
-                    && isTableNameExpectedAt(i)) {
-                List<String> alias = qualifiedNameAt(tokenEquals(next, "AS") ? next + 1 : next);
-                String last = name.get(name.size() - 1);
-                tables.add(new TableReference(
-                        textOfTokenRange(i, next),
-                        i,
-                        enclosingQueryStart(i),
-                        last,
-                        alias.isEmpty() ? "" : alias.get(0)));
-            }
-        }
-        return tables;
-    }
-
-    private boolean isTableNameExpectedAt(int i) {
-        if (i < 1 || tokenEquals(i - 1, "(") || isModifierKeyword(i - 1)) {
-            return i > 0 && !tokenEquals(i - 2, "USING") && isTableNameExpectedAt(i - 1);
-        }
-        int group = tokens.get(i).group();
-        int before = i - 1;
-        while (tokenEquals(i - 1, ",")
-                && before > group
-                && !(isDirectlyInsideParentheses(before, group) && isKeyword(before, CLAUSES))) {
-            before--;
-        }
-        int query = enclosingQueryStart(i);
-        return isKeyword(before, BEFORE_TABLES)
-                && !(tokenEquals(before, "UPDATE") && isKeyword(before - 1, BEFORE_CHANGE))
-                && (query < 0 || isDirectlyInsideParentheses(query, group) || isTableNameExpectedAt(group));
-    }
-
-    private boolean isModifierKeyword(int i) {
-        return isKeyword(
-                i, syntax.isPostgres ? Set.of("ONLY", "LATERAL") : Set.of("LOW_PRIORITY", "IGNORE", "LATERAL"));
-    }
-
     private boolean isDirectlyInsideParentheses(int i, int group) {
         return tokens.get(i).group() == group;
     }
@@ -347,64 +280,6 @@ public final class SqlTemplate {
     /** Returns the index of the keyword that begins the innermost query around a token; -1 if there is none. */
     public int enclosingQueryStart(int word) {
         return enclosingQueries[word];
-    }
-
-    /**
-     * Resolves a table name or alias that is used at a token, searching from the innermost query outwards. For an empty
-     * name, returns all tables of the innermost query that has any.
-     */
-    public List<TableReference> resolveTableName(int word, String name) {
-        List<TableReference> tables = tableReferences();
-        for (int query = enclosingQueryStart(word); query >= 0; query = enclosingQueryStart(query)) {
-            int verb = query;
-            List<TableReference> here = tables.stream()
-                    .filter(use -> use.enclosingQueryStart() == verb)
-                    .toList();
-            Stream<TableReference> aliases =
-                    here.stream().filter(use -> use.nextWord().equalsIgnoreCase(name));
-            Stream<TableReference> names =
-                    here.stream().filter(use -> use.name().equalsIgnoreCase(name));
-            List<TableReference> found = Stream.concat(aliases, names).limit(1).toList();
-            if (name.isEmpty() ? !here.isEmpty() : !found.isEmpty()) {
-                return name.isEmpty() ? here : found;
-            }
-        }
-        return List.of();
-    }
-
-    /**
-     * Returns the tables in which the statement updates or deletes rows. The target of an {@code INSERT} is not
-     * included.
-     */
-    public Set<TableReference> changedTables() {
-        Set<TableReference> changed = new LinkedHashSet<>();
-        for (TableReference first : tableReferences()) {
-            int verb = first.enclosingQueryStart();
-            List<TableReference> all = tableReferences().stream()
-                    .filter(use -> use.enclosingQueryStart() == verb)
-                    .toList();
-            if (!first.equals(all.get(0)) || !isKeyword(verb, Set.of("UPDATE", "DELETE", "MERGE"))) {
-                continue;
-            }
-            if (syntax.isPostgres || all.size() == 1) {
-                changed.add(first);
-            } else if (tokenEquals(verb, "UPDATE")) {
-                assignedColumnIndexes().stream()
-                        .filter(column -> tokenEquals(column + 1, "."))
-                        .forEach(column -> changed.addAll(resolveTableName(
-                                first.at(),
-                                qualifiedNameAt(column)
-                                        .get(qualifiedNameAt(column).size() - 2))));
-            } else {
-                IntStream.range(verb + 1, first.at())
-                        .filter(i ->
-                                !tokenEquals(i - 1, ".") && !qualifiedNameAt(i).isEmpty())
-                        .forEach(i -> changed.addAll(resolveTableName(
-                                first.at(),
-                                qualifiedNameAt(i).get(qualifiedNameAt(i).size() - 1))));
-            }
-        }
-        return changed;
     }
 
     /** Returns the token indexes of the columns that are assigned in a {@code SET} clause. */

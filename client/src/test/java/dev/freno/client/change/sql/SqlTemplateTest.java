@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,40 +114,5 @@ class SqlTemplateTest {
         assertThat(parts)
                 .containsExactly(
                         "INSERT INTO a SELECT ';' FROM t WHERE {chunk}", "-- and then;\n DELETE FROM t WHERE {chunk}");
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '^',
-            value = {
-                "DELETE FROM `s`.`my t` WHERE {chunk} | `s`.`my t` | `s`.`my t`",
-                "DELETE o FROM orders o JOIN (users u JOIN shops) USING (id) WHERE o.{chunk} | orders, users, shops | orders",
-                "DELETE QUICK FROM o USING orders AS o JOIN users u WHERE o.{chunk} | orders, users | orders",
-                "UPDATE LOW_PRIORITY users u, orders o SET o.a = 1, o.b = u.c WHERE o.{chunk} | users, orders | orders",
-                "UPDATE t SET a = EXTRACT(YEAR FROM b), c = (SELECT d FROM u, v ORDER BY e, f) WHERE {chunk} | t, u, v | t",
-                "INSERT INTO a (b, c) SELECT d, e FROM t WHERE {chunk} ON DUPLICATE KEY UPDATE b = 1, c = 2 | a, t | ^^",
-            })
-    void tables_areThoseThatAStatementNames(String statement, String tables, String changed) {
-        SqlTemplate template = new SqlTemplate(MYSQL, statement);
-        assertThat(names(template.tableReferences())).isEqualTo(tables);
-        assertThat(names(template.changedTables())).isEqualTo(changed);
-    }
-
-    private static String names(Collection<SqlTemplate.TableReference> tables) {
-        return tables.stream().map(SqlTemplate.TableReference::table).collect(Collectors.joining(", "));
-    }
-
-    @Test
-    void tables_ofPostgresql_areThoseThatAStatementNames() {
-        SqlTemplate moving = new SqlTemplate(
-                POSTGRESQL,
-                "WITH gone AS (DELETE FROM ONLY t WHERE a IS DISTINCT FROM b AND {chunk} RETURNING *) INSERT INTO u SELECT * FROM gone");
-        assertThat(names(moving.tableReferences())).isEqualTo("t, u, gone");
-        assertThat(names(moving.changedTables())).isEqualTo("t");
-        SqlTemplate merging = new SqlTemplate(
-                POSTGRESQL, "MERGE INTO t USING u ON t.{chunk} WHEN MATCHED THEN UPDATE SET a = 1, b = 2");
-        assertThat(names(merging.tableReferences())).isEqualTo("t, u");
-        assertThat(names(merging.changedTables())).isEqualTo("t");
     }
 }

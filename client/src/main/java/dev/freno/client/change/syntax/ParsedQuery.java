@@ -1,24 +1,25 @@
-package dev.freno.client.change.sql;
+package dev.freno.client.change.syntax;
 
+import dev.freno.client.change.sql.RefusedException;
+import dev.freno.client.change.sql.RefusedException.Reason;
+import dev.freno.client.change.sql.SqlTemplate;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates the clauses of one {@code SELECT}, {@code DELETE} or {@code UPDATE} within a tokenized statement. All
- * positions are token indexes, and the end of a range is exclusive. The syntax is not validated here, but by the
- * database.
+ * A flat view of one {@code SELECT}, {@code DELETE} or {@code UPDATE} of a statement's tree, for rewrites that cut and
+ * paste tokens. All positions are token indexes, and the end of a range is exclusive.
  *
  * <p>Immutable.
  */
 public final class ParsedQuery {
-    private static final Set<String> JOIN_WORDS = Set.of("NATURAL", "LEFT", "RIGHT", "FULL", "INNER", "CROSS", "OUTER");
     private static final Set<String> MYSQL_MODIFIERS = Set.of("LOW_PRIORITY", "QUICK", "IGNORE");
-    private static final Set<String> NOT_ALIASES = Set.of("USE", "FORCE", "IGNORE", "PARTITION", "TABLESAMPLE", "FOR");
-    private static final Set<String> LAST_CLAUSES =
-            Set.of("HAVING", "LIMIT", "FETCH", "UNION", "EXCEPT", "INTERSECT", "RETURNING");
 
     /** The type of join between a table and the preceding tables. The first table and a comma count as inner joins. */
     public enum JoinType {
@@ -80,42 +81,100 @@ public final class ParsedQuery {
     public final int end;
     public final List<FromItem> sources;
     private final int group;
+    private final RowSelection node;
 
+    /**
+     * Parses a statement, and locates the query that begins at a token.
+     *
+     * @throws RefusedException if the statement is not in the grammar, or if no such query begins at the token
+     */
     public ParsedQuery(SqlTemplate sql, int verb) {
-        this.sql = sql;
-        this.verb = verb;
+        this(SqlParser.parse(sql).descendants(RowSelection.class).stream()
+                .filter(query -> verbOf(query) == verb)
+                .findFirst()
+                .orElseThrow(() -> RefusedException.ofStatement(
+                        Reason.UNSUPPORTED_SYNTAX, "freno cannot split this form of statement", sql)));
+    }
+
+    private ParsedQuery(RowSelection node) {
+        this.node = node;
+        this.sql = node.span().source();
+        this.verb = verbOf(node);
         this.group = sql.tokens.get(verb).group();
         this.end = group < 0 ? sql.tokens.size() : sql.findClosingParenthesis(group);
-        this.tail = IntStream.range(verb + 1, end)
-                .filter(i -> isAtTopLevel(i) && startsClauseAfterWhere(i))
-                .findFirst()
-                .orElse(end);
-        this.where = findKeyword(verb, tail, "WHERE");
-        this.sources = List.copyOf(parseFromItems());
+        Expression condition = node.where();
+        this.tail = condition == null
+                ? endOfClausesBeforeWhere(node)
+                : condition.span().end();
+        this.where = condition == null ? tail : condition.span().start() - 1;
+        List<FromItem> items = new ArrayList<>();
+        for (TableSource source : node.from()) {
+            int start = source.span().start();
+            addJoins(source, !items.isEmpty() && sql.tokenEquals(start - 1, ",") ? start - 1 : start, items);
+        }
+        this.sources = List.copyOf(items);
+    }
+
+    private static int verbOf(RowSelection query) {
+        With with = query instanceof SqlStatement statement ? statement.with() : null;
+        return with == null ? query.span().start() : with.span().end();
+    }
+
+    private static int endOfClausesBeforeWhere(RowSelection query) {
+        List<? extends Node> leading = query instanceof SqlStatement.Update update
+                ? update.assignments()
+                : query instanceof QueryBody.Select select ? select.items() : List.of();
+        return Stream.concat(leading.stream(), query.from().stream())
+                .mapToInt(part -> part.span().end())
+                .max()
+                .orElse(query.span().end());
     }
 
     /** Returns all queries of a statement, including subqueries, in the order in which they begin. */
     public static List<ParsedQuery> findAllQueries(SqlTemplate statement) {
-        return IntStream.range(0, statement.tokens.size())
-                .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, Set.of("SELECT", "DELETE", "UPDATE")))
-                .mapToObj(i -> new ParsedQuery(statement, i))
+        return SqlParser.parse(statement).descendants(RowSelection.class).stream()
+                .map(ParsedQuery::new)
+                .filter(query -> !query.startsWithKeyword("TABLE"))
+                .sorted(Comparator.comparingInt(query -> query.verb))
                 .toList();
+    }
+
+    /** Returns the names, as written, of the tables in which a statement updates or deletes rows. */
+    public static List<String> findChangedTables(SqlTemplate statement) {
+        List<String> tables = new ArrayList<>();
+        for (SqlStatement part : SqlParser.parse(statement).descendants(SqlStatement.class)) {
+            if (part instanceof SqlStatement.Merge merge) {
+                tables.add(merge.target().name().text());
+            } else if (part instanceof SqlStatement.Delete delete) {
+                delete.targets().forEach(target -> tables.add(target.name().text()));
+            } else if (part instanceof SqlStatement.Update update) {
+                List<TableSource.Factor> factors = update.factors();
+                for (TableSource.Factor factor : statement.isPostgres() ? factors.subList(0, 1) : factors) {
+                    boolean isAssigned = statement.isPostgres()
+                            || factors.size() == 1
+                            || update.assignments().stream()
+                                    .anyMatch(assignment -> assignment
+                                            .columns()
+                                            .get(0)
+                                            .qualifier()
+                                            .equalsIgnoreCase(factor.qualifier()));
+                    if (isAssigned && factor instanceof TableSource.Table table) {
+                        tables.add(table.name().text());
+                    }
+                }
+            }
+        }
+        return tables;
+    }
+
+    private static @Nullable Name nameOf(TableSource source) {
+        return source instanceof TableSource.Table table
+                ? table.name()
+                : source instanceof TableSource.CteReference cte ? cte.name() : null;
     }
 
     private boolean isAtTopLevel(int token) {
         return sql.tokens.get(token).group() == group;
-    }
-
-    private boolean startsClauseAfterWhere(int i) {
-        return sql.isKeyword(i, LAST_CLAUSES)
-                || (sql.isKeyword(i, Set.of("GROUP", "ORDER")) && sql.tokenEquals(i + 1, "BY"))
-                || (sql.isKeyword(i, Set.of("OFFSET")) && sql.isPostgres())
-                || (sql.tokenEquals(i, "WINDOW") && sql.tokenEquals(i + 2, "AS"))
-                || (sql.tokenEquals(i, "FOR") && sql.isKeyword(i + 1, Set.of("UPDATE", "SHARE", "NO", "KEY")))
-                || (sql.tokenEquals(i, "LOCK") && sql.tokenEquals(i + 1, "IN"))
-                || (sql.tokenEquals(i, "ON")
-                        && sql.isKeyword(i + 1, Set.of("CONFLICT", "DUPLICATE"))
-                        && !sql.tokenEquals(i + 2, "."));
     }
 
     /**
@@ -154,76 +213,54 @@ public final class ParsedQuery {
         return new TokenRange(set + 1, findKeyword(set, where, "FROM"));
     }
 
-    /**
-     * Returns the token index of the {@code USING} in {@code DELETE … USING} (not of a join), or else the index of
-     * {@code WHERE}.
-     */
-    private int findUsingKeywordOfDelete() {
-        int using = findKeyword(verb, where, "USING");
-        return using < findKeyword(verb, where, "JOIN") ? using : where;
-    }
-
-    private List<FromItem> parseFromItems() {
-        List<FromItem> found = new ArrayList<>();
-        int from = findKeyword(verb, where, "FROM");
-        if (startsWithKeyword("UPDATE")) {
-            parseFromItems(tokenIndexAfterModifiers(), findKeyword(verb, where, "SET"), found);
-            parseFromItems(from + 1, where, found);
-        } else if (startsWithKeyword("DELETE") && findUsingKeywordOfDelete() < where) {
-            if (sql.isPostgres()) {
-                parseFromItems(from + 1, findUsingKeywordOfDelete(), found);
-            }
-            parseFromItems(findUsingKeywordOfDelete() + 1, where, found);
-        } else {
-            parseFromItems(from + 1, where, found);
+    /** Adds a chain of joins from left to right. Joins that are nested on the right side count as one item. */
+    private void addJoins(TableSource source, int joinStart, List<FromItem> items) {
+        Deque<TableSource.Join> joins = new ArrayDeque<>();
+        TableSource first = source;
+        while (first instanceof TableSource.Join join) {
+            joins.push(join);
+            first = join.left();
         }
-        return found;
-    }
-
-    private void parseFromItems(int from, int to, List<FromItem> found) {
-        int joinStart = from;
-        int start = from;
-        for (int i = from; i <= to && start < to; i++) {
-            boolean isJoin = i < to && isAtTopLevel(i) && sql.isKeyword(i, Set.of("JOIN", "STRAIGHT_JOIN"));
-            if (i == to || isJoin || (isAtTopLevel(i) && sql.tokenEquals(i, ","))) {
-                int next = i;
-                while (isJoin && sql.isKeyword(next - 1, JOIN_WORDS)) {
-                    next--;
-                }
-                found.add(parseFromItem(joinStart, start, next));
-                joinStart = next;
-                start = i + 1;
-            }
+        items.add(toFromItem(first, JoinType.INNER, joinStart, first.span().end()));
+        for (TableSource.Join join : joins) {
+            JoinType type =
+                    switch (join.type()) {
+                        case INNER -> JoinType.INNER;
+                        case LEFT -> JoinType.LEFT;
+                        case RIGHT, FULL -> JoinType.OTHER;
+                    };
+            boolean isPlain = !join.isNatural() && !(join.right() instanceof TableSource.Join);
+            items.add(toFromItem(
+                    join.right(),
+                    isPlain ? type : JoinType.OTHER,
+                    join.left().span().end(),
+                    join.span().end()));
         }
     }
 
-    private FromItem parseFromItem(int joinStart, int start, int conditionEnd) {
-        int sourceEnd = findKeyword(start, conditionEnd, "ON", "USING");
-        int nameStart = sql.isKeyword(start, Set.of("ONLY", "LATERAL")) ? start + 1 : start;
-        int nameEnd = nameStart + Math.max(0, 2 * sql.qualifiedNameAt(nameStart).size() - 1);
-        boolean isTable = nameEnd > nameStart && !sql.tokenEquals(nameEnd, "(");
-        int afterName = sql.tokenEquals(nameEnd, "PARTITION") || sql.tokenEquals(nameEnd, "*") ? nameEnd + 1 : nameEnd;
-        afterName = sql.tokenEquals(afterName, "(") ? sql.findClosingParenthesis(afterName) + 1 : afterName;
-        int aliasAt = sql.tokenEquals(afterName, "AS") ? afterName + 1 : afterName;
-        boolean hasAlias =
-                aliasAt < sourceEnd && !sql.qualifiedNameAt(aliasAt).isEmpty() && !sql.isKeyword(aliasAt, NOT_ALIASES);
-        String alias = hasAlias ? sql.textOfTokenRange(aliasAt, aliasAt + 1) : "";
-        JoinType join = findKeyword(joinStart, start, "RIGHT", "FULL", "NATURAL") < start
-                ? JoinType.OTHER
-                : findKeyword(joinStart, start, "LEFT") < start ? JoinType.LEFT : JoinType.INNER;
+    private FromItem toFromItem(TableSource source, JoinType join, int joinStart, int conditionEnd) {
+        Span span = source.span();
+        Name name = nameOf(source);
+        TableSource.Alias alias = source instanceof TableSource.Factor factor
+                ? factor.alias()
+                : source instanceof TableSource.Group joins ? joins.alias() : null;
+        String aliasText = alias == null ? "" : alias.name().text();
+        if (name == null || sql.tokenEquals(span.start() + 1, "(")) {
+            return new FromItem(
+                    join, joinStart, span.start(), span.end(), conditionEnd, "", aliasText, aliasText, false);
+        }
+        int nameEnd = name.span().end();
+        int bareEnd = alias == null ? nameEnd : nameEnd + (sql.tokenEquals(nameEnd, "AS") ? 2 : 1);
         return new FromItem(
                 join,
                 joinStart,
-                start,
-                sourceEnd,
+                span.start(),
+                span.end(),
                 conditionEnd,
-                isTable ? sql.textOfTokenRange(nameStart, nameEnd) : "",
-                alias,
-                hasAlias || !isTable ? alias : sql.textOfTokenRange(nameEnd - 1, nameEnd),
-                isTable
-                        && nameStart == start
-                        && afterName == nameEnd
-                        && sourceEnd == (hasAlias ? aliasAt + 1 : nameEnd));
+                name.text(),
+                aliasText,
+                alias == null ? sql.textOfTokenRange(nameEnd - 1, nameEnd) : aliasText,
+                name.span().start() == span.start() && span.end() == bareEnd);
     }
 
     /** Returns the query's tables and joins as text that can follow {@code FROM} in a {@code SELECT}. */
@@ -238,9 +275,13 @@ public final class ParsedQuery {
 
     /** Returns the subquery of a derived table in the {@code FROM} clause; null for a plain table or a function. */
     public @Nullable ParsedQuery subquery(FromItem source) {
-        return sql.tokenEquals(source.start(), "(") && sql.tokenEquals(source.start() + 1, "SELECT")
-                ? new ParsedQuery(sql, source.start() + 1)
-                : null;
+        return node.descendants(QueryBody.Select.class).stream()
+                .filter(select -> sql.tokenEquals(source.start(), "(")
+                        && select.span().start() == source.start() + 1
+                        && sql.tokenEquals(source.start() + 1, "SELECT"))
+                .findFirst()
+                .map(ParsedQuery::new)
+                .orElse(null);
     }
 
     /**
@@ -265,18 +306,17 @@ public final class ParsedQuery {
         if (sql.isPostgres() || sources.size() <= 1) {
             return sources.stream().limit(1).toList();
         }
-        int from = findKeyword(verb, where, "FROM");
-        TokenRange list = startsWithKeyword("UPDATE")
-                ? assignments()
-                : findUsingKeywordOfDelete() < where
-                        ? new TokenRange(from + 1, findUsingKeywordOfDelete())
-                        : new TokenRange(tokenIndexAfterModifiers(), from);
         List<FromItem> targets = new ArrayList<>();
-        for (TokenRange item : splitAtCommas(list)) {
-            List<String> name = sql.qualifiedNameAt(item.start());
-            int qualifier = name.size() - (startsWithKeyword("UPDATE") ? 2 : 1);
+        List<String> qualifiers = node instanceof SqlStatement.Delete delete
+                ? delete.targets().stream().map(TableSource.Table::qualifier).toList()
+                : node instanceof SqlStatement.Update update
+                        ? update.assignments().stream()
+                                .map(assignment -> assignment.columns().get(0).qualifier())
+                                .toList()
+                        : List.of();
+        for (String qualifier : qualifiers) {
             List<FromItem> named = sources.stream()
-                    .filter(source -> qualifier >= 0 && isTableNameOrAlias(name.get(qualifier), source))
+                    .filter(source -> isTableNameOrAlias(qualifier, source))
                     .toList();
             if (named.size() != 1) {
                 return List.of();
@@ -301,40 +341,9 @@ public final class ParsedQuery {
 
     /** Splits a condition at its top-level {@code AND} operators. Every matching row satisfies each of the parts. */
     public List<TokenRange> conjuncts(int from, int to) {
-        if (from >= to) {
-            return List.of();
-        }
-        if (sql.tokenEquals(from, "(")
-                && sql.findClosingParenthesis(from) == to - 1
-                && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH"))) {
-            return conjuncts(from + 1, to - 1);
-        }
-        int level = sql.tokens.get(from).group();
-        List<Integer> separators = new ArrayList<>();
-        boolean isInBetween = false;
-        for (int i = from; i < to; i++) {
-            if (sql.tokens.get(i).group() != level) {
-                continue;
-            }
-            if (sql.isKeyword(i, Set.of("OR", "XOR", "CASE")) || (sql.tokenEquals(i, "|") && !sql.isPostgres())) {
-                return List.of(new TokenRange(from, to));
-            }
-            if (sql.tokenEquals(i, "AND") && !isInBetween) {
-                separators.add(i);
-            }
-            isInBetween = sql.tokenEquals(i, "BETWEEN") || (isInBetween && !sql.tokenEquals(i, "AND"));
-        }
-        if (separators.isEmpty()) {
-            return List.of(new TokenRange(from, to));
-        }
-        separators.add(to);
-        List<TokenRange> conjuncts = new ArrayList<>();
-        int start = from;
-        for (int separator : separators) {
-            conjuncts.addAll(conjuncts(start, separator));
-            start = separator + 1;
-        }
-        return conjuncts;
+        return Conjuncts.split(new Span(sql, from, to)).stream()
+                .map(term -> new TokenRange(term.start(), term.end()))
+                .toList();
     }
 
     /**
@@ -353,7 +362,7 @@ public final class ParsedQuery {
                     && joined.end() < joined.conditionEnd()
                     && !joined.qualifier().isEmpty()) {
                 // JOIN … USING (a, b) implies one equality for each listed column.
-                for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) {
+                for (int i = joined.end() + 2; i < sql.findClosingParenthesis(joined.end() + 1); i += 2) {
                     List<String> column = sql.qualifiedNameAt(i);
                     addSymmetricEquality(
                             equalities, List.of(sql.unquoteIdentifier(joined.qualifier()), column.get(0)), column);

@@ -10,7 +10,6 @@ import dev.freno.client.change.syntax.SqlStatement;
 import dev.freno.client.change.syntax.TableSource;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,13 +26,10 @@ import java.util.stream.Stream;
  * An instance is used once.
  */
 final class StepPlanner {
-    /** Above this length, the steps name the lines of the script instead of repeating its statements. */
-    private static final int LONGEST_PRINTED_SQL = 20_000;
-
     private static final Set<Reason> NEED_HELPER_TABLE = Set.of(Reason.READS_OWN_WRITES, Reason.NO_USABLE_KEY);
 
     /** Statements that one session runs, after the settings of the earlier steps. */
-    private record Step(boolean isForFreno, List<SqlTemplate> settings, List<SqlTemplate> statements) {
+    record Step(boolean isForFreno, List<SqlTemplate> settings, List<SqlTemplate> statements) {
         List<SqlTemplate> all() {
             return Stream.concat(settings.stream(), statements.stream()).toList();
         }
@@ -88,7 +83,9 @@ final class StepPlanner {
             }
             i += checked;
         }
-        return steps.stream().allMatch(Step::isForFreno) || !haveFixedVariables() ? "" : format(listener);
+        return steps.stream().allMatch(Step::isForFreno) || !haveFixedVariables()
+                ? ""
+                : new StepPrinter(script, steps, notes).format(listener);
     }
 
     /** Returns false if the statement prevents a division into steps. */
@@ -346,110 +343,5 @@ final class StepPlanner {
         return IntStream.range(0, statement.tokens.size())
                 .mapToObj(i -> UserVariables.variableAtToken(statement, i))
                 .anyMatch(used -> variables.stream().anyMatch(used::equalsIgnoreCase));
-    }
-
-    private String format(Script.Listener listener) {
-        boolean isShort = steps.stream()
-                        .flatMap(step -> step.all().stream())
-                        .mapToLong(statement -> statement.toString().length())
-                        .sum()
-                <= LONGEST_PRINTED_SQL;
-        String client = script.statements().get(0).isPostgres() ? "psql" : "mysql";
-        StringBuilder text = new StringBuilder(
-                steps.stream().anyMatch(Step::isForFreno)
-                        ? "\nRun these steps instead, one after the other."
-                        : "\nNo statement is left for freno. This runs the script without chunks, and without waiting for replicas.");
-        for (int i = 0; i < steps.size(); i++) {
-            Step step = steps.get(i);
-            text.append("\n\nStep ")
-                    .append(i + 1)
-                    .append(step.isForFreno() ? ", in a shell" : ", with " + client)
-                    .append(describeLines(step))
-                    .append(":\n");
-            String sql = isShort ? toSql(step) : summarize(step);
-            String end = "SQL";
-            while (sql.lines().toList().contains(end)) {
-                end += "_";
-            }
-            text.append(
-                    step.isForFreno()
-                            ? listener.commandWith(List.of("--file", "-")) + " <<'" + end + "'\n" + sql + "\n" + end
-                            : sql);
-        }
-        text.append('\n');
-        if (copiesBeforeDeleting()) {
-            notes.add(
-                    "A row that begins to match after a step has copied the rows would be deleted without a copy. If that can happen, add a condition such as id IN (SELECT id FROM the_copy) to the DELETE.");
-        }
-        if (script.statements().stream().anyMatch(statement -> StatementKind.of(statement) == StatementKind.BEGIN)) {
-            notes.add("The steps are not one transaction.");
-        }
-        notes.forEach(note -> text.append('\n').append(note));
-        return text.toString();
-    }
-
-    private boolean copiesBeforeDeleting() {
-        boolean hasCopy = false;
-        for (Step step : steps) {
-            if (hasCopy
-                    && step.isForFreno()
-                    && step.statements().stream().anyMatch(statement -> statement.tokenEquals(0, "DELETE"))) {
-                return true;
-            }
-            hasCopy |= step.statements().stream()
-                    .anyMatch(statement -> statement.isKeyword(0, Set.of("CREATE", "INSERT", "REPLACE"))
-                            && IntStream.range(0, statement.tokens.size())
-                                    .anyMatch(i ->
-                                            statement.tokenEquals(i, "*") && statement.tokenEquals(i + 1, "FROM")));
-        }
-        return false;
-    }
-
-    private String describeLines(Step step) {
-        List<Integer> lines = step.statements().stream()
-                .filter(statement -> StatementKind.of(statement) != StatementKind.SETTING)
-                .map(statement -> statement.lineOf(0))
-                .toList();
-        if (!script.hasLines() || lines.isEmpty()) {
-            return "";
-        }
-        int first = lines.get(0);
-        int last = lines.get(lines.size() - 1);
-        return first == last ? " (from line " + first + ")" : " (from lines " + first + " to " + last + ")";
-    }
-
-    private static String toSql(Step step) {
-        return step.all().stream().map(statement -> terminate(step, statement)).collect(Collectors.joining("\n"));
-    }
-
-    /** Outside of a transaction, PostgreSQL ignores {@code SET LOCAL}. */
-    private static String terminate(Step step, SqlTemplate statement) {
-        boolean isLocal = !step.isForFreno()
-                && statement.isPostgres()
-                && statement.tokenEquals(0, "SET")
-                && statement.tokenEquals(1, "LOCAL");
-        return (isLocal ? statement.replaceTokens(1, 2, "") : statement.toString())
-                + (statement.tokenEquals(0, "DELIMITER") ? "" : ";");
-    }
-
-    /** Prints only the settings and the statements that differ from the script, and names the lines of the others. */
-    private String summarize(Step step) {
-        Set<String> unchanged = new HashSet<>(script.texts());
-        List<String> lines = new ArrayList<>();
-        int firstLine = 0;
-        for (SqlTemplate statement : step.all()) {
-            if (!unchanged.contains(statement.toString()) || StatementKind.of(statement) == StatementKind.SETTING) {
-                lines.add(terminate(step, statement));
-                firstLine = 0;
-                continue;
-            }
-            if (firstLine > 0) {
-                lines.remove(lines.size() - 1);
-            }
-            firstLine = firstLine > 0 ? firstLine : statement.lineOf(0);
-            lines.add("(insert here the statements that begin in lines " + firstLine + " to " + statement.lineOf(0)
-                    + ")");
-        }
-        return String.join("\n", lines);
     }
 }

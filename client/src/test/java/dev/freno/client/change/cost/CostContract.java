@@ -161,8 +161,10 @@ abstract class CostContract {
         try (Connection connection = connect()) {
             checksums(connection);
         }
+        long plainReads = Math.max(ROWS, (beforeChecksums - beforePlain) - (countRowsRead() - beforeChecksums));
+        // InnoDB's statistics can still describe the tables as they were before the rollback.
+        executeSql(analyzeCommand() + " visits, replies, links");
         long beforeJob = countRowsRead();
-        long plainReads = Math.max(ROWS, (beforeChecksums - beforePlain) - (beforeJob - beforeChecksums));
         try (ChangeJob job = startJob(sql, null)) {
             assertThat(runChunks(job, Long.MAX_VALUE).kept()).isZero();
         }

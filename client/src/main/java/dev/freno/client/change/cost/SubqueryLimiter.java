@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  * Finds the tables of a statement of which a chunk needs only a few rows, although the server cannot see that.
  *
  * <p>The search follows equalities from the chunk's table. A column is <em>bound</em> to a column of the chunk if a row
- * can affect the result only when it has the value of one of the chunk's rows. Three kinds of tables get a limit:
+ * can affect the result only when it has the value of one of the chunk's rows. Four kinds of tables get a limit:
  *
  * <ul>
  *   <li>the chunk's own table under another alias, joined by the whole key;
  *   <li>a table in a subquery with groups or windows, if one of its {@link GroupKeys} is bound, or if the subquery
  *       returns the table's own key, which can only come from the row's own group;
- *   <li>on PostgreSQL, a table in an {@code IN} subquery inside of {@code OR}, which the server would read completely.
+ *   <li>on PostgreSQL, a table in an {@code IN} subquery inside of {@code OR}, which the server would read completely;
+ *   <li>on MySQL, the first table of a correlated join. For a range of keys, MySQL 8.4 would materialize the whole join.
  * </ul>
  *
  * <p>Preconditions: an equality binds only columns of the same type and collation, so that it cannot split a group.
@@ -98,6 +99,8 @@ final class SubqueryLimiter {
                     limits.add(new TableLimit.SameRows(scope.query, table));
                 } else if (isReadCompletely) {
                     limitByValues(scope, table, demanded);
+                } else if (scope.factors.size() > 1 && scope.tables.isMySql()) {
+                    limitByValues(scope, table, findIndexedCorrelations(scope, table, links));
                 }
             }
         }
@@ -113,6 +116,25 @@ final class SubqueryLimiter {
                 enter(subquery, inner, outputs, test != null && test.isAlternative() && scope.tables.isPostgres);
             }
         }
+    }
+
+    /** Returns the bound columns of a table that lead an index, and that are compared with a column of an outer query. */
+    private Map<Reference, Column> findIndexedCorrelations(Scope scope, Table table, List<Link> links)
+            throws SQLException {
+        Map<Reference, Column> correlated = new HashMap<>();
+        for (Link link : links) {
+            Column chunkColumn = bound.get(link.to());
+            Origin origin =
+                    link.from().scope() != scope && link.to().factor().equals(table) ? Scope.originOf(link.to()) : null;
+            if (chunkColumn != null
+                    && origin != null
+                    && scope.tables
+                            .leadingIndexColumns(origin.definition())
+                            .contains(origin.column().quoted())) {
+                correlated.put(link.to(), chunkColumn);
+            }
+        }
+        return correlated;
     }
 
     private void bind(Reference reference, @Nullable Column chunkColumn) throws SQLException {

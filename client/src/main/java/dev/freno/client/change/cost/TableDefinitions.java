@@ -77,6 +77,11 @@ final class TableDefinitions {
         return definitions.get(table);
     }
 
+    /** Returns whether the server is MySQL, as opposed to MariaDB or PostgreSQL. */
+    boolean isMySql() throws SQLException {
+        return !isPostgres && !connection.getMetaData().getDatabaseProductName().equals("MariaDB");
+    }
+
     /** Converts the unquoted name of a column to the form of {@link Column#name}. */
     String columnName(String unquoted) {
         return isPostgres ? unquoted : unquoted.toLowerCase(Locale.ROOT);

@@ -92,8 +92,9 @@ class CostIT extends CostContract {
     @Test
     void indexIsAdvisedOnTheColumnThatPointsToTheChangedTable() throws SQLException {
         assertAdvisedIndexHelps(
-                "UPDATE replies r JOIN links l ON l.unindexed = r.id SET r.kind = 9 WHERE l.id % 4 > 0",
-                "links", "unindexed");
+                "UPDATE replies r JOIN links l ON l.unindexed = r.id JOIN visits v ON v.id = l.id SET r.kind = 9 WHERE v.site = 1",
+                "links",
+                "unindexed");
     }
 
     @Test

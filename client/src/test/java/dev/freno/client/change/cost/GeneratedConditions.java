@@ -32,6 +32,8 @@ final class GeneratedConditions {
                 "EXISTS (SELECT 1 FROM " + rows + " s WHERE " + joined + " OR n = mixed.c)",
                 "EXISTS (SELECT 1 FROM (SELECT 1 AS one) one LEFT JOIN " + rows + " s ON " + joined
                         + " WHERE n IS NULL)",
+                oneOf("", "NOT ") + "EXISTS (SELECT 1 FROM mixed m " + oneOf("", "LEFT ") + "JOIN " + rows
+                        + " s ON s.k = m." + tested + " WHERE m.a = mixed.c AND " + filter + ")",
                 "c < (SELECT COUNT(*) FROM " + rows + " s LEFT JOIN mixed m ON m.id = mixed.id AND s.k = m." + tested
                         + " WHERE n = 2)",
                 "id IN (SELECT m.id FROM mixed m " + oneOf("", "LEFT ", "RIGHT ") + "JOIN " + rows + " s ON s.k = m."

@@ -4,9 +4,14 @@ import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTemplate;
+import dev.freno.client.change.syntax.SqlParser;
+import dev.freno.client.change.syntax.With;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Lets the server check a statement's syntax, names and privileges, without executing the statement. freno does that
@@ -17,6 +22,8 @@ final class ServerCheck {
     /** MySQL's error for a subquery on the table being changed. A job can still run such a statement, in two steps. */
     private static final int READS_TARGET_IN_MYSQL = 1093;
 
+    private static final int SYNTAX_ERROR_IN_MYSQL = 1064;
+
     private ServerCheck() {}
 
     /** Throws the server's error if the server rejects the statement. {@code {chunk}} counts as {@code TRUE}. */
@@ -25,10 +32,30 @@ final class ServerCheck {
         try {
             explainOrPrepare(connection, sql);
         } catch (SQLException rejected) {
-            if (rejected.getErrorCode() != READS_TARGET_IN_MYSQL) {
+            if (rejected.getErrorCode() == SYNTAX_ERROR_IN_MYSQL && isChangeAfterWithOnMariaDb(connection, statement)) {
+                requireValidWithQueries(connection, statement);
+            } else if (rejected.getErrorCode() != READS_TARGET_IN_MYSQL) {
                 throw rejected;
             }
         }
+    }
+
+    /** MariaDB lacks {@code WITH} before {@code DELETE} and {@code UPDATE}, but freno runs both, with subqueries. */
+    private static boolean isChangeAfterWithOnMariaDb(Connection connection, SqlTemplate statement)
+            throws SQLException {
+        return statement.tokenEquals(0, "WITH")
+                && statement.isKeyword(
+                        statement.findKeyword(0, "SELECT", "INSERT", "DELETE", "UPDATE"), Set.of("DELETE", "UPDATE"))
+                && Sql.queryString(connection, "SELECT @@version").contains("MariaDB");
+    }
+
+    /** Checks the {@code WITH} queries on their own. The rest of the statement is checked once they are inlined. */
+    private static void requireValidWithQueries(Connection connection, SqlTemplate statement) throws SQLException {
+        With with = Objects.requireNonNull(SqlParser.parse(statement).with());
+        String uses = with.queries().stream()
+                .map(query -> " SELECT 1 FROM " + query.name().text())
+                .collect(Collectors.joining(" UNION ALL"));
+        explainOrPrepare(connection, statement.of(with.text() + uses).replacePlaceholders(alias -> "TRUE"));
     }
 
     /** Checks a statement of a script as the user wrote it. */

@@ -422,6 +422,14 @@ abstract class ScriptContract {
     }
 
     @Test
+    void withBeforeAnUpdateRunsOnEachServer() throws SQLException {
+        assertSameAsPlain(
+                scriptTask(
+                        "WITH cheap AS (SELECT order_id FROM items WHERE price = 1) UPDATE orders SET total = total + 1 WHERE id IN (SELECT order_id FROM cheap)"),
+                "UPDATE orders SET total = total + 1 WHERE id IN (SELECT order_id FROM items WHERE price = 1)");
+    }
+
+    @Test
     void options_withAnAlias_findTheTable() throws SQLException {
         assertSameAsPlain(
                 new ChangeTask.Delete("orders AS o", "o.total < 50", "old_orders"),

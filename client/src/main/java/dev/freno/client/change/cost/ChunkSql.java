@@ -182,11 +182,28 @@ public final class ChunkSql {
         String sql = limited == null
                 ? condition
                 : limited.replacePlaceholders(prefix -> {
-                    Condition chunk = key.of(prefix).chunkCondition(rows);
-                    values.addAll(chunk.values());
-                    return chunk.sql();
+                    Condition inner = selectChunk(prefix, rows);
+                    values.addAll(inner.values());
+                    return inner.sql();
                 });
-        return new Condition("(" + sql + ")", values).and(key.of(alias).chunkCondition(rows));
+        Condition chunk = limited == null ? key.of(alias).chunkCondition(rows) : selectChunk(alias, rows);
+        return new Condition("(" + sql + ")", values).and(chunk);
+    }
+
+    /**
+     * Builds the condition for a chunk's rows in a limited form. PostgreSQL can choose to test {@code = ANY (?)} for each
+     * row of a join, and then parses the list of keys each time. It evaluates {@code unnest} once.
+     */
+    private Condition selectChunk(String prefix, ChunkRows rows) {
+        Condition chunk = key.of(prefix).chunkCondition(rows);
+        TableKey.Column column = key.of(prefix).columns().get(0);
+        return joinsOnPostgres
+                        && rows instanceof ChunkRows.ByKeys
+                        && key.columns().size() == 1
+                        && column.customOperators().isEmpty()
+                ? new Condition(
+                        column.name() + " IN (SELECT unnest(CAST(? AS " + column.castType() + "[])))", chunk.values())
+                : chunk;
     }
 
     /**

@@ -1,0 +1,146 @@
+package dev.freno.cli;
+
+import static dev.freno.cli.ServedDatabase.PASSWORD;
+import static dev.freno.lab.Eventually.eventually;
+
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.FreePorts;
+import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.TestClusterConfig;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Switchovers and failovers of two MariaDB servers under {@code freno serve --database}, which restarts in between. */
+@Tag("slow")
+@ExtendWith(LogsOnFailure.class)
+class ServePairIT {
+    private final MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
+    private final DatabaseServer first = lab.primary();
+    private final DatabaseServer second = lab.replica(0);
+
+    @TempDir
+    private Path home;
+
+    @BeforeEach
+    void createAccount() {
+        first.execute(
+                "create database if not exists shop",
+                "create user watcher identified by '" + PASSWORD + "'",
+                "grant replica monitor, replication master admin, process on *.* to watcher");
+        lab.repairAllServers();
+    }
+
+    @AfterEach
+    void stopServers() {
+        lab.close();
+    }
+
+    private ServedDatabase serve(String address) {
+        return new ServedDatabase(home, "mysql://watcher@" + address + "/shop");
+    }
+
+    @Test
+    void switchoverToASkippedReplica_makesJobsWaitForTheOldPrimary() {
+        try (ServedDatabase freno = serve(first.address())) {
+            freno.awaitAllowed();
+            lab.stopReplicaSqlThread(0);
+            freno.followAdvice("skip-host", second.address());
+            freno.awaitAllowed();
+            lab.repairReplica(0);
+
+            first.execute("set global read_only = on");
+            freno.awaitRefusal("READ_ONLY", first.address());
+            lab.promote(0);
+            lab.demotePrimary();
+            freno.awaitAllowed();
+
+            first.execute("stop slave sql_thread");
+            freno.awaitRefusal("THRESHOLD_EXCEEDED", first.address());
+            freno.restart();
+            freno.awaitAdvice(first.address(), "start replica");
+            first.execute("start slave");
+            freno.awaitAllowed();
+        }
+    }
+
+    @Test
+    void primaryWithoutReplicas_allowsWritesOnlyWhileItIsWritable() {
+        second.execute("stop slave", "reset slave all");
+        try (ServedDatabase freno = serve(second.address())) {
+            freno.awaitRefusalAndNoApproval("READ_ONLY", second.address());
+            freno.awaitAdvice(second.address(), "read_only");
+            second.execute("set global read_only = off");
+            freno.awaitAllowed();
+            second.execute("set global read_only = on");
+            freno.awaitRefusal("READ_ONLY", second.address());
+        }
+    }
+
+    @Test
+    void failoverBehindAFloatingAddress_endsOnceTheOldPrimaryIsSkipped() {
+        try (FaultProxy floating = FaultProxy.startForPort(first.port());
+                ServedDatabase freno = serve("127.0.0.1:" + floating.port())) {
+            freno.awaitAllowed();
+            lab.killPrimary();
+            lab.promote(0);
+            floating.redirectToPort(second.port());
+            freno.awaitAdvice(first.address(), "Start the former primary only with");
+            freno.restart();
+            freno.followAdvice("skip-host", first.address());
+            freno.awaitAllowed();
+        }
+    }
+
+    @Test
+    void failoverOfAPrimaryThatIsKnownOnlyByItsFloatingAddress_needsNoOperator() {
+        try (FaultProxy floating = FaultProxy.startForPort(first.port())) {
+            lab.changeReplicationSource(0, floating.port());
+            eventually(
+                    "the replica is connected",
+                    () -> lab.replica(0).secondsBehindPrimary().isPresent());
+            try (ServedDatabase freno = serve("127.0.0.1:" + floating.port())) {
+                freno.awaitAllowed();
+                lab.killPrimary();
+                freno.awaitAdvice("127.0.0.1:" + floating.port(), "");
+                lab.promote(0);
+                floating.redirectToPort(second.port());
+                freno.awaitAllowed();
+                freno.restart();
+                freno.awaitAllowed();
+            }
+        }
+    }
+
+    @Test
+    void failoverWithoutReset_endsOnceTheOldPrimaryIsSkipped() {
+        try (ServedDatabase freno = serve(first.address())) {
+            freno.awaitAllowed();
+            lab.killPrimary();
+            second.execute("stop slave", "set global read_only = off", "create table shop.after_failover (id int)");
+            freno.awaitAdvice(first.address(), "Start the former primary only with");
+            freno.followAdvice("skip-host", first.address());
+            freno.awaitAllowed();
+            freno.restart();
+            freno.awaitAllowed();
+        }
+    }
+
+    @Test
+    void replicaThatAlsoCollectsFromAServerThatIsDown_holdsJobsOnlyByItsOwnLag() {
+        second.execute(
+                "change master 'billing' to master_host = '127.0.0.1', master_port = " + FreePorts.allocate()
+                        + ", master_user = 'warehouse'",
+                "start slave 'billing'");
+        try (ServedDatabase freno = serve(first.address())) {
+            freno.awaitAllowed();
+            lab.stopReplicaSqlThread(0);
+            freno.awaitRefusal("THRESHOLD_EXCEEDED", second.address());
+        }
+    }
+}

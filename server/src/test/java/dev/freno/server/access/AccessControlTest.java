@@ -61,7 +61,7 @@ class AccessControlTest {
     }
 
     @Test
-    void judge_whenThePasswordIsRight_knowsItAtOnceFromThenOn() {
+    void verifiedPasswordIsCachedForLaterLogins() {
         assertThat(access.authenticateWithoutBlocking(basic("alice", "right"))).isNull();
         Caller alice = new Caller("alice", AccessLevel.OPERATE);
         assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(new LoginResult.Authenticated(alice));
@@ -70,7 +70,7 @@ class AccessControlTest {
     }
 
     @Test
-    void apply_whenThePasswordIsAnother_forgetsTheOldOne() {
+    void changingAPasswordInvalidatesTheCachedOldOne() {
         for (Version version : new Version[] {Version.VERSION_2B, Version.VERSION_2Y}) {
             login("alice", "right", "10.0.0.1");
             access.applySettings(alice("new", version));
@@ -82,7 +82,7 @@ class AccessControlTest {
     }
 
     @Test
-    void judge_whenAnAddressHasTriedTooOften_looksAtNoMoreForTenMinutes() {
+    void addressWithTooManyFailedLoginsIsBlockedForTenMinutes() {
         guess(FailedLoginLimiter.PER_ADDRESS, "somebody", "10.0.0.1");
         assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(LIMITED);
         assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Authenticated.class);
@@ -94,7 +94,7 @@ class AccessControlTest {
 
     /** A job that goes on with an old password would keep everybody out who shares its address. */
     @Test
-    void judge_whenTheSameWrongPasswordComesAgain_takesNoFurtherTry() {
+    void repeatedWrongPasswordCountsAsOneFailedLogin() {
         for (int i = 0; i < 2 * FailedLoginLimiter.PER_ADDRESS; i++) {
             assertThat(login("alice", "old", "10.0.0.1")).isEqualTo(WRONG);
         }
@@ -103,7 +103,7 @@ class AccessControlTest {
 
     /** Strangers with many addresses can guess little, and cannot keep a user out who has not logged in yet. */
     @Test
-    void judge_whenANameIsTriedFromEverywhere_leavesEachAddressAFewTries() {
+    void userNameGuessedFromManyAddressesStillAllowsEachAddressAFewAttempts() {
         for (int i = 0; i < FailedLoginLimiter.PER_NAME / FailedLoginLimiter.PER_ADDRESS; i++) {
             guess(FailedLoginLimiter.PER_ADDRESS, "alice", "10.0.1." + i);
         }
@@ -114,14 +114,14 @@ class AccessControlTest {
     }
 
     @Test
-    void judge_countsAnIpv6NetworkAsOneAddress() {
+    void loginLimiterCountsAnIpv6NetworkAsOneAddress() {
         guess(FailedLoginLimiter.PER_ADDRESS, "alice", "2001:db8::1");
         assertThat(login("alice", "guess", "2001:db8::2")).isEqualTo(LIMITED);
         assertThat(login("alice", "guess", "2001:db8:0:1::1")).isEqualTo(WRONG);
     }
 
     @Test
-    void caller_whoIsKnown_mayNeverLessThanEverybody() {
+    void authenticatedCallerNeverHasFewerRightsThanAnonymousCallers() {
         assertThat(access.configuredLogins()
                         .authenticateByCertificate(() -> "ops")
                         .hasAccessLevel(AccessLevel.OBSERVE))
@@ -135,7 +135,7 @@ class AccessControlTest {
     }
 
     @Test
-    void speaksFor_whenBoundToApps_meansTheirPartsToo() {
+    void callerRestrictedToAnAppMayAlsoUseItsColonSeparatedSubApps() {
         Caller bound = new Caller("job", AccessLevel.ASK, Set.of("Archiver", "batch:users"));
         assertThat(bound.mayUseAppName("archiver")).isTrue();
         assertThat(bound.mayUseAppName("archiver:x:y")).isTrue();
@@ -146,7 +146,7 @@ class AccessControlTest {
     }
 
     @Test
-    void changes_nameThoseWhoseAccessIsDifferent() {
+    void accessChangeEventListsAddedChangedAndRemovedLogins() {
         User user = new User(new Secret("$2y$"), AccessLevel.OPERATE);
         AccessSettings before = new AccessSettings(
                 AccessLevel.OPERATE,

@@ -9,19 +9,19 @@ class CredentialsTest {
     private static final String OF_PROMETHEUS = "$2y$12$1DpfPeqF9HzHJt.EWswy1exHluGfbhnn3yXhR7Xes6m3WJqFg0Wby";
 
     @Test
-    void matches_whenTheHashIsOfAnotherProgram_knowsThePassword() {
+    void passwordIsVerifiedAgainstABcryptHashFromAnotherProgram() {
         assertThat(Credentials.passwordMatches("alice123", OF_PROMETHEUS)).isTrue();
         assertThat(Credentials.passwordMatches("alice124", OF_PROMETHEUS)).isFalse();
     }
 
     @Test
-    void matches_whenAPasswordIsEmptyOrVeryLong_saysNo() {
+    void emptyOrVeryLongWrongPasswordIsRejectedWithoutAnException() {
         assertThat(Credentials.passwordMatches("", OF_PROMETHEUS)).isFalse();
         assertThat(Credentials.passwordMatches("ü".repeat(4000), OF_PROMETHEUS)).isFalse();
     }
 
     @Test
-    void hash_isAnotherOneEachTimeAndMatches() {
+    void passwordHashIsSaltedAndMatchesThePassword() {
         String hash = Credentials.hashPassword("schlüssel".toCharArray());
         assertThat(hash).startsWith("$2y$10$").isNotEqualTo(Credentials.hashPassword("schlüssel".toCharArray()));
         assertThat(Credentials.passwordMatches("schlüssel", hash)).isTrue();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LocalLoginFileTest {
     @Test
-    void write_isForThisUserAlone_andEndsWithTheNode(@TempDir Path directory) throws Exception {
+    void localLoginFileIsReadableOnlyByItsOwnerAndDeletedOnClose(@TempDir Path directory) throws Exception {
         assertThat(LocalLoginFile.read(directory)).isNull();
         LocalLoginFile access = new LocalLoginFile("http://localhost:9777", "secret");
         try (AutoCloseable written = access.write(directory)) {

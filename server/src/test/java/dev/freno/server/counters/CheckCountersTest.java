@@ -60,7 +60,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void count_ofEachOutcome_addsUp() {
+    void checksAreCountedByAppStoreAndOutcome() {
         CheckCounters counters = counters(2);
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s1", FAILED);
@@ -78,7 +78,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void apps_pastTheirBound_countUnderOther() {
+    void appsBeyondTheLimitAreCountedAsOther() {
         CheckCounters counters = counters(1);
         for (int i = 0; i < CheckCounters.MAX_APPS + 50; i++) {
             count(counters, "app-" + i, "s0", ALLOWED);
@@ -92,7 +92,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void pairs_pastTheirBound_countUnderOther() {
+    void appAndStorePairsBeyondTheLimitAreCountedAsOther() {
         int stores = CheckCounters.MAX_PAIRS / CheckCounters.MAX_APPS + 10;
         CheckCounters counters = counters(stores);
         for (int app = 0; app < CheckCounters.MAX_APPS; app++) {
@@ -110,7 +110,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void stores_thatAreNotConfigured_shareOneBucket() {
+    void unconfiguredStoresShareOneCounter() {
         CheckCounters counters = counters(1);
         for (int i = 0; i < 1_000; i++) {
             count(counters, "a", "made-up-" + i, UNKNOWN);
@@ -122,7 +122,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void app_namedLikeTheTotal_doesNotChangeIt() {
+    void appNamedAnyDoesNotDistortTheTotals() {
         CheckCounters counters = counters(1);
         count(counters, "any", "s0", ALLOWED);
         count(counters, "b", "s0", ALLOWED);
@@ -131,7 +131,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void count_ofAStoreThatIsExcused_isNoError() {
+    void allowedCheckOfAnUnknownStoreIsNotCountedAsAnError() {
         CheckCounters counters = counters(1);
         count(counters, "a", "gone", new CheckVerdict.UnknownStore(0, true));
 
@@ -147,7 +147,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void review_whenAppsAreSilentAndOthersNeedTheirRoom_letsThemGo() {
+    void idleAppsAreEvictedWhenTheAppLimitIsReached() {
         CheckCounters counters = counters(1);
         for (int i = 0; i < CheckCounters.MAX_APPS + 1; i++) {
             count(counters, "app-" + i, "s0", ALLOWED);
@@ -169,7 +169,7 @@ class CheckCountersTest {
 
     /** An app that came while the pairs were full never left: after 200 of them all later ones were {@code other} for good. */
     @Test
-    void review_ofAppsThatCameWhilePairsWereFull_letsThemGo() {
+    void idleAppsAddedWhileThePairLimitWasReachedAreEvictedToo() {
         CheckCounters counters = counters(CheckCounters.MAX_PAIRS);
         for (int store = 0; store < CheckCounters.MAX_PAIRS; store++) {
             count(counters, "busy", "s" + store, ALLOWED);
@@ -188,7 +188,7 @@ class CheckCountersTest {
 
     /** Checks that count under {@code other} waited for {@code /metrics}, and an event loop with them. */
     @Test
-    void count_whereThereIsNoRoom_takesNoLock() {
+    void countingChecksBeyondTheLimitsTakesNoLock() {
         CheckCounters counters = counters(CheckCounters.MAX_PAIRS);
         for (int store = 0; store < CheckCounters.MAX_PAIRS; store++) {
             count(counters, "busy", "s" + store, ALLOWED);
@@ -210,7 +210,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void sums_whenAppsAndStoresGo_doNotShrink() {
+    void totalsDoNotDecreaseWhenAppsAndStoresAreRemoved() {
         List<LiveStore> stores = stores(2);
         StoreRegistry served = new StoreRegistry(Set.of("mysql"), stores);
         CheckCounters counters = new CheckCounters(served);
@@ -233,7 +233,7 @@ class CheckCountersTest {
 
     /** They moved to the unknown ones, where people look for misspelt names. */
     @Test
-    void checks_ofARemovedStore_wereNotOfAnUnknownOne() {
+    void checksOfARemovedStoreAreNotMovedToTheUnknownStoreCounter() {
         List<LiveStore> stores = stores(2);
         StoreRegistry served = new StoreRegistry(Set.of("mysql"), stores);
         CheckCounters counters = new CheckCounters(served);
@@ -250,7 +250,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void review_whenThereIsRoom_keepsSilentApps() {
+    void idleAppsAreKeptBelowTheAppLimit() {
         CheckCounters counters = counters(1);
         count(counters, "yearly", "s0", ALLOWED);
         counters.evictIdleApps(0);
@@ -260,7 +260,7 @@ class CheckCountersTest {
     }
 
     @Test
-    void reader_whenCalledAgain_areOnlyWhatCameSince() {
+    void deltaReaderReturnsOnlyChecksSinceItsPreviousCall() {
         CheckCounters counters = counters(1);
         count(counters, "a", "s0", ALLOWED);
         Consumer<CheckCountCallback> checks = counters.newCountDeltaReader();

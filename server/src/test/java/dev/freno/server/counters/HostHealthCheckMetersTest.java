@@ -13,7 +13,7 @@ class HostHealthCheckMetersTest {
     }
 
     @Test
-    void vars_countByWhatCameOfTheChecks() {
+    void hostHealthChecksAreCountedByOutcome() {
         meters.countAnswered(404);
         meters.countAnswered(200);
         meters.countAnswered(200);
@@ -29,7 +29,7 @@ class HostHealthCheckMetersTest {
     }
 
     @Test
-    void answered_withMoreStatusesThanTheBound_countsThemAsOther() {
+    void httpStatusesBeyondTheLimitAreCountedAsOther() {
         for (int status = 0; status < 2 * HostHealthCheckMeters.MAX_STATUSES; status++) {
             meters.countAnswered(status);
         }

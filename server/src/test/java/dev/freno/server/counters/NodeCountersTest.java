@@ -103,7 +103,7 @@ class NodeCountersTest {
     }
 
     @Test
-    void health_afterATick_isThatOfEachStore() {
+    void secondsSinceLastHealthyAreReportedForEachStore() {
         now = at(10);
         counters.healthMonitor().checkAllStores(now);
         now = at(13);
@@ -112,7 +112,7 @@ class NodeCountersTest {
     }
 
     @Test
-    void health_ofAStoreThatTookThePlaceOfAnother_goesOn() {
+    void reloadedStoreKeepsItsLastHealthyTime() {
         now = at(10);
         stores.replaceStores(List.of(healthy("a"), healthy("c")));
         counters.onStoresChanged();
@@ -121,7 +121,7 @@ class NodeCountersTest {
     }
 
     @Test
-    void lookForLeader_whileThereIsNone_addsTheTimeSinceTheLastLook() {
+    void timeWithoutALeaderAccumulatesOnlyWhileThereIsNoLeader() {
         assertThat(withoutLeaderAfterALookAt(1)).hasSeconds(0);
         group.leader = null;
         assertThat(withoutLeaderAfterALookAt(3)).hasSeconds(2);

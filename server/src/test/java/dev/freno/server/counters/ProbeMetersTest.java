@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ProbeMetersTest {
     @Test
-    void probes_countWhetherTheyEndWellOrNot() {
+    void probeTotalIncludesSuccessfulAndFailedProbes() {
         ProbeMeters meters = new ProbeMeters();
         AtomicLong heard = new AtomicLong();
         meters.latency().setListener(heard::addAndGet);

@@ -22,7 +22,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void saw_again_movesTheTime() {
+    void newCheckUpdatesTheLastCheckTimeOfTheApp() {
         saw("a", "10.0.0.1");
         advance(Duration.ofMinutes(3));
         assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastAppCheck(1_000_000, 3));
@@ -32,7 +32,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void report_ofLastMinutes_leavesOlderOnesOut() {
+    void reportOfTheLastMinutesOmitsOlderApps() {
         saw("old", "h");
         advance(Duration.ofMinutes(10));
         saw("new", "h");
@@ -42,7 +42,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void entries_afterADay_areForgotten() {
+    void recentAppEntriesExpireAfterADay() {
         saw("a", "h");
         advance(RecentApps.RETENTION.plusSeconds(1));
 
@@ -50,7 +50,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void entries_pastTheirBound_pushOutNoRegular() {
+    void floodOfNewAppsDoesNotEvictAnAppThatChecksRegularly() {
         for (int i = 0; i < 3 * RecentApps.MAX_ENTRIES; i++) {
             saw("flood-" + i, "h");
             if (i % 100 == 0) {
@@ -64,7 +64,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void newOnes_onceThereAreTooMany_areLetInSlowly() {
+    void newAppsAreAdmittedAtALimitedRateOnceTheListIsFull() {
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
             saw("old-" + i, "h");
         }
@@ -83,7 +83,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void remote_isCutAndCleaned() {
+    void clientAddressIsTruncatedAndSanitized() {
         saw("a", "x".repeat(65) + "\n");
         saw("a", "1.2.3.4,\u0001\u00e9");
 
@@ -91,7 +91,7 @@ class RecentAppsTest {
     }
 
     @Test
-    void lastSeconds_ofAnApp_isThatOfItsPartsAndAddresses() {
+    void lastCheckTimeOfAnAppCoversItsSubAppsAndAllAddresses() {
         saw("Batch:archive", "10.0.0.1");
         advance(Duration.ofMinutes(3));
         saw("batch:clean", "10.0.0.2");

@@ -13,7 +13,7 @@ class StoreHealthMonitorTest {
     }
 
     @Test
-    void secondsSince_followsTheMonotonicClock() {
+    void secondsSinceLastHealthyUseTheMonotonicClock() {
         Moment wallClockSetBack = new Moment(afterMillis(8_999).nanos(), 0);
         assertThat(StoreHealthMonitor.secondsSinceLastHealthy(afterMillis(5_000), wallClockSetBack))
                 .isEqualTo(3);

@@ -30,14 +30,14 @@ class EventEntryTest {
             "Reason":"late"}""";
 
     @Test
-    void line_ofTheFirstRelease_isReadAndWrittenTheSame() {
+    void eventLineOfTheFirstReleaseRoundTripsUnchanged() {
         assertThat(EventEntry.parse(LINE)).isEqualTo(ENTRY);
         assertThat(ENTRY.toJson()).isEqualTo(LINE);
     }
 
     /** "al is throttled, set from 10.4.0.17: late (late)" was listed. */
     @Test
-    void of_aCommandThatIsNotDone_hasItsSenderAndReasonOnce() {
+    void textOfAFailedCommandDoesNotRepeatItsSenderAndReason() {
         RuleOrigin origin = new RuleOrigin("ann", "203.0.113.9", 0, "late");
         EventEntry entry = EventEntry.of(
                 new Event.RuleCommandHandled(
@@ -54,7 +54,7 @@ class EventEntryTest {
 
     /** A file that a later 1.x has written, or a node of it tells. */
     @Test
-    void parse_whenMoreIsSaidThanIsKnown_readsWhatIsKnown() {
+    void parserIgnoresUnknownFieldsAndSkipsUnknownEventTypes() {
         assertThat(EventEntry.parse(LINE.replace("{", "{\"New\":{\"a\":[1]},"))).isEqualTo(ENTRY);
         assertThat(EventEntry.parse(LINE.replace("HAND", "NEW"))).isNull();
         assertThat(EventEntry.parse(LINE.replace("RULES", "NEW"))).isNull();

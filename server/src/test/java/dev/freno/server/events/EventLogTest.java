@@ -24,7 +24,7 @@ class EventLogTest {
     }
 
     @Test
-    void read_whenATopicHasManyEvents_writesSomeAndCountsTheRest() {
+    void eventsBeyondTheRateLimitOfATopicAreLoggedAsACount() {
         try (CapturedLog lines = new CapturedLog(EventLog.class)) {
             for (int i = 0; i < EventLog.MAX_LINES + 3; i++) {
                 read(OUT);
@@ -39,7 +39,7 @@ class EventLogTest {
     }
 
     @Test
-    void tick_whenAWindowHasEnded_givesRoomAgain() {
+    void eventsAreLoggedAgainAfterTheRateLimitWindowEnds() {
         try (CapturedLog lines = new CapturedLog(EventLog.class)) {
             for (int i = 0; i < EventLog.MAX_LINES; i++) {
                 read(OUT);
@@ -56,7 +56,7 @@ class EventLogTest {
 
     /** A key in the body of a command could hold a line that looked like the log's own. */
     @Test
-    void read_ofWhatHasSeveralLines_isOne() {
+    void eventWithLineBreaksIsLoggedAsOneLine() {
         try (CapturedLog lines = new CapturedLog(EventLog.class)) {
             read(new Event.RequestRefused(
                     new RequestSender(null, "::1", "::1"),

@@ -37,7 +37,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenAThresholdIsExceeded_namesHostValueAndThreshold() {
+    void exceededThresholdEventNamesHostValueAndThreshold() {
         Event refuses = new Event.StoreRefusesWrites(MAIN, finding(CheckReason.THRESHOLD_EXCEEDED, 1.8123, null), "s");
 
         assertThat(refuses.text())
@@ -46,7 +46,7 @@ class EventTest {
 
     /** It said: is at 0.50 s, the threshold is 0.50 s. */
     @Test
-    void of_whenAThresholdIsHardlyExceeded_saysSo() {
+    void barelyExceededThresholdIsDescribedAsJustAbove() {
         Event refuses = new Event.StoreRefusesWrites(MAIN, finding(CheckReason.THRESHOLD_EXCEEDED, 1.003, null), "s");
 
         assertThat(refuses.text())
@@ -54,7 +54,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenAHostGivesNoValue_saysWhy() {
+    void refusalEventForAFailedProbeNamesTheFailure() {
         Event refuses =
                 new Event.StoreRefusesWrites(MAIN, finding(CheckReason.PROBE_FAILED, 0, ProbeFailureKind.TIMEOUT), "s");
 
@@ -64,7 +64,7 @@ class EventTest {
 
     /** The defect: a replica without a free connection had "access denied", so people looked for a password. */
     @Test
-    void textForOthers_whenTheCauseIsKnown_hasIt() {
+    void probeFailureTextForJournalAndWebhooksIncludesTheKnownCause() {
         ReadingExplanation why =
                 new ReadingExplanation("Too many connections for user 'ann'", KnownProblem.NO_CONNECTION_LEFT);
 
@@ -75,7 +75,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenNoHostIsBehindIt_saysTheReason() {
+    void refusalEventWithoutAHostNamesTheReason() {
         MetricCheckResult none =
                 new MetricCheckResult("lag", CheckReason.NO_HOSTS, 0, 1, null, MetricCheckResult.NO_AGE, null);
 
@@ -84,7 +84,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenAnAppIsThrottled_saysAllThatWasAskedFor() {
+    void throttleEventListsStoreRatioExpiryAuthorAndReason() {
         RuleOrigin origin = new RuleOrigin("ann", "10.4.0.17", 0, "backups are late");
         RuleCommand command = new RuleCommand.ThrottleApp(
                 "archiver", "main1", 0.5, new Expiry(1_765_958_460_000L), Expiry.NEVER, origin);
@@ -95,7 +95,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenAHostIsSkippedForGood_saysSo() {
+    void permanentSkipEventStatesThatTheSkipHasNoEnd() {
         RuleCommand command = new RuleCommand.SkipHost("db1", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
 
         assertThat(new Event.RuleCommandHandled(command, ANN, CommandOutcome.DONE).text())
@@ -103,7 +103,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenACommandIsNotDone_saysWhy() {
+    void eventOfAFailedOrUncertainCommandNamesTheCause() {
         RuleCommand command = new RuleCommand.RecoverHost("db1", RuleOrigin.ofTimestampOnly(0));
 
         assertThat(new Event.RuleCommandHandled(command, ANN, new CommandOutcome.CommandNotApplied("no leader")).text())
@@ -114,7 +114,7 @@ class EventTest {
     }
 
     @Test
-    void of_whenSomebodyIsNotLetIn_saysWhoAndFromWhere() {
+    void refusedLoginOrRequestEventNamesTheSenderAndAddress() {
         assertThat(new Event.LoginRefused(ANN, "wrong password").text())
                 .isEqualTo("a login by ann from 10.4.0.17 is refused: wrong password");
         assertThat(new Event.RequestRefused(new RequestSender(null, "::1", "::1"), "GET /x", "needs a login").text())
@@ -122,26 +122,26 @@ class EventTest {
     }
 
     @Test
-    void of_whenTheGroupHasOtherMembers_namesThem() {
+    void membershipChangeEventNamesTheAddedMember() {
         assertThat(new Event.MembersChanged(List.of("c:1"), List.of(), List.of("a:1", "b:1", "c:1")).text())
                 .isEqualTo("the group has 3 members, added: c:1");
     }
 
     @Test
-    void of_whenTheTimeOfARuleIsOver_namesIt() {
+    void ruleExpiryEventNamesTheApp() {
         Throttle rule = new Throttle("archiver", null, 1, new Expiry(1), RuleOrigin.ofTimestampOnly(0));
 
         assertThat(new Event.RuleExpired(rule).text()).isEqualTo("archiver is no longer throttled: its time has ended");
     }
 
     @Test
-    void of_whenTheConfigurationIsReloaded_namesWhatIsDifferent() {
+    void reloadEventNamesTheAddedStores() {
         assertThat(new Event.ConfigurationReloaded(List.of(MAIN), List.of(), List.of(), 3).text())
                 .isEqualTo("the configuration is reloaded, stores added: mysql/main1, unchanged: 3");
     }
 
     @Test
-    void of_whenManyHostsJoin_namesAFew() {
+    void hostChangeEventNamesOnlyTheFirstThreeOfManyHosts() {
         List<InstanceKey> joined =
                 IntStream.range(0, 5).mapToObj(EventTest::host).toList();
 
@@ -158,7 +158,7 @@ class EventTest {
         "PT1H59M, 119 min",
         "PT2H, 2 h",
     })
-    void of_whenAStoreTakesWritesAgain_saysForHowLongItDidNot(Duration refused, String text) {
+    void recoveryEventStatesHowLongTheStoreRefusedWrites(Duration refused, String text) {
         assertThat(new Event.StoreAllowsWrites(MAIN, refused).text())
                 .isEqualTo("mysql/main1 accepts writes after " + text);
     }

@@ -75,7 +75,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void members_ofTheLeader_haveItselfAsOneThatAnswers() throws Exception {
+    void leaderListsItselfAsAReachableMember() throws Exception {
         Group group = openAndAwaitLeadership();
         eventually(
                 Eventually.DEFAULT_TIMEOUT,
@@ -91,12 +91,12 @@ public abstract class GroupContract {
     }
 
     @Test
-    void rules_whenNew_areNone() throws Exception {
+    void newGroupHasNoRules() throws Exception {
         assertThat(openAndAwaitLeadership().rules()).isEqualTo(Rules.NONE);
     }
 
     @Test
-    void status_whenLeading_saysSo() throws Exception {
+    void statusOfTheLeaderReportsLeadingAndHealthy() throws Exception {
         Group group = openAndAwaitLeadership();
 
         // The assertions are retried, because on a busy machine the leader's lease may lapse briefly.
@@ -111,7 +111,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void submit_whenCommitted_isInForceAtOnceAndTold() throws Exception {
+    void committedCommandTakesEffectImmediatelyAndNotifiesTheListener() throws Exception {
         Group group = openAndAwaitLeadership();
         ThrottleApp command = throttleCommand("batch:archive");
 
@@ -122,7 +122,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void submit_whenEachKindOfCommand_allTakeEffect() throws Exception {
+    void throttleUnthrottleSkipAndRecoverCommandsTakeEffect() throws Exception {
         Group group = openAndAwaitLeadership();
         long now = now();
         Expiry later = Expiry.afterMinutes(now, 5);
@@ -143,7 +143,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void submit_whenUnknownIsRemoved_isCommitted() throws Exception {
+    void removingANonexistentRuleSucceeds() throws Exception {
         Group group = openAndAwaitLeadership();
 
         assertThat(submit(group, new UnthrottleApp("nobody", null, origin))).isEqualTo(new CommandResult.Committed());
@@ -152,7 +152,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void submit_whenItCannotBeApplied_isRefusedAndTheGroupGoesOn() throws Exception {
+    void invalidCommandIsRefusedAndLaterCommandsSucceed() throws Exception {
         Group group = openAndAwaitLeadership();
         ThrottleApp longName = throttleCommand("x".repeat(100_000));
 
@@ -163,7 +163,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void submit_whenManyAtOnce_allAreCommittedInOrder() throws Exception {
+    void concurrentCommandsAreCommittedInSubmissionOrder() throws Exception {
         Group group = openAndAwaitLeadership();
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -179,7 +179,7 @@ public abstract class GroupContract {
 
     /** A rule expires at an absolute time that is fixed when the rule is set, so a restart must not extend its TTL. */
     @Test
-    void reopen_afterClose_rulesAndTheirInstantsAreTheSame() throws Exception {
+    void rulesAndTheirExpiryTimesSurviveARestart() throws Exception {
         Group group = openAndAwaitLeadership();
         Expiry later = Expiry.afterMinutes(now(), 60);
         submit(group, new ThrottleApp("job", "main1", new Alert("0a1b", 1234567), 1.0, later, later, origin));
@@ -196,7 +196,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void expiredRules_areDroppedByThemselves() throws Exception {
+    void expiredRulesAreRemovedAutomatically() throws Exception {
         Group group = openAndAwaitLeadership();
         submit(group, throttleCommand("soon"));
         submit(group, new ThrottleApp("never", null, 1.0, Expiry.NEVER, Expiry.NEVER, origin));
@@ -208,7 +208,7 @@ public abstract class GroupContract {
     }
 
     @Test
-    void close_whenLeading_endsLeadershipAndIsIdempotent() throws Exception {
+    void closeEndsLeadershipAndIsIdempotent() throws Exception {
         Group group = openAndAwaitLeadership();
         eventually("the listener hears", () -> listener.leadershipChanges().contains(true));
 

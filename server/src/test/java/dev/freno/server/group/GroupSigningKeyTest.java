@@ -19,14 +19,14 @@ class GroupSigningKeyTest {
     }
 
     @Test
-    void isSigned_whenAnotherNodeWithTheSecretHasSigned_holds() {
+    void signatureFromANodeWithTheSameSecretIsValid() {
         String signature = key(KeyPurpose.HTTP_ANSWER).sign(bytes("200"), bytes("body"));
         assertThat(key(KeyPurpose.HTTP_ANSWER).isValidSignature(signature, bytes("200"), bytes("body")))
                 .isTrue();
     }
 
     @Test
-    void isSigned_whenAnythingDiffers_doesNotHold() {
+    void signatureIsInvalidIfContentPurposeOrSecretDiffers() {
         String signature = key(KeyPurpose.HTTP_ANSWER).sign(bytes("ab"), bytes("c"));
         assertThat(key(KeyPurpose.HTTP_ANSWER).isValidSignature(signature, bytes("a"), bytes("bc")))
                 .isFalse();

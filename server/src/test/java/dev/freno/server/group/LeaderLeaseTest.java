@@ -14,12 +14,12 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void isValidAt_whenNeverConfirmed_isFalse() {
+    void leaseIsInvalidBeforeItsFirstRenewal() {
         assertThat(lease.isValidAt(0)).isFalse();
     }
 
     @Test
-    void isValidAt_whenConfirmed_holdsUntilThatInstant() {
+    void renewedLeaseIsValidUntilItsDeadline() {
         lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.isValidAt(99)).isTrue();
@@ -27,7 +27,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void confirm_whenAnOlderProofComesLate_doesNotShorten() {
+    void lateOlderRenewalDoesNotShortenTheLease() {
         lease.extendUntil(lease.epoch(), 100);
         lease.extendUntil(lease.epoch(), 50);
 
@@ -35,7 +35,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void end_endsAtOnce() {
+    void endedLeaseIsInvalidImmediately() {
         lease.extendUntil(lease.epoch(), 100);
         lease.end();
 
@@ -43,7 +43,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void confirm_whenAskedForBeforeTheEnd_isIgnored() {
+    void renewalRequestedBeforeTheLeaseEndedIsIgnored() {
         int before = lease.epoch();
         lease.end();
         lease.extendUntil(before, 100);
@@ -53,7 +53,7 @@ final class LeaderLeaseTest {
 
     /** Ratis goes on naming a node the leader for a while after its log has failed. */
     @Test
-    void confirm_afterTheEndForGood_isIgnored() {
+    void renewalOfAPermanentlyEndedLeaseIsIgnored() {
         lease.endPermanently();
         lease.extendUntil(lease.epoch(), 100);
 
@@ -62,7 +62,7 @@ final class LeaderLeaseTest {
 
     /** A proof of the leader before may still hold. */
     @Test
-    void isValidAt_beforeThePatienceIsOver_isFalse() {
+    void leaseIsInvalidUntilThePreviousLeadersLeaseHasExpired() {
         lease.begin(50);
         lease.extendUntil(lease.epoch(), 100);
 
@@ -71,7 +71,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void confirm_whenNotElected_isIgnored() {
+    void renewalIsIgnoredWhileTheNodeIsNotElected() {
         lease.end();
         lease.extendUntil(lease.epoch(), 100);
 
@@ -81,7 +81,7 @@ final class LeaderLeaseTest {
 
     /** A group of one claims for long; from the moment at which another may become a voter that is too long. */
     @Test
-    void limit_cutsTheClaimShortAndVoidsProofsUnderWay() {
+    void shorteningTheLeaseAlsoInvalidatesRenewalsInFlight() {
         int before = lease.epoch();
         lease.extendUntil(before, 1000);
         lease.shortenTo(100);
@@ -94,7 +94,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void suspend_endsAtOnceUntilResumed() {
+    void suspendedLeaseIsInvalidUntilResumedAndRenewed() {
         lease.extendUntil(lease.epoch(), 100);
 
         assertThat(lease.suspend()).isTrue();
@@ -109,7 +109,7 @@ final class LeaderLeaseTest {
     }
 
     @Test
-    void begin_afterTheEndForGood_letsNoProofCount() {
+    void permanentlyEndedLeaseCannotBeStartedAgain() {
         lease.endPermanently();
         lease.begin(LeaderLease.DISTANT_PAST);
         lease.extendUntil(lease.epoch(), 100);

@@ -21,12 +21,12 @@ class NodeMessageSignerTest {
             new NodeMessageSigner(List.of(new GroupSecret(new byte[GroupSecret.LENGTH])));
 
     @Test
-    void proofs_ofTheSameRequest_areNeverTheSame() {
+    void signingTheSameRequestTwiceGivesDifferentSignatures() {
         assertThat(node.signRequest(REQUEST, 1)).isNotEqualTo(node.signRequest(REQUEST, 1));
     }
 
     @Test
-    void stampOf_whatIsNoProof_isNull() {
+    void malformedRequestSignatureIsRejected() {
         String proof = node.signRequest(REQUEST, 17);
         assertThat(node.verifyRequest(REQUEST, proof)).extracting("epochMillis").isEqualTo(17L);
         for (String wrong : List.of(
@@ -46,7 +46,7 @@ class NodeMessageSignerTest {
 
     /** The signature of a request must not do for an answer. */
     @Test
-    void isAnswer_onlyByASignatureOfThisAnswer() {
+    void requestSignatureIsNotAcceptedAsAResponseSignature() {
         String proof = node.signRequest(REQUEST, 17);
         assertThat(node.isValidResponse(node.signResponse(ANSWER, REQUEST, proof), ANSWER, REQUEST, proof))
                 .isTrue();
@@ -56,14 +56,14 @@ class NodeMessageSignerTest {
 
     /** Computed by another program. A node of another 1.x signs the same way, or nodes of both could not pass anything on. */
     @Test
-    void proofs_ofTheFirstRelease_areUnderstoodAndMadeTheSame() {
+    void signaturesAreCompatibleWithTheFirstRelease() {
         String proof = "17:run.0 S3A4CnwsPRa2wxguS-mKn0zYAN-Yj0XEE3B15nvvihU";
         assertThat(node.verifyRequest(REQUEST, proof)).isEqualTo(new NodeMessageSigner.TimestampAndNonce(17, "run.0"));
         assertThat(node.signResponse(ANSWER, REQUEST, proof)).isEqualTo("xiOOD5XxV_IX8SiYTbZbLxFmRvFKZ2igb-HNjsVtR3I");
     }
 
     @Test
-    void certificate_ofTheFirstRelease_isTrusted() throws Exception {
+    void nodeCertificateOfTheFirstReleaseIsTrusted() throws Exception {
         GroupSecret secret = new GroupSecret(new byte[GroupSecret.LENGTH]);
         byte[] golden = GoldenBinaryFiles.read(
                 "group/certificate-v1",

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerInfoTest {
     @Test
-    void read_ofAClockThatMayBeTheSame_isNoDifferenceHoweverLongTheAnswerTook() {
+    void clockSkewExcludesTheRoundTripTime() {
         for (long now : List.of(10_000L, 12_000L, 19_000L)) {
             assertThat(PeerInfo.parseReply(PeerInfo.formatReply(now, false), 10_000, 19_000)
                             .clockAhead())
@@ -23,7 +23,7 @@ final class PeerInfoTest {
     }
 
     @Test
-    void read_ofAnOlderOrStrangeNode_isUnknown() {
+    void unparsableReplyYieldsUnknownPeerInfo() {
         for (String answer :
                 List.of("", "not understood; transfer and http are", "1 true ", "x false 1", "1 true a b")) {
             assertThat(PeerInfo.parseReply(answer, 0, 0)).isEqualTo(PeerInfo.UNKNOWN);

@@ -19,7 +19,7 @@ class ReplayAttackGuardTest {
     }
 
     @Test
-    void stamp_isGoodOnce() {
+    void nonceIsAcceptedOnlyOnceAndOnlyWithinTheTimeWindow() {
         assertThat(use(START, "a", START)).isEqualTo(ReplayCheckResult.TAKEN);
         assertThat(use(START, "a", START + 10_000)).isEqualTo(ReplayCheckResult.USED);
         assertThat(use(START, "b", START + 10_000)).isEqualTo(ReplayCheckResult.TAKEN);
@@ -28,13 +28,13 @@ class ReplayAttackGuardTest {
 
     /** A node that was started again does not know what was done before. */
     @Test
-    void stamp_fromBeforeTheStart_isRefused() {
+    void requestSignedBeforeTheNodeStartedIsRefused() {
         assertThat(use(START - 1, "a", START)).isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 
     /** If the clock was hours ahead at the start and then set right, the commands of other nodes were refused for hours. */
     @Test
-    void stamp_whenTheClockWasSetBackSinceTheStart_isGood() {
+    void requestIsAcceptedAfterTheClockWasSetBackSinceStartup() {
         long right = START - 500_000;
         Moment now = new Moment((START + 1_000) * 1_000_000, right);
         assertThat(used.acceptNonceOnce(new NodeMessageSigner.TimestampAndNonce(right, "a"), now))
@@ -45,14 +45,14 @@ class ReplayAttackGuardTest {
 
     /** Clocks differ: what was signed ahead of this node's clock stays good, and known, for the longest. */
     @Test
-    void stamp_isRememberedForAsLongAsItsTimeIsGood() {
+    void nonceIsRememberedAsLongAsItsTimestampIsValid() {
         assertThat(use(START + 10_000, "a", START)).isEqualTo(ReplayCheckResult.TAKEN);
         assertThat(use(START + 10_000, "a", START + 20_000)).isEqualTo(ReplayCheckResult.USED);
         assertThat(use(START + 10_000, "a", START + 20_001)).isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 
     @Test
-    void memory_isBounded() {
+    void numberOfRememberedNoncesIsLimited() {
         for (int i = 0; i < ReplayAttackGuard.MAX_STAMPS; i++) {
             assertThat(use(START, "n" + i, START)).isEqualTo(ReplayCheckResult.TAKEN);
         }

@@ -48,7 +48,7 @@ class CheckContractTest {
 
     /** The Ruby client of the original reads Value as seconds of lag, and got the number of threads. */
     @Test
-    void check_ofSeveralMetricsThatAllow_hasTheLagAsItsValue() throws Exception {
+    void allowedCheckOfSeveralMetricsReturnsTheLagAsItsValue() throws Exception {
         var now = node.moments.now();
         node.stores.two.recordReading(TestStores.HOST, 1, MetricReading.ofMeasurement(190, now.nanos()), now);
         assertThat(node.get("/check/app/mysql/two").body())
@@ -57,7 +57,7 @@ class CheckContractTest {
     }
 
     @Test
-    void check_inEveryState_hasTheStatusAndBodyOfTheContract() throws Exception {
+    void checkResponsesInEveryStateMatchTheGoldenFile() throws Exception {
         throttle("denied", 1);
         StringBuilder transcript = new StringBuilder();
         for (String target : List.of(
@@ -108,7 +108,7 @@ class CheckContractTest {
     }
 
     @Test
-    void check_ofStaleValue_isNever200() throws Exception {
+    void checkWithAStaleValueNeverReturns200() throws Exception {
         node.moments.advance(Duration.ofMillis(1_300));
 
         Response response = node.get("/check/app/mysql/ok");
@@ -123,7 +123,7 @@ class CheckContractTest {
 
     /** The manual is a golden file, too: its examples have the headers and keys of real answers, in their order. */
     @Test
-    void check_shownInTheManual_isLikeARealOne() throws Exception {
+    void checkExamplesInTheManualHaveTheKeysAndHeadersOfRealResponses() throws Exception {
         Path project = Path.of("..");
         assertThat(keys(Files.readString(project.resolve("README.md"))))
                 .isEqualTo(keys(node.get("/check/app/mysql/ok").body()));
@@ -153,7 +153,7 @@ class CheckContractTest {
 
     /** A queue whose jobs come back later had to guess when; a cache in between could tell a yes again for two minutes. */
     @Test
-    void check_thatIsRefused_tellsWhenToAskAgainAndIsNeverStored() throws Exception {
+    void refusedCheckHasRetryAfterAndNoCheckIsCacheable() throws Exception {
         node.moments.advance(Duration.ofSeconds(7));
         node.stores.feedFreshReadings(node.moments.now());
         for (String query : List.of("", "?wait=10ms")) {
@@ -169,7 +169,7 @@ class CheckContractTest {
     }
 
     @Test
-    void check_withoutLeader_is404() throws Exception {
+    void checkWithoutALeaderReturns404() throws Exception {
         node.group.leading = false;
 
         Response response = node.get("/check/app/mysql/ok");
@@ -182,7 +182,7 @@ class CheckContractTest {
     }
 
     @Test
-    void head_ofEveryKindOfCheck_hasTheStatusAndTypeOfGetAndNoBody() throws Exception {
+    void headCheckHasTheStatusAndContentTypeOfGetButNoBody() throws Exception {
         for (String target : List.of(
                 "/check/app/mysql/ok",
                 "/check/app/mysql/over",
@@ -206,7 +206,7 @@ class CheckContractTest {
 
     // D2: one -if-exists request for an unknown type turned that type to 200 foreverybody, until restart.
     @Test
-    void check_ofUnknownType_staysNotFoundAfterAnExcusedOne() throws Exception {
+    void unknownStoreTypeStillReturns404AfterACheckIfExists() throws Exception {
         assertThat(status("/check-if-exists/app/redis/y")).isEqualTo(200);
 
         assertThat(status("/check/app/redis/y")).isEqualTo(404);
@@ -216,7 +216,7 @@ class CheckContractTest {
 
     // D3: -if-exists said 200 for stores that are configured and have no value.
     @Test
-    void checkIfExists_ofConfiguredStoreWithoutValue_isNever200() throws Exception {
+    void checkIfExistsOfAConfiguredStoreWithoutAValueNeverReturns200() throws Exception {
         assertThat(status("/check-if-exists/app/mysql/cold")).isEqualTo(404);
         assertThat(status("/check-if-exists/app/mysql/nohosts")).isEqualTo(500);
         assertThat(status("/check-if-exists/app/mysql/broken")).isEqualTo(500);
@@ -225,7 +225,7 @@ class CheckContractTest {
 
     // D6: thresholds of 0, below 0 and NaN meant the configured one.
     @Test
-    void checkRead_withAnyThreshold_takesItOrRefusesIt() throws Exception {
+    void checkReadAcceptsDecimalThresholdsAndRejectsMalformedOnes() throws Exception {
         assertThat(status("/check-read/app/mysql/ok/0")).isEqualTo(429);
         assertThat(status("/check-read/app/mysql/ok/1e-400")).isEqualTo(429);
         assertThat(status("/check-read/app/mysql/ok/+5")).isEqualTo(200);
@@ -242,7 +242,7 @@ class CheckContractTest {
 
     // D10: a request's p=low stuck to the flags that other requests, and the self-checks, used.
     @Test
-    void lowPriority_isAMatterOfOneRequest() throws Exception {
+    void lowPriorityDoesNotCarryOverToLaterRequests() throws Exception {
         assertThat(status("/check/normal/mysql/over")).isEqualTo(429);
         for (int i = 0; i < 5; i++) {
             assertThat(status("/check/low/mysql/over?p=low")).isEqualTo(417);
@@ -253,7 +253,7 @@ class CheckContractTest {
 
     // D10 again, as a race: the flags of one request showed up in another.
     @Test
-    void lowPriority_ofSomeClients_neverShowsInOthers() throws Exception {
+    void lowPriorityDoesNotLeakBetweenConcurrentClients() throws Exception {
         try (ExecutorService clients = Executors.newFixedThreadPool(4)) {
             List<Future<?>> asking = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -277,7 +277,7 @@ class CheckContractTest {
     }
 
     @Test
-    void lowPriority_afterTheMarkHasPassed_isAskedLikeOthers() throws Exception {
+    void lowPriorityChecksAreBlockedForOnlyOneSecondAfterARefusal() throws Exception {
         assertThat(status("/check/low/mysql/over?p=low")).isEqualTo(429);
         assertThat(status("/check/normal/mysql/over")).isEqualTo(429);
         assertThat(status("/check/low/mysql/over?p=low")).isEqualTo(417);
@@ -289,7 +289,7 @@ class CheckContractTest {
 
     // D51: freno's own checks, and read checks, left a mark.
     @Test
-    void lowPriority_isNotHeldBackByReadChecksNorByFrenoItself() throws Exception {
+    void refusedReadChecksAndInternalChecksDoNotBlockLowPriorityChecks() throws Exception {
         assertThat(status("/check-read/app/mysql/over/1")).isEqualTo(429);
         node.counters.healthMonitor().checkAllStores(node.moments.now());
 
@@ -297,7 +297,7 @@ class CheckContractTest {
     }
 
     @Test
-    void lowPriority_isExactlyPEqualsLowAndTheFirstCounts() throws Exception {
+    void lowPriorityRequiresTheFirstPParameterToBeExactlyLow() throws Exception {
         assertThat(status("/check/normal/mysql/over")).isEqualTo(429);
         for (String low : List.of("p=low", "x=1&p=low", "p=low&p=high", "p=%6cow", "&p=low")) {
             assertThat(status("/check/low/mysql/over?" + low)).describedAs(low).isEqualTo(417);
@@ -311,7 +311,7 @@ class CheckContractTest {
     }
 
     @Test
-    void throttle_ofPartialRatio_goesByOneDraw() throws Exception {
+    void partialThrottleComparesItsRatioWithOneRandomNumber() throws Exception {
         throttle("half", 0.5);
         throttle("tenth", 0.1);
         throttle("all", 1);
@@ -326,7 +326,7 @@ class CheckContractTest {
 
     // D27: a client could pass for freno itself, and freno could be throttled.
     @Test
-    void check_byAClientNamedFreno_isAClientsCheck() throws Exception {
+    void clientNamedFrenoIsThrottledLikeAnyOtherApp() throws Exception {
         throttle("all", 1);
 
         assertThat(status("/check/" + AppName.SELF_CHECK + "/mysql/ok")).isEqualTo(417);
@@ -334,7 +334,7 @@ class CheckContractTest {
 
     // D43: bodies named hosts' accounts.
     @Test
-    void check_ofBrokenStore_leaksNoDetail() throws Exception {
+    void checkOfAFailingStoreRevealsNoAccountOrAddress() throws Exception {
         assertThat(node.get("/check/app/mysql/broken").body())
                 .contains("Probe failed: access denied")
                 .doesNotContain("freno_account")
@@ -343,7 +343,7 @@ class CheckContractTest {
     }
 
     @Test
-    void names_areDecodedAfterSplittingAndBounded() throws Exception {
+    void pathSegmentsAreDecodedAfterSplittingAndLimitedInLength() throws Exception {
         assertThat(status("/check/" + "a".repeat(128) + "/mysql/ok")).isEqualTo(200);
         assertThat(status("/check/" + "a".repeat(129) + "/mysql/ok")).isEqualTo(400);
         assertThat(status("/check/" + "%C3%A9".repeat(128) + "/mysql/ok")).isEqualTo(200);
@@ -363,7 +363,7 @@ class CheckContractTest {
 
     // An empty app is the one double slash that is a request of its own: a check for nobody.
     @Test
-    void check_withAnotherEmptySegmentOrDotSegments_isNotFound() throws Exception {
+    void checkPathWithEmptyExtraOrDotSegmentsReturns404() throws Exception {
         for (String target : List.of(
                 "/check/app//ok",
                 "/check/app/mysql/",

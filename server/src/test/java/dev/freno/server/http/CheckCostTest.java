@@ -22,7 +22,7 @@ class CheckCostTest {
     private static final int MAX_BYTES = 700;
 
     @Test
-    void check_byHead_takesLittleMemory() throws Exception {
+    void headCheckAllocatesLittleMemory() throws Exception {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {

@@ -15,7 +15,7 @@ class CheckResponseTest {
     }
 
     @Test
-    void read_ofTheResponsesOfANode_findsEveryField() throws Exception {
+    void checkResponseParserReadsEveryFieldThatANodeWrites() throws Exception {
         try (TestNode node = new TestNode()) {
             assertThat(check(node))
                     .isEqualTo(new CheckResponse(

@@ -54,7 +54,7 @@ class CommandEffectTest {
             /skip-host/replca-1                       | No store has a host replca-1, so this changes nothing now. Did you mean replica-1?
             /skip-host/10.9.9.9                       | No store has a host 10.9.9.9, so this changes nothing now.
             """)
-    void command_aboutANameThatNothingHas_warns(String target, String warning) throws IOException {
+    void commandWarnsAboutAnUnknownStoreOrHost(String target, String warning) throws IOException {
         assertThat(post(target).path("Warning").asString("")).isEqualTo(warning);
         assertThat(JsonMapper.shared()
                         .readTree(node.get(target).body())
@@ -66,7 +66,7 @@ class CommandEffectTest {
     /** A rule for postgresql/ok was in force on mysql/ok, too, and nobody said so: an exempt app wrote to both. */
     @ParameterizedTest
     @ValueSource(strings = {"throttle", "exempt"})
-    void command_aboutANameThatTwoStoresHave_warns(String verb) throws IOException {
+    void commandWarnsWhenItsStoreNameMatchesTwoStores(String verb) throws IOException {
         List<LiveStore> stores = new ArrayList<>(node.served.allStores());
         stores.add(new LiveStore(new StoreSpec(
                 new StoreKey("postgresql", "ok"), List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE)));
@@ -78,7 +78,7 @@ class CommandEffectTest {
 
     /** Apps may be throttled before they ask for the first time; a slip is another matter. */
     @Test
-    void throttle_ofAnAppThatHasNotAsked_warnsOnlyOfASlip() throws IOException {
+    void throttlingAnUnseenAppWarnsOnlyAboutALikelyTypo() throws IOException {
         node.get("/check/archiver:users/mysql/ok");
         assertThat(post("/throttle-app/archver").path("Warning").asString())
                 .isEqualTo("archver has not asked freno lately. Did you mean archiver?");
@@ -89,7 +89,7 @@ class CommandEffectTest {
 
     /** "No longer throttled" was said of whatever was named, and of an app that a rule for all went on to refuse. */
     @Test
-    void unthrottle_thatFreesNoApp_saysSo() throws IOException {
+    void unthrottleResponseStatesWhenTheAppWasNotThrottledOrStillIs() throws IOException {
         post("/throttle-app/archiver");
         JsonNode slip = post("/unthrottle-app/archver");
         assertThat(slip.path("Done").asString()).isEqualTo("archver was not throttled.");
@@ -110,7 +110,7 @@ class CommandEffectTest {
 
     /** "50 % of its checks are refused", and all were. */
     @Test
-    void throttle_whereAnotherRuleForTheAppRefusesMore_saysSo() throws IOException {
+    void throttleResponseMentionsAStricterRuleForTheSameApp() throws IOException {
         post("/throttle-app/archiver");
         assertThat(post("/throttle-app/archiver?store_name=ok&ratio=0.5&ttlMinutes=5")
                         .path("Done")
@@ -123,7 +123,7 @@ class CommandEffectTest {
 
     /** An operator stopped all apps, and one with a throttle of its own went on writing. */
     @Test
-    void throttle_ofAllApps_namesThoseThatGoOn() throws IOException {
+    void throttlingAllAppsListsAppsWithAMoreLenientRule() throws IOException {
         post("/throttle-app/archiver?ratio=0.5");
         post("/throttle-app/batch:users?ratio=0&store_name=ok");
         post("/throttle-app/stopped");
@@ -139,7 +139,7 @@ class CommandEffectTest {
     }
 
     @Test
-    void exempt_ofAnAppThatARuleRefuses_saysSo() throws IOException {
+    void exemptResponseMentionsAThrottleThatStillRefusesTheApp() throws IOException {
         post("/throttle-app/batch");
         assertThat(post("/exempt-app/batch:a?store_name=ok").path("Done").asString())
                 .endsWith(". The rule for batch still refuses its checks.");
@@ -150,7 +150,7 @@ class CommandEffectTest {
     }
 
     @Test
-    void recover_ofAHostThatWasNotSkipped_saysWhichOneIs() throws IOException {
+    void recoverResponseNamesTheRuleThatStillSkipsTheHost() throws IOException {
         post("/skip-host/replica-1");
         JsonNode other = post("/recover-host/replica-1:3306");
         assertThat(other.path("Done").asString())

@@ -40,7 +40,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void post_ofACommand_saysWhatIsDone() throws Exception {
+    void responseToPostOrDeleteDescribesTheChange() throws Exception {
         assertThat(node.sendJson("POST", "/throttle-app/a", ALL).body())
                 .contains(
                         "\"Done\":\"a is throttled on ok, 50 % of its checks are refused, until 2026-01-02T03:09:05Z.\"");
@@ -51,7 +51,7 @@ class CommandMethodsTest {
 
     /** "No longer throttled", and the job still waited. */
     @Test
-    void unthrottle_whereOtherRulesHoldTheApp_saysSo() throws Exception {
+    void unthrottleResponseMentionsRemainingThrottlesOfTheApp() throws Exception {
         node.get("/throttle-app/A?store_name=ok");
         node.get("/throttle-app/a");
         assertThat(node.request("DELETE", "/throttle-app/a").body())
@@ -63,7 +63,7 @@ class CommandMethodsTest {
 
     /** {@code freno throttle a --for 5m} did not say that it has the whole app wait. */
     @Test
-    void post_ofAThrottleWithoutAShare_saysWhichOneIsInForce() throws Exception {
+    void throttleResponseDescribesTheResultingRatioAndExpiry() throws Exception {
         assertThat(node.request("POST", "/throttle-app/a?ttlMinutes=5").body())
                 .contains("a is throttled, until 2026-01-02T03:09:05Z.");
         assertThat(node.request("POST", "/throttle-app/a?ratio=0.3").body())
@@ -71,7 +71,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void post_saysInItsBodyWhatAQueryCan() throws Exception {
+    void jsonBodyAcceptsTheSameParametersAsTheQueryString() throws Exception {
         done(node.sendJson("POST", "/throttle-app/a", ALL));
         assertThat(node.get("/throttled-apps").body()).isEqualTo(ALL_AS_LISTED);
         done(node.sendJson("DELETE", "/throttle-app/a", "{\"store\":\"ok\"}"));
@@ -87,7 +87,7 @@ class CommandMethodsTest {
 
     /** {@code ?store=ok} was ignored, so an exemption for one store let the job write to all. */
     @Test
-    void store_inTheQuery_limitsTheCommandToIt() throws Exception {
+    void storeQueryParameterLimitsTheCommandToThatStore() throws Exception {
         done(node.request("POST", "/exempt-app/a?store=ok"));
         assertThat(node.get("/exempted-apps").body()).startsWith("{\"a/ok\":");
         done(node.request("DELETE", "/exempt-app/a?store=ok"));
@@ -104,7 +104,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void post_skipsAHostAndDeleteRecoversIt() throws Exception {
+    void postSkipsAHostAndDeleteRecoversIt() throws Exception {
         done(node.sendJson("POST", "/skip-host/h1", "{\"ttlMinutes\":5}"));
         done(node.request("POST", "/skip-host/h2/ttl/6"));
         assertThat(node.get("/skipped-hosts").body())
@@ -116,7 +116,7 @@ class CommandMethodsTest {
 
     /** Nobody was told that a host is left out of other stores, too. */
     @Test
-    void post_ofASkippedHost_saysOfWhichStores() throws Exception {
+    void skipHostResponseListsTheAffectedStores() throws Exception {
         assertThat(node.request("POST", "/skip-host/replica-1").body())
                 .contains("replica-1 is skipped, until 2026-01-02T04:04:05Z."
                         + " It is left out of mysql/broken, mysql/equal, mysql/ok and 2 more.");
@@ -135,7 +135,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void body_thatIsWrong_is400NamingWhatAndChangesNothing() throws Exception {
+    void invalidBodyReturns400WithTheCauseAndChangesNothing() throws Exception {
         for (List<String> row : List.of(
                 List.of("{\"ttl\":5}", "'ttl' is no key here; possible keys: ratio, reason, store, ttlMinutes"),
                 List.of("{\"ttlMinutes\":1.5}", "'1.5' is not a TTL"),
@@ -163,7 +163,7 @@ class CommandMethodsTest {
 
     /** A form of any web page can be sent here, but not as JSON. */
     @Test
-    void body_thatIsNoJson_is415EvenIfItIsEmpty() throws Exception {
+    void nonJsonContentTypeReturns415EvenWithAnEmptyBody() throws Exception {
         for (String type :
                 List.of("application/x-www-form-urlencoded", "text/plain", "multipart/form-data; boundary=x")) {
             Response response = RawHttpClient.sendSingleRequest(
@@ -176,7 +176,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void post_overHttp2_isReadAsWell() throws Exception {
+    void postBodyIsReadOverHttp2() throws Exception {
         try (HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build()) {
             for (int i = 0; i < 2; i++) {
@@ -193,7 +193,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void post_onAFollower_isDoneByTheLeaderThatTakesNoGet() throws Exception {
+    void followerForwardsPostAndDeleteToALeaderThatRejectsMutatingGet() throws Exception {
         try (TestNode leader = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), false));
                 TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf("127.0.0.1:10008", leader.address());
@@ -208,7 +208,7 @@ class CommandMethodsTest {
     }
 
     @Test
-    void get_whereItMustNotChangeAnything_is405AndSaysWhatToDo() throws Exception {
+    void getCommandReturns405WithAHintWhenMutatingGetIsDisabled() throws Exception {
         try (TestNode strict = TestNode.withBrowserSettings(new CsrfProtection(Set.of(), false))) {
             for (String command : List.of("/throttle-app/a/ttl/5", "/unthrottle-app/a", "/recover-host/h")) {
                 Response get = strict.get(command);

@@ -59,7 +59,7 @@ class ControlContractTest {
 
     // D17: what a missing TTL or ratio means, and what of an earlier rule is kept.
     @Test
-    void throttle_ofAppNotThrottled_hasTheDefaultsOfTheContract() throws Exception {
+    void newThrottleDefaultsToOneHourAndRatioOne() throws Exception {
         done("/throttle-app/a");
         assertThat(throttled()).isEqualTo(rule("a", "2026-01-02T04:04:05Z", "1"));
         done("/unthrottle-app/a");
@@ -76,7 +76,7 @@ class ControlContractTest {
     }
 
     @Test
-    void throttle_ofThrottledApp_keepsWhatTheContractKeeps() throws Exception {
+    void updatingOnlyTheTtlOrTheRatioOfAThrottleKeepsTheOther() throws Exception {
         done("/throttle-app/a/ttl/30/ratio/0.5");
         done("/throttle-app/a/ttl/5");
         assertThat(throttled()).isEqualTo(rule("a", "2026-01-02T03:09:05Z", "0.5"));
@@ -89,7 +89,7 @@ class ControlContractTest {
     }
 
     @Test
-    void commands_thatWereDone_areToldAsEvents() throws Exception {
+    void commandsArePublishedAsEvents() throws Exception {
         done("/throttle-app/a/ttl/5/ratio/0.3?store_name=main1&reason=index+build");
         done("/unthrottle-app/a?store_name=main1");
         done("/skip-host/db1/ttl/1");
@@ -108,7 +108,7 @@ class ControlContractTest {
 
     /** {@code Billing} and {@code billing } slipped past a throttle of {@code billing}. */
     @Test
-    void throttle_howeverTheAppWritesItsName_refusesIt() throws Exception {
+    void throttleIgnoresCaseBlanksAndInvisibleCharactersInTheAppName() throws Exception {
         done("/throttle-app/Billing%20");
         for (String name : List.of("billing", "BILLING", "billing%20", "Billing:invoices", "bill%E2%80%8Bing")) {
             assertThat(node.get("/check/" + name + "/mysql/ok").status())
@@ -125,7 +125,7 @@ class ControlContractTest {
 
     /** What had changed the rule of one spelling, and not that of another, was said to have changed nothing. */
     @Test
-    void unthrottle_whenOnlyOneOfTwoSpellingsIsDone_doesNotSayThatNothingHasChanged() throws Exception {
+    void unthrottleThatSucceedsForOnlyOneOfTwoSpellingsReportsAnUnknownOutcome() throws Exception {
         RuleOrigin origin = new RuleOrigin(null, null, 0, null);
         for (String name : List.of("billing", "Billing")) {
             var _ = node.group.submitCommand(
@@ -147,7 +147,7 @@ class ControlContractTest {
 
     /** One client filled all places for rules within seconds, and nobody could stop a job any more. */
     @Test
-    void throttle_ofMoreAppsThanOneClientCanAdd_isRefusedUntilLater() throws Exception {
+    void clientThatAddsTooManyRulesIsRateLimited() throws Exception {
         node.group.setRules(throttles(990, 1.0)); // the next ten are not counted yet
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 990; i < 1500; i++) {
@@ -169,7 +169,7 @@ class ControlContractTest {
 
     /** Who only said to be a node could add four times as many as others. */
     @Test
-    void throttle_ofMoreAppsThanOneClientCanAdd_isRefusedToWhoPosesAsANode() throws Exception {
+    void clientPosingAsANodeGetsNoHigherRuleRateLimit() throws Exception {
         try (TestNode proving = TestNode.withSecrets(GroupSecret.random());
                 RawHttpClient client = new RawHttpClient(proving.port)) {
             proving.group.setRules(throttles(1000, 1.0));
@@ -183,7 +183,7 @@ class ControlContractTest {
 
     /** Rules for anything filled all places, and an operator could not stop a job any more. */
     @Test
-    void throttle_whereOnlyTheLastPlacesAreLeft_stopsAnAppWhollyAndProposesNothingElse() throws Exception {
+    void lastRuleSlotsAreReservedForFullThrottles() throws Exception {
         node.group.setRules(throttles(Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES, 0.5));
         done("/throttle-app/brake");
         assertThat(node.get("/check/brake/mysql/ok").status()).isEqualTo(417);
@@ -196,7 +196,7 @@ class ControlContractTest {
 
     /** The 101st command waited until another had ended, without a limit. */
     @Test
-    void throttle_whileTooManyCommandsAreUnderWay_isRefusedAtOnce() throws Exception {
+    void commandReturns503WhileTooManyCommandsAreInFlight() throws Exception {
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
         AtomicInteger begun = new AtomicInteger();
         node.group.outcome = () -> {
@@ -220,7 +220,7 @@ class ControlContractTest {
 
     /** A command that was carried out was answered "too many answers wait to be read", as if nothing had happened. */
     @Test
-    void throttle_whileClientsDoNotReadTheirAnswers_isAnswered() throws Exception {
+    void commandIsAnsweredEvenWhenTheResponseMemoryIsExhausted() throws Exception {
         while (node.api.responseMemoryBudget().tryReserve(1 << 10)) {
             // as if somebody did not read it
         }
@@ -231,7 +231,7 @@ class ControlContractTest {
     }
 
     @Test
-    void throttle_withTtlZero_isPermanent() throws Exception {
+    void throttleWithTtlZeroIsPermanent() throws Exception {
         done("/throttle-app/a/ttl/0");
         assertThat(throttled()).isEqualTo(rule("a", "0001-01-01T00:00:00Z", "1"));
         done("/throttle-app/a/ratio/0.5");
@@ -239,7 +239,7 @@ class ControlContractTest {
     }
 
     @Test
-    void throttle_whereTheDefaultTtlIsZero_isPermanent() throws Exception {
+    void throttleIsPermanentWhenTheDefaultTtlIsZero() throws Exception {
         try (TestNode permanent = new TestNode(HttpLimits.DEFAULT, 0)) {
             permanent.get("/throttle-app/a");
             assertThat(permanent.get("/throttled-apps").body()).contains("0001-01-01T00:00:00Z");
@@ -247,7 +247,7 @@ class ControlContractTest {
     }
 
     @Test
-    void throttle_whenItsTimeIsOver_isGoneFromCheckAndList() throws Exception {
+    void expiredThrottleNoLongerRefusesChecksOrIsListed() throws Exception {
         done("/throttle-app/a/ttl/1");
         assertThat(node.get("/check/a/mysql/ok").status()).isEqualTo(417);
 
@@ -259,7 +259,7 @@ class ControlContractTest {
     }
 
     @Test
-    void throttle_withStoreName_isForThatStoreOnly() throws Exception {
+    void throttleWithAStoreNameAppliesOnlyToThatStore() throws Exception {
         done("/throttle-app/a?store_name=ok");
         done("/throttle-app/a/ttl/0/ratio/0.5?x=1&store_name=e%71ual");
         assertThat(throttled())
@@ -275,14 +275,14 @@ class ControlContractTest {
     }
 
     @Test
-    void storeName_whenEmpty_meansAllStores() throws Exception {
+    void emptyStoreNameMeansAllStores() throws Exception {
         done("/throttle-app/a?store_name=");
         assertThat(throttled()).startsWith("{\"a\":");
     }
 
     // D18, D20, D21, D24, D55: bad numbers were taken, answered twice, or applied all the same.
     @Test
-    void control_withBadInput_is400NamingTheTextAndChangesNothing() throws Exception {
+    void invalidCommandReturns400QuotingTheInputAndChangesNothing() throws Exception {
         for (List<String> row : List.of(
                 List.of("/throttle-app/a/ttl/-5", "-5"),
                 List.of("/throttle-app/a/ttl/1.5", "1.5"),
@@ -328,7 +328,7 @@ class ControlContractTest {
 
     /** The button of the page failed for a long name: the page adds the port and the store. */
     @Test
-    void skipHost_withTheLongestNames_isDone() throws Exception {
+    void skipHostAcceptsALongHostNameWithPortAndStore() throws Exception {
         String host = "orders-replica-0.".repeat(7) + "svc.cluster.local:5432@orders-production";
         assertThat(node.get("/skip-host/" + host).status()).isEqualTo(200);
         assertThat(node.get("/skipped-hosts").body()).contains(host);
@@ -340,7 +340,7 @@ class ControlContractTest {
      * there.
      */
     @Test
-    void rules_tellWhenFromWhereAndWhyTheyWereSet() throws Exception {
+    void rulesListWhenFromWhereAndWhyTheyWereSet() throws Exception {
         done("/throttle-app/a/ttl/0?reason=index+build,+ask+ops&store_name=ok");
         node.get("/skip-host/replica-2/ttl/5?reason=" + "%C3%A4".repeat(200), "X-Forwarded-For: 10.1.2.3, 10.0.0.1");
         done("/skip-host/replica-3/ttl/5?reason=+");
@@ -363,7 +363,7 @@ class ControlContractTest {
     /** One of them could not be told from what an operator had said. */
     @Tag("all-features")
     @Test
-    void rules_ofAlerts_areMarked_besideThatOfAnOperator() throws Exception {
+    void alertRuleIsListedWithAMarkBesideTheOperatorsRule() throws Exception {
         done("/throttle-app/a/ratio/0.5");
         node.sendJson("POST", "/alert/a", """
                 {"status":"firing","groupKey":"g","alerts":[
@@ -375,14 +375,14 @@ class ControlContractTest {
     }
 
     @Test
-    void ttl_ofTenYears_isTheLongest() throws Exception {
+    void ttlOfTenYearsIsAccepted() throws Exception {
         done("/throttle-app/a/ttl/5256000");
         done("/skip-host/h/ttl/5256000");
     }
 
     /** Blanks around a host's name made it {@code name:1}: answered with 200, and nothing was skipped. */
     @Test
-    void skipHost_withBlanksAroundTheName_skipsThatHost() throws Exception {
+    void skipHostTrimsBlanksAroundTheName() throws Exception {
         done("/skip-host/%20replica-2%20");
         assertThat(node.get("/skipped-hosts").body()).isEqualTo("{\"replica-2\":\"2026-01-02T04:04:05Z\"}\n");
         done("/recover-host/replica-2%20");
@@ -390,7 +390,7 @@ class ControlContractTest {
     }
 
     @Test
-    void skipHost_withEveryForm_isListedAndRecovered() throws Exception {
+    void hostCanBeSkippedAndRecoveredByNamePortOrIpv6Address() throws Exception {
         done("/skip-host/replica-2");
         done("/skip-host/replica-1:3306/ttl/5");
         done("/skip-host/%5B::1%5D/ttl/0");
@@ -407,7 +407,7 @@ class ControlContractTest {
     }
 
     @Test
-    void unthrottleAndRecover_ofUnknownNames_are200() throws Exception {
+    void unthrottleAndRecoverOfUnknownNamesReturn200() throws Exception {
         done("/unthrottle-app/nobody");
         done("/unthrottle-app/freno");
         done("/recover-host/nowhere");
@@ -415,18 +415,18 @@ class ControlContractTest {
 
     // D26: an app that nobody had throttled was in every list.
     @Test
-    void throttledApps_atStart_isEmpty() throws Exception {
+    void throttledAppsListIsInitiallyEmpty() throws Exception {
         assertThat(throttled()).isEqualTo("{}\n");
     }
 
     @Test
-    void head_ofControl_doesWhatGetDoes() throws Exception {
+    void headRequestExecutesACommandLikeGet() throws Exception {
         assertThat(node.head("/throttle-app/a").status()).isEqualTo(200);
         assertThat(throttled()).startsWith("{\"a\":");
     }
 
     @Test
-    void options_ofControl_doesNothing() throws Exception {
+    void optionsAndPutRequestsExecuteNoCommand() throws Exception {
         assertThat(node.request("OPTIONS", "/throttle-app/a").status()).isEqualTo(200);
         assertThat(node.request("PUT", "/throttle-app/a").status()).isEqualTo(405);
         assertThat(throttled()).isEqualTo("{}\n");
@@ -434,7 +434,7 @@ class ControlContractTest {
 
     // D53: malformed control paths were redirected to well-formed ones, and executed.
     @Test
-    void control_withMalformedPath_isNotFoundAndNotDone() throws Exception {
+    void malformedCommandPathReturns404AndChangesNothing() throws Exception {
         for (String target : List.of(
                 "/THROTTLE-APP/x",
                 "/throttle-app/x/",
@@ -456,7 +456,7 @@ class ControlContractTest {
     }
 
     @Test
-    void receipt_ofEachKind_hasItsAnswer() throws Exception {
+    void eachCommandResultMapsToItsHttpResponse() throws Exception {
         node.group.outcome = () -> CompletableFuture.completedFuture(new CommandResult.NoLeader());
         assertThat(node.get("/throttle-app/a").body())
                 .isEqualTo("{\"StatusCode\":503,\"Message\":\"No leader: nothing has changed\"}\n");

@@ -67,7 +67,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_isAnsweredByAReadingThatBeganAfterIt() {
+    void checkOfADormantStoreWaitsForANewProbe() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.moments.advance(Duration.ofMillis(3));
         read(node, 0.5);
@@ -76,14 +76,14 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_whenTheStoreGotWorseMeanwhile_isRefused() {
+    void checkIsRefusedIfTheNewProbeExceedsTheThreshold() {
         CompletableFuture<Response> answer = waiting("HEAD", CHECK);
         read(node, 7);
         assertThat(answer.join().status()).isEqualTo(429);
     }
 
     @Test
-    void check_whenTheHostFails_isRefusedAtOnce() {
+    void checkIsRefusedAsSoonAsTheNewProbeFails() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.stores.ok.recordReading(
                 TestStores.HOST,
@@ -96,7 +96,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_whenNobodyAnswersWithinTheLimit_isRefusedAsStale() {
+    void checkIsRefusedAsStaleIfNoProbeCompletesInTime() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.moments.advance(Duration.ofSeconds(4));
         node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
@@ -108,7 +108,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_ofEachKind_waits() {
+    void everyKindOfCheckWaitsForTheNewProbe() {
         List<CompletableFuture<Response>> answers = List.of(
                 waiting("GET", "/check-read-if-exists/app/mysql/ok/0.4"),
                 node.requestAsync("GET", "/check-read/app/mysql/ok/0.6"),
@@ -119,7 +119,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void checks_ofManyClients_waitForTheSameWake() {
+    void concurrentChecksShareOneWakeUpProbe() {
         List<CompletableFuture<Response>> answers = IntStream.range(0, 200)
                 .mapToObj(i -> node.requestAsync(i % 2 == 0 ? "GET" : "HEAD", CHECK))
                 .toList();
@@ -133,7 +133,7 @@ class DormantStoreTest {
 
     /** Requests that were sent ahead on one connection are answered in their order, none before the one that waits. */
     @Test
-    void checks_sentAheadOnOneConnection_areAnsweredInOrder() throws Exception {
+    void pipelinedChecksAreAnsweredInOrder() throws Exception {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\nGET /check//mysql/ok HTTP/1.1\r\n"
                     + "Host: freno\r\n\r\n");
@@ -145,7 +145,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_whoseClientHasGone_isForgotten() throws Exception {
+    void waitingCheckOfADisconnectedClientIsDiscarded() throws Exception {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitAlarm();
@@ -158,7 +158,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void stop_whileACheckWaits_finishesIt() throws Exception {
+    void shutdownAnswersAWaitingCheckFirst() throws Exception {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitAlarm();
@@ -171,7 +171,7 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_whenLeadershipIsLostMeanwhile_hasNoLeader() {
+    void waitingCheckReturnsNoLeaderWhenLeadershipIsLost() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.group.leading = false;
         node.stores.dormancy.onBecameFollower();
@@ -181,7 +181,7 @@ class DormantStoreTest {
 
     /** It was on its way to a leader, and this node came to lead: it waits here as any other check. */
     @Test
-    void check_whenItsNodeComesToLeadMeanwhile_waitsToo() {
+    void forwardedCheckWaitsForAProbeWhenItsNodeBecomesLeader() {
         try (TestNode follower = TestNode.createFollower()) {
             follower.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
             long later = follower.moments.now().nanos() + 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
@@ -197,14 +197,14 @@ class DormantStoreTest {
     }
 
     @Test
-    void check_onANodeThatDoesNotLead_doesNotWakeTheStore() throws IOException {
+    void checkOnAFollowerDoesNotWakeTheStore() throws IOException {
         node.group.leading = false;
         assertThat(node.get(CHECK).status()).isEqualTo(404);
         assertThat(node.stores.dormancy.isDormant()).isTrue();
     }
 
     @Test
-    void check_thatIsRefusedAnyway_doesNotWait() throws IOException {
+    void checkThatIsRefusedRegardlessOfLagDoesNotWait() throws IOException {
         assertThat(node.get("/throttle-app/banned").status()).isEqualTo(200);
         assertThat(node.get("/check/banned/mysql/ok").body()).contains("APP_DENIED");
         assertThat(node.get("/check//mysql/ok").body()).contains("NO_APP");
@@ -215,7 +215,7 @@ class DormantStoreTest {
 
     /** The rule draws once: a check that waits has not drawn yet. */
     @Test
-    void check_underARatio_waitsAndIsThenDrawn() throws IOException {
+    void partialThrottleIsAppliedAfterTheWait() throws IOException {
         assertThat(node.get("/throttle-app/app/ratio/0.9").status()).isEqualTo(200);
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         read(node, 0.5);
@@ -224,7 +224,7 @@ class DormantStoreTest {
 
     @Tag("all-features")
     @Test
-    void reports_whileDormant_sayItAndDoNotWake() throws IOException {
+    void reportsShowDormancyWithoutWakingTheStore() throws IOException {
         assertThat(node.get("/stores/mysql/ok").body()).contains("\"Dormant\":true");
         assertThat(node.get("/stores/mysql/over").body()).doesNotContain("Dormant");
         assertThat(node.get("/metrics").body()).contains("freno_stores_dormant 1.0");
@@ -236,7 +236,7 @@ class DormantStoreTest {
 
     /** "must wait", though a check would have been answered with 200. */
     @Test
-    void explain_whileDormantAndStale_judgesTheLastValue() throws IOException {
+    void explainUsesTheLastValueOfADormantStore() throws IOException {
         node.moments.advance(Duration.ofSeconds(5));
         node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         assertThat(node.get("/explain/app/mysql/ok").body())
@@ -251,7 +251,7 @@ class DormantStoreTest {
 
     /** freno's own check of it finds old values, which says nothing; it is not counted as an error. */
     @Test
-    void healthCheck_whileDormantAndStale_isNotCounted() {
+    void internalHealthCheckOfADormantStoreIsNotCounted() {
         node.moments.advance(Duration.ofSeconds(5));
         node.stores.ok.reaggregateIfReadingsExpired(node.moments.now());
         node.counters.healthMonitor().checkAllStores(node.moments.now());

@@ -32,7 +32,7 @@ class ExemptionTest {
     }
 
     @Test
-    void exempt_byPost_letsThisAppGoOnAndNobodyElse() throws Exception {
+    void exemptionAllowsOnlyTheNamedAppAndStoreUntilItExpires() throws Exception {
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(429);
         assertThat(node.sendJson(
                                 "POST",
@@ -61,7 +61,7 @@ class ExemptionTest {
     }
 
     @Test
-    void exempt_changesNothingButThatTheStoreIsBehind() throws Exception {
+    void exemptionOverridesOnlyExceededWriteThresholds() throws Exception {
         assertThat(status("/exempt-app/archiver")).isEqualTo(200);
 
         assertThat(status("/check/archiver/mysql/over")).isEqualTo(200);
@@ -79,7 +79,7 @@ class ExemptionTest {
     }
 
     @Test
-    void exempt_lastsForATimeThatIsAlwaysThere() throws Exception {
+    void exemptionAlwaysHasATtlOfAtMostOneDay() throws Exception {
         assertThat(status("/exempt-app/a")).isEqualTo(200);
         assertThat(status("/exempt-app/b/ttl/1440?store_name=over&reason=why")).isEqualTo(200);
         assertThat(node.get("/exempted-apps").body())
@@ -112,7 +112,7 @@ class ExemptionTest {
     }
 
     @Test
-    void exempt_letsGoWhoWaits() throws Exception {
+    void exemptionReleasesAWaitingCheck() throws Exception {
         CompletableFuture<Response> waiting = node.requestAsync("GET", "/check/archiver/mysql/over?wait=60s");
         Eventually.eventually("waiting", () -> node.waitingCheckCount() == 1);
         status("/exempt-app/archiver");
@@ -123,7 +123,7 @@ class ExemptionTest {
 
     /** Others that are refused would hold it back for as long as the store is behind, which it need not mind. */
     @Test
-    void exempt_withLowPriority_doesNotStandBackAndHoldsOthersBackAsBefore() throws Exception {
+    void exemptAppIgnoresLowPriorityAndStillBlocksOtherLowPriorityApps() throws Exception {
         assertThat(status("/check/other/mysql/over")).isEqualTo(429);
         assertThat(status("/check/archiver/mysql/over?p=low")).isEqualTo(417);
         status("/exempt-app/archiver");
@@ -141,7 +141,7 @@ class ExemptionTest {
     }
 
     @Test
-    void explain_ofAnExemptApp_saysThatItMayWriteAndWhy() throws Exception {
+    void explainDescribesTheExemptionOfAnApp() throws Exception {
         status("/exempt-app/archiver?store_name=over&reason=invoices");
 
         assertThat(node.get("/explain/archiver/mysql/over").body())
@@ -154,7 +154,7 @@ class ExemptionTest {
 
     @Tag("all-features")
     @Test
-    void metrics_countWhatWasLetGoAsAllowedAndByItsReason() throws Exception {
+    void exemptCheckIsCountedAsAllowedWithTheReasonExempt() throws Exception {
         status("/exempt-app/archiver");
         status("/check/archiver/mysql/over");
 

@@ -38,7 +38,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_saysInOneSentenceWhoMustWaitAndWhy() throws IOException {
+    void explainSummarizesTheVerdictAndItsCauseInOneSentence() throws IOException {
         assertThat(text("/archiver/mysql/over"))
                 .isEqualTo("archiver must wait on over: replica-1:3306 is 5.50 s behind, the threshold is 1 s.");
         assertThat(text("/archiver/mysql/ok"))
@@ -60,7 +60,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_underARule_saysWhoSetItAndWhy() throws IOException {
+    void explainNamesTheOriginAndReasonOfAThrottle() throws IOException {
         node.get("/throttle-app/archiver?reason=index%20build&store_name=ok");
         assertThat(text("/archiver:users/mysql/ok"))
                 .startsWith("archiver:users must wait on ok: archiver is throttled on ok, "
@@ -72,7 +72,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_underAShare_tellsOfBothAndDrawsNone() throws IOException {
+    void explainDescribesAPartialThrottleWithoutApplyingIt() throws IOException {
         node.get("/throttle-app/archiver/ratio/0.9");
         for (int i = 0; i < 10; i++) {
             assertThat(text("/archiver/mysql/ok"))
@@ -82,7 +82,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_leavesNoTrace() throws IOException {
+    void explainAffectsNeitherCountersNorLowPriorityChecks() throws IOException {
         for (int i = 0; i < 3; i++) {
             explain("/archiver/mysql/over");
         }
@@ -98,7 +98,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_hasEachStep() throws IOException {
+    void explainListsEachStepOfTheCheck() throws IOException {
         JsonNode steps = explain("/archiver/mysql/over").get("Steps");
         assertThat(steps.findValuesAsString("Step")).containsExactly("leader", "rules", "metric", "hosts", "inventory");
         assertThat(steps.findValuesAsString("Text"))
@@ -109,7 +109,7 @@ class ExplainTest {
     }
 
     @Test
-    void explain_onAFollower_isTheLeadersAnswer() throws IOException {
+    void followerForwardsExplainToTheLeader() throws IOException {
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
             Response passed = follower.get("/explain/archiver/mysql/over?p=low");

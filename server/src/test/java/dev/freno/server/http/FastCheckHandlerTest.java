@@ -130,7 +130,7 @@ class FastCheckHandlerTest {
 
     /** A client that asked on over one connection was counted under "unknown" after its store had been configured. */
     @Test
-    void check_whenItsStoreIsServedLater_isCountedForItFromThenOn() throws IOException {
+    void openConnectionCountsChecksForAStoreThatIsConfiguredLater() throws IOException {
         List<LiveStore> stores = fast.served.allStores();
         fast.served.replaceStores(List.of());
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
@@ -233,7 +233,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void everyTarget_isAnsweredWithTheSameBytes() throws Exception {
+    void fastPathMatchesTheRegularHandlerForEveryTarget() throws Exception {
         for (String target : TARGETS) {
             for (String method : List.of("GET", "HEAD")) {
                 String request = ask(method, target);
@@ -243,7 +243,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void everyHeader_leavesTheAnswersTheSame() throws Exception {
+    void fastPathMatchesTheRegularHandlerForEveryHeader() throws Exception {
         for (List<String> headers : List.of(HEADERS, ODDITIES)) {
             for (String header : headers) {
                 String request = ask("GET", "/check/app/mysql/over", header);
@@ -255,7 +255,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void requestsCutAnywhere_areAnsweredWithTheSameBytes() throws Exception {
+    void fastPathMatchesTheRegularHandlerForRequestsSplitAtAnyByte() throws Exception {
         String text = ask("HEAD", "/check/app/mysql/ok")
                 + ask("GET", "/check/app/mysql/two")
                 + ask("POST", "/check/app/mysql/ok")
@@ -267,7 +267,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void randomConversations_areAnsweredWithTheSameBytes() throws Exception {
+    void fastPathMatchesTheRegularHandlerForRandomRequestSequences() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
             String text = conversation(random, 0);
@@ -277,7 +277,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void randomConversationsThatGoWrong_areAnsweredAlike() throws Exception {
+    void fastPathMatchesTheRegularHandlerForRandomMalformedRequests() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {
             String text = conversation(random, 4);
@@ -350,7 +350,7 @@ class FastCheckHandlerTest {
 
     /** An answer that is kept for the next same check must not outlive what it says. */
     @Test
-    void sameCheckAgainAndAgain_whileTimeAndStoresMoveOn_isAnsweredWithTheSameBytes() throws Exception {
+    void cachedResponseMatchesTheRegularHandlerAsTimeAndStoresChange() throws Exception {
         Random random = new Random(SEED);
         for (String store : List.of("ok", "over", "equal", "cold", "nohosts", "broken", "two", "missing")) {
             String check = ask("GET", "/check/app/mysql/" + store);
@@ -383,7 +383,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void http2Preface_behindAnAnsweredCheck_isNoHttp2() throws Exception {
+    void http2PrefaceAfterACheckDoesNotSwitchToHttp2() throws Exception {
         String check = ask("HEAD", "/check/app/mysql/ok");
         String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
         assertSame("at once", List.of(check + preface));
@@ -391,7 +391,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void forwardedFor_isWhatIsRemembered() throws Exception {
+    void recentAppsRecordTheForwardedForHeader() throws Exception {
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
             client.send(ask("HEAD", "/check/proxied/mysql/ok", "X-Forwarded-For: 10.7.7.7, 10.8.8.8"));
             client.readResponse(true);
@@ -404,7 +404,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void date_movesOn() throws Exception {
+    void dateHeaderAdvancesWithTheClock() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/missing");
@@ -415,7 +415,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void leadershipLost_isSeenByTheNextCheck() throws Exception {
+    void lossOfLeadershipAffectsTheNextCheckOfAConnection() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("HEAD", "/check/app/mysql/ok");
@@ -428,7 +428,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void bug_isReportedAsAnywhere() throws Exception {
+    void exceptionInTheFastPathReturns500AndIsCounted() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             String check = ask("GET", "/check/app/mysql/ok");
@@ -440,7 +440,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
-    void close_afterAFastCheck_closesTheConnection() throws Exception {
+    void shutdownClosesConnectionsThatUsedTheFastPath() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port);
                 RawHttpClient deaf = new RawHttpClient(node.port)) {

@@ -35,7 +35,7 @@ class FloodTest {
 
     /** Four connections with 25,000 open requests each, whose clients acknowledged no settings, took all the memory of a node. */
     @Test
-    void http2_requestsThatAreNeverFinished_areBoundedForEachConnection() throws Exception {
+    void unfinishedHttp2RequestsAreLimitedPerConnection() throws Exception {
         try (TestNode node = new TestNode()) {
             List<CompletableFuture<Boolean>> floods = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -64,7 +64,7 @@ class FloodTest {
 
     /** A hundred requests on each of a thousand connections, whose answers nobody reads, had no bound together. */
     @Test
-    void http2_requestsThatAreNeverFinished_areBoundedForTheNode() throws Exception {
+    void unfinishedHttp2RequestsAreLimitedPerNode() throws Exception {
         try (TestNode node = small(8 * FEW);
                 RawHttp2Client first = new RawHttp2Client(node.port).sendPreface(NO_WINDOW);
                 RawHttp2Client second = new RawHttp2Client(node.port).sendPreface(NO_WINDOW)) {
@@ -85,7 +85,7 @@ class FloodTest {
 
     /** Six thousand clients with half a request each kept load balancers waiting, and nothing bounded them but the system. */
     @Test
-    void connectionsThatSayNothing_makeRoomForNewOnes() throws Exception {
+    void stalledConnectionsAreClosedToMakeRoomForNewOnes() throws Exception {
         List<RawHttpClient> silent = new ArrayList<>();
         try (TestNode node = small(2 * FEW)) {
             for (int i = 0; i < 10 * FEW; i++) {
@@ -103,7 +103,7 @@ class FloodTest {
 
     /** As many connections as a node takes, each with all but the end of a large request, would take more memory than it has. */
     @Test
-    void requestsThatAreNeverFinished_areBoundedTogether() throws Exception {
+    void totalMemoryOfUnfinishedRequestsIsLimited() throws Exception {
         List<RawHttpClient> clients = new ArrayList<>();
         try (TestNode node = small(2 * FEW)) {
             String almost = "GET /lb-check HTTP/1.1\r\nHost: freno\r\nX-Long: " + "x".repeat(15_000);
@@ -120,7 +120,7 @@ class FloodTest {
 
     /** Three thousand connection resets wrote 4,580 lines to the log. */
     @Test
-    void resets_areToldInOneLine() throws Exception {
+    void manyConnectionResetsAreLoggedAsOneLine() throws Exception {
         try (TestNode node = new TestNode();
                 CapturedLog others = new CapturedLog(ConnectionBase.class);
                 CapturedLog log = new CapturedLog(HttpFailureLog.class)) {

@@ -81,7 +81,7 @@ class ForwarderBoundsTest {
     }
 
     @Test
-    void pass_whenTooManyAreUnderWay_saysSoAtOnce() {
+    void forwardingBeyondTheInFlightLimitFailsImmediately() {
         List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 6);
         List<Future<ForwardingResult>> commands = pass(ForwardedRequestKind.COMMAND, 4);
 
@@ -94,7 +94,7 @@ class ForwarderBoundsTest {
     }
 
     @Test
-    void pass_whileThereIsNoLeader_isBoundedJustSo() {
+    void inFlightLimitAlsoAppliesWhileThereIsNoLeader() {
         pass(ForwardedRequestKind.CHECK, 1);
         group.leader = null;
         List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 5);
@@ -104,7 +104,7 @@ class ForwarderBoundsTest {
 
     /** A node that had just started refused at once what a load balancer sent it. */
     @Test
-    void pass_whenTheNodeHasJustStarted_waitsForItsFirstLeader() {
+    void newlyStartedNodeWaitsForItsFirstLeaderBeforeForwarding() {
         group.leader = null;
         Future<ForwardingResult> check = pass(ForwardedRequestKind.CHECK, 1).getFirst();
         assertThat(check.isComplete()).isFalse();
@@ -113,7 +113,7 @@ class ForwarderBoundsTest {
     }
 
     @Test
-    void close_endsWhatIsUnderWayAndWhatComesLater() {
+    void closedForwarderFailsPendingAndLaterRequests() {
         List<Future<ForwardingResult>> checks = pass(ForwardedRequestKind.CHECK, 5);
         List<Future<ForwardingResult>> commands = pass(ForwardedRequestKind.COMMAND, 3);
         leader.awaitRequests(4);

@@ -77,7 +77,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void check_ofALeaderThatHangs_isNoLeaderInTime() {
+    void checkForwardedToAHungLeaderTimesOutAsNoLeader() {
         leader.setScript(line -> SILENCE);
         isNoLeader(askedFor(CHECK, CHECK_LIMIT));
         assertThat(follower.metricValue("freno_forwarded_requests_total.check.no_leader"))
@@ -86,7 +86,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void command_ofALeaderThatHangs_isUnknownInTimeAndSentOnce() {
+    void commandToAHungLeaderIsSentOnceAndTimesOutWithAnUnknownOutcome() {
         leader.setScript(line -> SILENCE);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
@@ -104,7 +104,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void command_whoseConnectionBreaks_isUnknownAtOnceAndSentOnce() throws Exception {
+    void commandWithABrokenResponseIsSentOnceAndHasAnUnknownOutcome() throws Exception {
         for (String broken : List.of(
                 CLOSE,
                 "HTTP/1.1 200 OK\r\nX-Freno-Leading: old\r\nContent-Length: 10\r\n\r\n{" + CLOSE,
@@ -122,13 +122,13 @@ class ForwardingFaultsTest {
 
     /** "What answered at old:8087 is not the leader old:8087", and nothing about where to send commands. */
     @Test
-    void command_whileTheOriginalLeads_saysWhereToSendIt() throws Exception {
+    void commandExplainsWhereToSendItWhileTheOriginalFrenoLeads() throws Exception {
         leader.setScript(line -> ScriptedLeader.rawResponse(404, "", "{}"));
         assertThat(follower.get(COMMAND).body()).contains("is not a node of this freno", "send commands to it");
     }
 
     @Test
-    void check_whoseAnswerIsNone_isNeverAllowed() throws Exception {
+    void checkWithABrokenResponseFromTheLeaderIsNeverAllowed() throws Exception {
         for (String broken : List.of(
                 CLOSE,
                 "HTTP/1.1 200 OK\r\nX-Freno-Leading: old\r\nContent-Length: 10\r\n\r\n{" + CLOSE,
@@ -146,7 +146,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void keptConnection_thatTheLeaderHasClosed_costsACheckNothing() throws Exception {
+    void checkSucceedsAfterTheLeaderClosedAPooledConnection() throws Exception {
         for (int i = 0; i < 20; i++) {
             leader.setScript(line -> leading(200, "{}") + CLOSE);
             assertThat(follower.get(CHECK).status()).isEqualTo(200);
@@ -154,14 +154,14 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void check_thatBreaksOnce_isAskedOnceMore() throws Exception {
+    void forwardedCheckIsRetriedAfterOneBrokenConnection() throws Exception {
         leader.setScript(line -> leader.requests.size() == 1 ? CLOSE : leading(200, "{}"));
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         assertThat(leader.countRequestsTo(CHECK)).isEqualTo(2);
     }
 
     @Test
-    void leader_thatCannotBeReached_isTriedUntilTimeIsUp() throws Exception {
+    void unreachableLeaderIsRetriedUntilTheTimeout() throws Exception {
         follower.group.leaderHttp = new InstanceKey("127.0.0.1", FreePorts.allocate());
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
@@ -176,7 +176,7 @@ class ForwardingFaultsTest {
 
     /** One failure was believed until the next answer: a follower that nobody asked refused at once when a leader died. */
     @Test
-    void idleFollower_whoseLeaderFailsLongAfterAFailure_waitsForTheNext() throws Exception {
+    void idleFollowerWaitsForANewLeaderDespiteAnEarlierFailure() throws Exception {
         leader.setScript(line -> NOT_LEADING);
         try (RawHttpClient client = new RawHttpClient(follower.port);
                 TestNode successor = successor()) {
@@ -191,7 +191,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void leader_thatFailsForLong_isAskedOnceForEachRequest() throws Exception {
+    void persistentlyFailingLeaderIsTriedOnlyOncePerRequest() throws Exception {
         leader.setScript(line -> NOT_LEADING);
         try (RawHttpClient client = new RawHttpClient(follower.port)) {
             failFor(client, CHECK_LIMIT);
@@ -222,7 +222,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void leaderChange_whileTheOldOneHangs_asksTheNewOneAtOnce() throws Exception {
+    void pendingCheckMovesToTheNewLeaderButAPendingCommandIsNotResent() throws Exception {
         leader.setScript(line -> SILENCE);
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
@@ -254,7 +254,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void command_answeredByTheOldLeaderAfterTheChange_hasItsAnswer() throws Exception {
+    void commandAnsweredByTheOldLeaderAfterALeaderChangeReturnsThatResponse() throws Exception {
         CompletableFuture<Void> go = new CompletableFuture<>();
         leader.setScript(line -> {
             go.join();
@@ -272,7 +272,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void node_thatComesToLeadItself_answersAtOnce() throws Exception {
+    void forwardingNodeAnswersItselfWhenItBecomesLeader() throws Exception {
         leader.setScript(line -> SILENCE);
         CompletableFuture<Response> check = follower.requestAsync("GET", "/check/app/mysql/ok");
         leader.awaitRequests(1);
@@ -286,7 +286,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void patience_whileALeaderIsReplaced_waitsForTheNext() throws Exception {
+    void requestsWaitForTheNextLeaderDuringALeaderChange() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
@@ -302,7 +302,7 @@ class ForwardingFaultsTest {
 
     /** A check that came just after the leader's death was refused after a second, and an election takes up to 1.1 s. */
     @Test
-    void patience_whileAnElectionTakesLong_waitsForTheNext() throws Exception {
+    void requestsWaitForTheNextLeaderDuringASlowElection() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
@@ -317,7 +317,7 @@ class ForwardingFaultsTest {
 
     /** gh-ost gives up after a second. With --ignore-http-errors it then writes on by the answer before. */
     @Test
-    void patience_ofGhOst_isLongerThanThatOfTheNode() throws Exception {
+    void headCheckWithoutALeaderIsAnsweredBeforeGhOstTimesOut() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("HEAD", CHECK);
@@ -327,7 +327,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void patience_hasAnEnd() throws Exception {
+    void waitingForALeaderEndsAfterATimeout() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
         follower.group.leader = null;
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
@@ -349,7 +349,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void oldLeader_thatSaysItDoesNotLead_isFollowedByTheNewOne() throws Exception {
+    void requestsRejectedByAFormerLeaderAreSentToTheNewLeader() throws Exception {
         leader.setScript(line -> NOT_LEADING);
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
@@ -363,7 +363,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void handingOver_clientsGetTheNewLeadersAnswer() throws Exception {
+    void requestsDuringAHandoverAreAnsweredByTheNewLeader() throws Exception {
         follower.group.becomeFollowerOf("127.0.0.1:10008", follower.address());
         follower.group.leading = true;
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
@@ -385,7 +385,7 @@ class ForwardingFaultsTest {
     }
 
     @Test
-    void close_withRequestsUnderWay_ends() throws Exception {
+    void shutdownEndsForwardedRequestsInFlight() throws Exception {
         leader.setScript(line -> SILENCE);
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);

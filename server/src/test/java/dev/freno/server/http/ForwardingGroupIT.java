@@ -204,7 +204,7 @@ class ForwardingGroupIT {
 
     /** {@code Billing} slipped past a throttle of {@code billing}. */
     @Test
-    void anyNode_takesCommandsAndAnswersChecksOfAllSpellingsByThemAtOnce() {
+    void throttleSentToAnyNodeAppliesImmediatelyOnAllNodesRegardlessOfCase() {
         awaitAnswers();
         for (RaftNode asked : nodes) {
             String app = "app" + nodes.indexOf(asked);
@@ -253,7 +253,7 @@ class ForwardingGroupIT {
     }
 
     @Test
-    void anyNode_hasTheAnswersOfAllOthersThatLive() {
+    void everyNodeCanQueryAllOtherRunningNodes() {
         awaitAnswers();
         for (RaftNode asking : nodes) {
             eventually("both answer", Eventually.DEFAULT_TIMEOUT, () -> told(asking), count -> count == 2);
@@ -276,7 +276,7 @@ class ForwardingGroupIT {
 
     @Test
     @Timeout(300)
-    void stream_atANodeThatFollows_showsWhatTheLeaderSeesAndOutlivesIt() throws Exception {
+    void eventStreamOfAFollowerShowsTheLeadersDataAndSurvivesItsFailure() throws Exception {
         awaitAnswers();
         RaftNode asked = follower();
         try (ServerSentEventClient client = new ServerSentEventClient(asked.http().port)) {
@@ -310,7 +310,7 @@ class ForwardingGroupIT {
     }
 
     @Test
-    void leader_thatIsGone_isReplacedForTheClientsOfTheOthers() {
+    void remainingNodesServeChecksAndCommandsAfterTheLeaderStops() {
         awaitAnswers();
         RaftNode old = leader();
         assertThat(status(old, "/throttle-app/held")).isEqualTo(200);

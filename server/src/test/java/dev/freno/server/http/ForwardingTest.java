@@ -37,7 +37,7 @@ class ForwardingTest {
     }
 
     @Test
-    void check_onAFollower_isTheLeadersAnswerAndNamesIt() throws Exception {
+    void followerReturnsTheLeadersCheckResponseAndNamesTheLeader() throws Exception {
         for (String target : List.of(
                 "/check/app/mysql/ok",
                 "/check/app/mysql/over",
@@ -71,7 +71,7 @@ class ForwardingTest {
 
     @Tag("all-features")
     @Test
-    void check_passedOn_isCountedByTheLeaderAlone() throws Exception {
+    void forwardedCheckIsCountedOnlyByTheLeader() throws Exception {
         follower.get("/check/app/mysql/ok");
         follower.head("/check/app/mysql/ok");
 
@@ -85,7 +85,7 @@ class ForwardingTest {
     }
 
     @Test
-    void check_thatIsWrong_isRefusedHere() throws Exception {
+    void followerRejectsInvalidRequestsWithoutForwardingThem() throws Exception {
         follower.group.leaderHttp = new InstanceKey("127.0.0.1", 1);
         assertThat(follower.get("/check-read/app/mysql/ok/nan").status()).isEqualTo(400);
         assertThat(follower.get("/check/a%2Fb/mysql/ok").status()).isEqualTo(404);
@@ -103,7 +103,7 @@ class ForwardingTest {
 
     // D22: a command on a node that does not lead was answered 200 and lost.
     @Test
-    void command_onAFollower_isDoneByTheLeader() throws Exception {
+    void followerForwardsCommandsToTheLeader() throws Exception {
         Response done = follower.get("/throttle-app/caf%C3%A9/ttl/5/ratio/0.5?store_name=ok");
         assertThat(done.status()).isEqualTo(200);
         assertThat(done.body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
@@ -125,13 +125,13 @@ class ForwardingTest {
     }
 
     @Test
-    void command_onAFollower_keepsItsReason() throws Exception {
+    void forwardedCommandKeepsItsReason() throws Exception {
         follower.get("/throttle-app/near?reason=a%26b+%C3%A4");
         assertThat(leader.get("/rules").body()).contains("\"From\":\"127.0.0.1\",\"Reason\":\"a\\u0026b ä\"");
     }
 
     @Test
-    void command_passedOn_isToldByTheLeaderAlone() throws Exception {
+    void eventOfAForwardedCommandIsPublishedOnlyByTheLeader() throws Exception {
         follower.get("/throttle-app/near");
         follower.get("/throttle-app/far/ttl/x");
         assertThat(leader.publishedEventTexts()).singleElement().asString().startsWith("near is throttled");
@@ -142,7 +142,7 @@ class ForwardingTest {
     }
 
     @Test
-    void command_thatNoLeaderTook_isToldByTheNodeThatWasAsked() throws Exception {
+    void commandThatReachedNoLeaderIsPublishedByTheReceivingNode() throws Exception {
         try (TestNode refusing = new TestNode()) {
             refusing.group.becomeFollowerOf(LEADER, leader.address());
             refusing.get("/unthrottle-app/near");
@@ -152,7 +152,7 @@ class ForwardingTest {
     }
 
     @Test
-    void origin_isTheClientsOrWhatItSays() throws Exception {
+    void leaderRecordsTheOriginalClientAddressOfAForwardedCheck() throws Exception {
         follower.get("/check/near/mysql/ok");
         follower.get("/check/far/mysql/ok", "X-Forwarded-For: 10.1.2.3, 10.0.0.1");
         assertThat(leader.get("/recent-apps").body())
@@ -163,7 +163,7 @@ class ForwardingTest {
 
     /** A node that did not lead said that no app had asked: checks are remembered by the node that answers them. */
     @Test
-    void recentApps_ofAFollower_areThoseOfAllNodes() throws Exception {
+    void recentAppsOfAFollowerCombineAllNodes() throws Exception {
         follower.group.members = List.of(new MemberStatus(LEADER, leader.address(), false, true, true, null, null));
         follower.get("/check/one/mysql/ok");
         follower.counters.recentApps().recordCheck("one", "127.0.0.1", follower.moments.now());
@@ -180,7 +180,7 @@ class ForwardingTest {
     }
 
     @Test
-    void request_goesOverTheWireAsItCameWithoutWhatBelongsToTheConnection() throws Exception {
+    void forwardedRequestKeepsItsTargetAndLoginButDropsConnectionHeaders() throws Exception {
         try (ScriptedLeader scripted =
                 new ScriptedLeader(line -> ScriptedLeader.leaderResponse("o\u00e4??", 200, "{}"))) {
             follower.group.becomeFollowerOf("o\u00e4\u20ac\n", scripted.address());
@@ -208,7 +208,7 @@ class ForwardingTest {
 
     /** The leader could not say who it is, and so all checks of the node waited, or were answered NO_LEADER. */
     @Test
-    void request_thatTheLeaderWouldNotReadToTheEnd_isRefusedHere() throws Exception {
+    void followerRejectsARequestThatWouldExceedTheLeadersSizeLimits() throws Exception {
         String escapedByNodes = "?x=" + "\u00e9".repeat(8_000);
         assertThat(follower.get("/check/app/mysql/ok" + escapedByNodes).status())
                 .isEqualTo(431);
@@ -228,13 +228,13 @@ class ForwardingTest {
     }
 
     @Test
-    void leader_withAnIpv6Address_isAsked() throws Exception {
+    void followerForwardsToALeaderWithAnIpv6Address() throws Exception {
         follower.group.leaderHttp = new InstanceKey("::1", leader.port);
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
     }
 
     @Test
-    void request_thatWasPassedOnAlready_isNotPassedOnAgain() throws Exception {
+    void forwardedRequestIsNotForwardedAgain() throws Exception {
         Response check = follower.get("/check/app/mysql/ok", "X-Forwarded-For: 1.2.3.4", "X-Freno-Forwarded-By: n3");
         assertThat(check.status()).isEqualTo(404);
         assertThat(check.body()).contains("NO_LEADER");
@@ -250,7 +250,7 @@ class ForwardingTest {
     }
 
     @Test
-    void twoFollowersThatPointAtEachOther_endInTime() throws Exception {
+    void requestBetweenTwoFollowersThatPointAtEachOtherTimesOut() throws Exception {
         try (TestNode other = TestNode.createFollower()) {
             other.group.becomeFollowerOf("x", follower.address());
             follower.group.becomeFollowerOf("y", other.address());
@@ -267,7 +267,7 @@ class ForwardingTest {
     }
 
     @Test
-    void node_thatIsNamedAsItsOwnLeader_doesNotAskItself() throws Exception {
+    void nodeDoesNotForwardRequestsToItself() throws Exception {
         follower.group.becomeFollowerOf("127.0.0.1:10008", follower.address());
         follower.moments.advance(Duration.ofSeconds(10));
         assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(404);
@@ -278,7 +278,7 @@ class ForwardingTest {
     }
 
     @Test
-    void manyRequests_takeFewConnections() throws Exception {
+    void manyForwardedRequestsShareFewConnections() throws Exception {
         try (RawHttpClient client = new RawHttpClient(follower.port)) {
             for (int i = 0; i < 3000; i++) {
                 client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
@@ -297,7 +297,7 @@ class ForwardingTest {
     }
 
     @Test
-    void refusing_saysAtOnceWhoLeads() throws Exception {
+    void followerWithoutForwardingRefusesRequestsAndNamesTheLeader() throws Exception {
         try (TestNode refusing = new TestNode()) {
             refusing.group.becomeFollowerOf(LEADER, leader.address());
             Response check = refusing.get("/check-if-exists/app/mysql/missing");

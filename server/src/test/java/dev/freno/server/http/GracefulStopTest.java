@@ -19,7 +19,7 @@ class GracefulStopTest {
     }
 
     @Test
-    void close_withARequestInFlight_finishesIt() throws Exception {
+    void shutdownFinishesARequestInFlight() throws Exception {
         CountDownLatch submitted = new CountDownLatch(1);
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
         try (TestNode node = new TestNode(draining(Duration.ofSeconds(8)), 60);
@@ -45,7 +45,7 @@ class GracefulStopTest {
     }
 
     @Test
-    void close_withARequestThatNeverEnds_endsAllTheSame() throws Exception {
+    void shutdownCompletesEvenIfARequestNeverFinishes() throws Exception {
         try (TestNode node = new TestNode(draining(Duration.ofMillis(200)), 60);
                 RawHttpClient silent = new RawHttpClient(node.port);
                 RawHttpClient stuck = new RawHttpClient(node.port)) {
@@ -66,7 +66,7 @@ class GracefulStopTest {
     }
 
     @Test
-    void start_onATakenPort_fails() throws Exception {
+    void startFailsWhenThePortIsInUse() throws Exception {
         try (TestNode node = new TestNode();
                 TestNode other = new TestNode()) {
             assertThat(other.port).isNotEqualTo(node.port);

@@ -116,7 +116,7 @@ class HostileClientsTest {
 
     /** As when the machine stood still: a periodic timer then makes up at once for what it has missed. */
     @Test
-    void client_thatIsSilentWhileTheNodeStandsStill_isNotCutForThat() throws Exception {
+    void stallOfTheNodeDoesNotDisconnectAnIdleClient() throws Exception {
         untilItTells(() -> {
             try (RawHttpClient client = connect()) {
                 ((VertxInternal) node.vertx)
@@ -133,7 +133,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void garbage_isRefusedOrCut() throws Exception {
+    void randomBytesCloseTheConnection() throws Exception {
         Random random = new Random(42);
         for (int round = 0; round < 50; round++) {
             byte[] bytes = new byte[1 + random.nextInt(2_000)];
@@ -149,7 +149,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void requestLine_thatIsNoRequest_is400AndClosed() throws Exception {
+    void malformedRequestLineIsRejected() throws Exception {
         for (String line : List.of("nonsense\r\n\r\n", "GET  HTTP/1.1 x y\r\n\r\n")) {
             try (RawHttpClient client = new RawHttpClient(patient.port)) {
                 Response response = client.send(line).readResponse(false);
@@ -173,14 +173,14 @@ class HostileClientsTest {
                 "Authorization Bearer secret",
                 "Authorization : Bearer secret"
             })
-    void header_thatIsNotValid_is400AndSaysSo(String header) throws Exception {
+    void invalidHeaderReturns400WithoutEchoingIt(String header) throws Exception {
         Response response = RawHttpClient.sendSingleRequest(patient.port, "GET", "/stores", header);
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).contains("a header is not valid").doesNotContain("sec");
     }
 
     @Test
-    void requestLine_pastItsLimit_is414() throws Exception {
+    void tooLongRequestLineReturns414() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /check/" + "a".repeat(8_300) + "/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
             Response response = client.readResponse(false);
@@ -191,7 +191,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void headers_pastTheirLimit_are431() throws Exception {
+    void tooLargeHeadersReturn431() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nX-Big: " + "b".repeat(17_000) + "\r\n\r\n");
             assertThat(client.readResponse(false).status()).isEqualTo(431);
@@ -201,7 +201,7 @@ class HostileClientsTest {
 
     // D39: one name of 300 kB was kept several times over.
     @Test
-    void nameOfOneMegabyte_isCutAndNotKept() throws Exception {
+    void oneMegabyteNameClosesTheConnectionAndIsNotStored() throws Exception {
         String name = "n".repeat(1 << 20);
         for (String target : List.of("/check/" + name + "/mysql/ok", "/throttle-app/" + name, "/skip-host/" + name)) {
             try (RawHttpClient client = new RawHttpClient(patient.port)) {
@@ -216,14 +216,14 @@ class HostileClientsTest {
     }
 
     @Test
-    void silentConnection_isCut() throws Exception {
+    void connectionThatSendsNothingIsClosed() throws Exception {
         try (RawHttpClient client = connect()) {
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void halfRequest_isCut() throws Exception {
+    void connectionWithAnIncompleteRequestIsClosed() throws Exception {
         try (RawHttpClient client = connect()) {
             client.send("GET /check/app/my");
             assertThat(client.isClosedByServer()).isTrue();
@@ -235,7 +235,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void firstRequest_dribbledByteByByte_isCut() throws Exception {
+    void slowlySentFirstRequestIsDisconnected() throws Exception {
         try (RawHttpClient client = connect()) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
@@ -243,7 +243,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void http2Preface_dribbledByteByByte_isCut() throws Exception {
+    void slowlySentHttp2PrefaceIsDisconnected() throws Exception {
         try (RawHttpClient client = connect()) {
             assertThat(isCutWhileDribbling(client, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r"))
                     .isTrue();
@@ -251,7 +251,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void http2_silentAfterThePreface_isCut() throws Exception {
+    void http2ConnectionThatIsIdleAfterThePrefaceIsClosed() throws Exception {
         try (RawHttpClient client = connect()) {
             client.send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
             assertThat(client.isClosedByServer()).isTrue();
@@ -259,7 +259,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void nextRequest_dribbledByteByByte_isCut() throws Exception {
+    void slowlySentSecondRequestIsDisconnected() throws Exception {
         try (RawHttpClient client = connectAndGetFirstResponse("GET /status HTTP/1.1\r\nHost: freno\r\n\r\n")) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
                     .isTrue();
@@ -267,7 +267,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void requestAfterAPlainCheck_dribbledByteByByte_isCut() throws Exception {
+    void slowlySentRequestAfterAFastPathCheckIsDisconnected() throws Exception {
         String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
         try (RawHttpClient client = connectAndGetFirstResponse(check)) {
             assertThat(isCutWhileDribbling(client, "GET /status HTTP/1.1\r\nHost: freno\r\nX: " + "y".repeat(1_000)))
@@ -276,7 +276,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void silenceAfterAPlainCheck_isCut() throws Exception {
+    void connectionThatIsIdleAfterAFastPathCheckIsClosed() throws Exception {
         String check = "HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
         try (RawHttpClient client = connectAndGetFirstResponse(check)) {
             assertThat(client.isClosedByServer()).isTrue();
@@ -284,7 +284,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void body_dribbledByteByByte_isCut() throws Exception {
+    void slowlySentBodyIsDisconnected() throws Exception {
         String headers = "GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 1000\r\n\r\n";
         try (RawHttpClient client = connectAndGetFirstResponse(headers)) {
             assertThat(isCutWhileDribbling(client, "z".repeat(1_000))).isTrue();
@@ -309,7 +309,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void connection_thatKeepsAsking_isKept() throws Exception {
+    void connectionWithRegularRequestsStaysOpen() throws Exception {
         untilItTells(() -> {
             long began = System.nanoTime();
             try (RawHttpClient client = connect()) {
@@ -326,7 +326,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void body_isThrownAwayAndTheConnectionGoesOn() throws Exception {
+    void unexpectedBodyIsDiscardedAndTheConnectionStaysUsable() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("POST /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 60000\r\n\r\n" + "z".repeat(60_000));
             assertThat(client.readResponse(false).status()).isEqualTo(405);
@@ -339,7 +339,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void body_pastItsLimit_isCut() throws Exception {
+    void tooLargeBodyClosesTheConnection() throws Exception {
         try (RawHttpClient client = connect()) {
             client.send("GET /status HTTP/1.1\r\nHost: freno\r\nContent-Length: 10000000\r\n\r\n");
             for (int i = 0; i < 100; i++) {
@@ -353,7 +353,7 @@ class HostileClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/help", "/check/app/mysql/two"})
-    void clientThatDoesNotRead_isHeldBackAndCut(String target) throws Exception {
+    void clientThatDoesNotReadGetsBackpressureAndIsDisconnected(String target) throws Exception {
         String ask = ("GET " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n").repeat(500);
         long answered =
                 node.metricValue("freno_http_answers_total.200") + node.metricValue("freno_http_answers_total.429");
@@ -380,7 +380,7 @@ class HostileClientsTest {
 
     /** A report of megabytes for each of a hundred clients that do not read took all the memory and ended the process. */
     @Test
-    void clientsThatDoNotReadReports_holdABoundedAmountOfThem() throws Exception {
+    void memoryForUnreadReportsIsLimited() throws Exception {
         List<RawHttpClient> idle = new ArrayList<>();
         try (TestNode patient = new TestNode(LONG, 60)) {
             String app = "\uD83D\uDE00".repeat(RequestTarget.MAX_NAME_LENGTH - 5);
@@ -408,7 +408,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void pipelinedRequests_areAnsweredInOrder() throws Exception {
+    void pipelinedRequestsAreAnsweredInOrder() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             StringBuilder asks = new StringBuilder();
             for (int i = 0; i < 300; i++) {
@@ -425,7 +425,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void http10_isAnsweredAndClosed() throws Exception {
+    void http10ConnectionIsClosedAfterTheResponseUnlessKeptAlive() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             Response response =
                     client.send("GET /check/app/mysql/ok HTTP/1.0\r\n\r\n").readResponse(false);
@@ -442,7 +442,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void connectionClose_isHonoured() throws Exception {
+    void connectionCloseHeaderIsHonoured() throws Exception {
         try (RawHttpClient client = new RawHttpClient(patient.port)) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n");
             assertThat(client.readResponse(true).status()).isEqualTo(200);
@@ -451,7 +451,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void manyIdleConnections_doNotKeepOthersOut() throws Exception {
+    void manyIdleConnectionsDoNotBlockNewClients() throws Exception {
         List<RawHttpClient> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 500; i++) {

@@ -38,7 +38,7 @@ class Http1Test {
     }
 
     @Test
-    void request_ofHttp11WithoutOneHost_is400() throws Exception {
+    void http11RequestWithoutExactlyOneHostHeaderReturns400() throws Exception {
         for (String hosts : List.of("", "Host: a\r\nHost: b\r\n", "Host: a\r\nhost: a\r\n")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/hostless HTTP/1.1\r\n" + hosts + "\r\n");
@@ -52,7 +52,7 @@ class Http1Test {
     }
 
     @Test
-    void host_whateverItSays_doesNotMatter() throws Exception {
+    void anyHostHeaderValueIsAcceptedByDefault() throws Exception {
         for (String host : List.of("", "elsewhere.example:1", "a b", "[::1", "h:99999", "<script>")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /status HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
@@ -64,7 +64,7 @@ class Http1Test {
     }
 
     @Test
-    void line_endedByABareLineFeed_is400() throws Exception {
+    void lineEndingWithoutACarriageReturnReturns400() throws Exception {
         for (String request : List.of(
                 "GET /throttle-app/bare HTTP/1.1\nHost: freno\n\n",
                 "GET /throttle-app/bare HTTP/1.1\nHost: freno\r\n\r\n",
@@ -79,7 +79,7 @@ class Http1Test {
     }
 
     @Test
-    void httpVersion_thatDoesNotExist_is501() throws Exception {
+    void unknownHttpVersionReturns501() throws Exception {
         for (String version : List.of("HTTP/1.2", "HTTP/3.0", "HTTP/9.9")) {
             try (RawHttpClient client = connect()) {
                 client.send("GET /throttle-app/future " + version + "\r\nHost: freno\r\n\r\n");
@@ -92,7 +92,7 @@ class Http1Test {
 
     /** A client that waits to be told to send its body waited for ever. */
     @Test
-    void body_thatIsAnnounced_isAskedForAndRead() throws Exception {
+    void expect100ContinueIsAnsweredAndTheBodyIsRead() throws Exception {
         String body = "{\"ttlMinutes\":0}";
         String head = "POST /throttle-app/large HTTP/1.1\r\nHost: freno\r\nContent-Type: application/json\r\n"
                 + "Content-Length: " + body.length() + "\r\nExpect: 100-continue\r\n\r\n";
@@ -113,7 +113,7 @@ class Http1Test {
 
     /** A node listened on all interfaces, whatever it was told. */
     @Test
-    void listenHost_isTheOnlyAddressThatAnswers() throws Exception {
+    void nodeListensOnlyOnTheConfiguredHost() throws Exception {
         try (TestNode node = TestNode.withWebSettings(new WebSettings("127.0.0.2", null));
                 RawHttpClient client = new RawHttpClient(InetAddress.ofLiteral("127.0.0.2"), node.port)) {
             client.send("GET /lb-check HTTP/1.1\r\nHost: freno\r\n\r\n");

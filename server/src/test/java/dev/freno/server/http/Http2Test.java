@@ -53,7 +53,7 @@ class Http2Test {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void http2_isServedAsHttp1Is(boolean upgrade) {
+    void http2RequestsAreServedLikeHttp1Requests(boolean upgrade) {
         HttpClient client = node.vertx.createHttpClient(
                 new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(upgrade));
 
@@ -72,7 +72,7 @@ class Http2Test {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reportsThatAreNotRead_whenTheirStreamsOrConnectionsEnd_makeRoom(boolean reset) {
+    void memoryOfUnreadReportsIsReleasedWhenTheirStreamOrConnectionEnds(boolean reset) {
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
             node.counters
                     .recentApps()

@@ -22,7 +22,7 @@ class HttpFailureLogTest {
     private final HttpFailureLog log = new HttpFailureLog(moments);
 
     @Test
-    void isDue_ofTheSameKind_isOnceAMinute() {
+    void sameKindOfFailureIsLoggedOnceAMinute() {
         assertThat(log.tryAcquireLogPermit("one")).isTrue();
         assertThat(log.tryAcquireLogPermit("one")).isFalse();
         assertThat(log.tryAcquireLogPermit("two")).isTrue();
@@ -33,7 +33,7 @@ class HttpFailureLogTest {
     }
 
     @Test
-    void isDue_ofTooManyKinds_isNever() {
+    void failureKindsBeyondTheLimitAreNotLogged() {
         for (int i = 0; i < HttpFailureLog.MAX_KINDS; i++) {
             assertThat(log.tryAcquireLogPermit("kind " + i)).isTrue();
         }
@@ -44,7 +44,7 @@ class HttpFailureLogTest {
     /** A token that was sent with a line end behind it was in the node's log; what is no TLS was there in hexadecimal digits. */
     @ParameterizedTest
     @MethodSource("failures")
-    void connectionBroke_byWhatTheClientSent_quotesNothingOfIt(Throwable failure, String why) {
+    void logOfABrokenConnectionDoesNotQuoteClientData(Throwable failure, String why) {
         try (CapturedLog lines = new CapturedLog(HttpFailureLog.class)) {
             log.recordBrokenConnection(failure);
             log.logBrokenConnections();

@@ -75,7 +75,7 @@ class LimitsPageTest {
 
     @Tag("all-features")
     @Test
-    void page_hasTheLimitsOfTheCode() throws IOException {
+    void documentedHttpLimitsMatchTheCode() throws IOException {
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         assertThat(page.substring(from, page.indexOf("<!-- end -->", from))).isEqualTo(rendered());

@@ -92,12 +92,12 @@ class LoadBalancerIT {
     }
 
     @Test
-    void proxy_whereEverybodyMayAskAlone_findsTheLeaderAndPassesOnToIt() throws IOException {
+    void haproxyRoutesToTheLeaderWhenAnonymousClientsMayOnlyCheck() throws IOException {
         serves(WebSettings.DEFAULT, null);
     }
 
     @Test
-    void proxy_whereNodesSpeakTls_doesSo() throws IOException {
+    void haproxyConnectsToNodesOverTls() throws IOException {
         LabCertificates files = LabCertificates.create(directory);
         HttpServerTls tls = new HttpServerTls(
                 files.serverCertificate(),
@@ -110,7 +110,7 @@ class LoadBalancerIT {
 
     /** Whoever named an address itself was believed, and had as many tries for a password as they had addresses. */
     @Test
-    void proxy_whereAClientSaysWhereItIs_addsWhereItSawIt() throws IOException {
+    void haproxyAppendsTheRealAddressToAForgedForwardedForHeader() throws IOException {
         try (ScriptedLeader node = new ScriptedLeader(line -> ScriptedLeader.rawResponse(200, "", ""));
                 ChildProcess proxy = proxy(node.address(), node.address(), null)) {
             await(CHECK, 200);

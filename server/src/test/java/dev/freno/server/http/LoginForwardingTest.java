@@ -44,7 +44,7 @@ class LoginForwardingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void client_whoLogsInAtAFollower_isKnownToTheLeader(boolean secret) throws Exception {
+    void loginAtAFollowerIsHonouredByTheLeader(boolean secret) throws Exception {
         try (TestNode leader = TestNode.withSecrets(secrets(secret));
                 TestNode follower = TestNode.createFollower(secrets(secret))) {
             follow(follower, leader);
@@ -61,7 +61,7 @@ class LoginForwardingTest {
 
     /** The login is the leader's to judge where nodes prove nothing, and its refusal the client's to read. */
     @Test
-    void refusal_ofTheLeader_reachesTheClient() throws Exception {
+    void leadersRejectionOfALoginReachesTheClient() throws Exception {
         try (TestNode leader = new TestNode();
                 TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);
@@ -77,7 +77,7 @@ class LoginForwardingTest {
      * status} said that the group had no leader.
      */
     @Test
-    void root_atAFollower_seesWhatThatNodeKnows() throws Exception {
+    void localCliTokenOfAFollowerIsNotForwardedToTheLeader() throws Exception {
         try (TestNode leader = new TestNode();
                 TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);
@@ -101,7 +101,7 @@ class LoginForwardingTest {
 
     /** While root looked at the page of a follower, everybody else there saw only what that node knows. */
     @Test
-    void root_besideSomebodyWhomTheLeaderKnows_seesWhatTheLeaderSees() throws Exception {
+    void localCliSeesTheLeadersDataWhileAnotherViewerIsLoggedIn() throws Exception {
         try (TestNode leader = new TestNode();
                 TestNode follower = TestNode.createFollower()) {
             follow(follower, leader);

@@ -59,7 +59,7 @@ class LoginsTest {
     }
 
     @Test
-    void stranger_withoutConfiguration_mayDoAllThatTheOriginalAllows() throws IOException {
+    void anonymousClientHasFullAccessByDefault() throws IOException {
         assertThat(status("/check/app/mysql/ok")).isEqualTo(200);
         assertThat(status("/stores")).isEqualTo(200);
         assertThat(status("/throttle-app/x")).isEqualTo(200);
@@ -68,7 +68,7 @@ class LoginsTest {
     }
 
     @Test
-    void stranger_whereEverybodyMayAsk_onlyAsks() throws IOException {
+    void anonymousAskLevelAllowsChecksButNotReportsOrCommands() throws IOException {
         everybodyMay(AccessLevel.ASK);
         assertThat(status(CHECK)).isEqualTo(200);
         assertThat(status("/lb-check")).isEqualTo(200);
@@ -83,7 +83,7 @@ class LoginsTest {
     }
 
     @Test
-    void stranger_whereNobodyMayDoAnything_seesWhetherTheNodeLives() throws IOException {
+    void livenessRoutesNeverRequireALogin() throws IOException {
         everybodyMay(AccessLevel.OPEN);
         assertThat(status(CHECK)).isEqualTo(401);
         assertThat(status("/lb-check")).isEqualTo(200);
@@ -92,7 +92,7 @@ class LoginsTest {
 
     /** At three in the morning, a root of the node's machine was asked for a login. */
     @Test
-    void whoeverReadsTheNodesOwnFiles_observesWithoutALogin() throws IOException {
+    void localCliTokenGrantsReadOnlyAccess() throws IOException {
         String local = "Authorization: Bearer " + node.access.tokenForLocalCli();
         assertThat(status("/stores", local)).isEqualTo(200);
         for (AccessSettings settings : List.of(
@@ -108,7 +108,7 @@ class LoginsTest {
 
     /** A name with a line break wrote lines of its own into the log. */
     @Test
-    void refusals_showNoTokenAndNoSecondLine() throws IOException {
+    void refusedLoginEventContainsNoTokenOrLineBreak() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/stores", basic("a\nINFO all is well", "wrong"));
         status("/stores", basic(TOKEN + "x", ""));
@@ -119,7 +119,7 @@ class LoginsTest {
     }
 
     @Test
-    void refusals_ofCommandsAndLogins_areTold() throws IOException {
+    void refusedCommandsAndLoginsArePublishedAsEvents() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/stores");
         status("/throttle-app/x?reason=y");
@@ -134,7 +134,7 @@ class LoginsTest {
 
     /** The audit did not say whose token it was, and named whom a client with a certificate said to be. */
     @Test
-    void refusals_ofCommands_nameWhoMayNotDoThat() throws IOException {
+    void refusedCommandEventNamesOnlyAnAuthenticatedCaller() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         status("/throttle-app/x", BEARER);
         everybodyMay(AccessLevel.ASK);
@@ -146,7 +146,7 @@ class LoginsTest {
     }
 
     @Test
-    void stranger_doesNotLearnWhichRoutesThereAre() throws IOException {
+    void anonymousClientCannotDiscoverWhichRoutesExist() throws IOException {
         everybodyMay(AccessLevel.ASK);
         for (String method : new String[] {"GET", "HEAD", "OPTIONS", "PUT"}) {
             assertThat(node.request(method, "/nothing").status()).isEqualTo(401);
@@ -155,7 +155,7 @@ class LoginsTest {
     }
 
     @Test
-    void refusal_saysHowToLogIn() throws IOException {
+    void unauthorizedResponseExplainsHowToLogIn() throws IOException {
         everybodyMay(AccessLevel.ASK);
         Response refused = node.get("/rules");
         assertThat(refused.header("www-authenticate")).isNotEmpty();
@@ -165,7 +165,7 @@ class LoginsTest {
     }
 
     @Test
-    void user_whoLogsIn_mayWhatIsConfigured() throws IOException {
+    void loggedInUserHasTheConfiguredAccessLevel() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
         assertThat(status("/rules", basic("alice", "secret"))).isEqualTo(200);
         assertThat(status(CHECK, basic("alice", "secret"))).isEqualTo(200);
@@ -175,14 +175,14 @@ class LoginsTest {
     }
 
     @Test
-    void user_whoGivesACommand_isNamedInTheRule() throws IOException {
+    void ruleRecordsTheUserWhoSetIt() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status("/throttle-app/x", basic("alice", "secret"))).isEqualTo(200);
         assertThat(node.get("/rules", basic("alice", "secret")).body()).contains("\"By\":\"alice\"");
     }
 
     @Test
-    void login_thatIsWrong_isRefusedAlsoWhereEverybodyMayAsk() throws IOException {
+    void wrongLoginIsRefusedEvenWhereAnonymousAccessIsAllowed() throws IOException {
         node.access.applySettings(settings(AccessLevel.OPERATE, AccessLevel.OPERATE, AccessLevel.ASK));
         for (String login : new String[] {
             basic("alice", "wrong"),
@@ -203,7 +203,7 @@ class LoginsTest {
     }
 
     @Test
-    void token_mayBeSentAsPasswordWithItsName() throws IOException {
+    void tokenIsAcceptedAsABasicAuthPassword() throws IOException {
         node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status(CHECK, BEARER)).isEqualTo(200);
         assertThat(status(CHECK, basic("job", TOKEN))).isEqualTo(200);
@@ -211,7 +211,7 @@ class LoginsTest {
     }
 
     @Test
-    void token_ofOneApp_speaksForNoOther() throws IOException {
+    void tokenRestrictedToOneAppCannotActForOtherApps() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OPERATE, AccessLevel.OPERATE, "archiver"));
         assertThat(status(CHECK, BEARER)).isEqualTo(200);
         assertThat(status("/check/Archiver:users/mysql/ok", BEARER)).isEqualTo(200);
@@ -226,7 +226,7 @@ class LoginsTest {
 
     /** The fast way of checks keeps what it found out; another configuration must end that on the same connection. */
     @Test
-    void settings_thatChange_countForTheNextCheckOfAConnection() throws IOException {
+    void changedAccessSettingsApplyToTheNextCheckOfAnOpenConnection() throws IOException {
         String ask = "HEAD " + CHECK + " HTTP/1.1\r\nHost: freno\r\n" + BEARER + "\r\n\r\n";
         AccessSettings closed = settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK);
         node.access.applySettings(closed);
@@ -242,7 +242,7 @@ class LoginsTest {
 
     /** Whoever guesses gets no answer any more; a user who has logged in before does not notice. */
     @Test
-    void guessing_endsForWhoGuesses_andKeepsNoUserOut() throws IOException {
+    void passwordGuessingIsRateLimitedWithoutLockingOutTheUser() throws IOException {
         node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(status(CHECK, basic("alice", "secret"))).isEqualTo(200);
         int refused = 0;
@@ -254,7 +254,7 @@ class LoginsTest {
     }
 
     @Test
-    void user_whoOpensManyConnectionsAtOnce_costsOneTry() {
+    void manyConcurrentLoginsOfOneUserAreNotRateLimited() {
         node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));
         assertThat(IntStream.range(0, 60)
                         .mapToObj(i -> CompletableFuture.supplyAsync(() -> {

@@ -65,7 +65,7 @@ class OpenApiTest {
     }
 
     @Test
-    void routes_areThoseOfTheNodeWithTheirLevels() throws Exception {
+    void documentedRoutesAndAccessLevelsMatchTheNode() throws Exception {
         Map<String, String> described = new TreeMap<>();
         api.routes()
                 .forEach((route, item) ->
@@ -81,7 +81,7 @@ class OpenApiTest {
     }
 
     @Test
-    void methods_areThoseThatAreAllowed() throws Exception {
+    void documentedMethodsMatchTheAllowHeader() throws Exception {
         for (Map.Entry<String, JsonNode> route : api.routes().entrySet()) {
             List<String> methods = new ArrayList<>(route.getValue().has("get") ? List.of("GET", "HEAD") : List.of());
             Stream.of("post", "delete")
@@ -95,7 +95,7 @@ class OpenApiTest {
     }
 
     @Test
-    void parametersOfPaths_areThoseOfTheRoutes() {
+    void documentedPathParametersMatchTheRoutes() {
         api.routes()
                 .forEach((route, item) -> assertThat(api.parameters(item).stream()
                                 .filter(parameter ->
@@ -110,7 +110,7 @@ class OpenApiTest {
 
     /** Those that take a number, one of several words or a pattern; a route that does not know one would ignore it. */
     @Test
-    void parametersOfQueries_areKnownWhereTheyAreDescribed() throws IOException {
+    void everyDocumentedTypedQueryParameterIsValidatedByItsRoute() throws IOException {
         int tried = 0;
         for (Map.Entry<String, JsonNode> route : api.routes().entrySet()) {
             for (JsonNode parameter : api.parameters(route.getValue())) {
@@ -129,7 +129,7 @@ class OpenApiTest {
     }
 
     @Test
-    void parametersOfQueries_areDescribedWhereTheyAreKnown() throws IOException {
+    void everyQueryParameterInTheCodeIsDocumented() throws IOException {
         TreeSet<String> described = api.routes().values().stream()
                 .flatMap(route -> api.parameters(route).stream())
                 .map(parameter -> parameter.get("name").asString())
@@ -147,7 +147,7 @@ class OpenApiTest {
 
     /** One was missing, so a client made from the description could not read the answer. */
     @Test
-    void reasonsOfHostsThatDoNotCount_areDescribed() throws IOException {
+    void everyReasonForExcludingAHostIsDocumented() throws IOException {
         JsonNode described = JsonMapper.shared()
                 .readTree(node.get(OpenApiDocument.PATH).body())
                 .at("/components/schemas/Host/properties/Why/enum");
@@ -160,12 +160,12 @@ class OpenApiTest {
 
     /** An unquoted comma in a line of YAML makes a key of what follows it. */
     @Test
-    void description_hasAValueForEachKey() throws IOException {
+    void openApiDocumentHasNoKeyWithoutAValue() throws IOException {
         assertThat(node.get(OpenApiDocument.PATH).body()).doesNotContain(":null");
     }
 
     @Test
-    void answers_thatAreNotDescribed_areNoticed() {
+    void schemaValidatorDetectsUndocumentedResponses() {
         String route = "/hostname";
         assertThat(api.findSchemaViolations(route, "get", 200, "\"a\"")).isEmpty();
         assertThat(api.findSchemaViolations(route, "get", 200, "5")).isNotEmpty();
@@ -178,7 +178,7 @@ class OpenApiTest {
     }
 
     @Test
-    void checks_answerWhatIsDescribed() throws IOException {
+    void checkResponsesMatchTheSchema() throws IOException {
         node.get("/throttle-app/held?reason=index");
         for (String store : List.of("ok", "over", "equal", "cold", "nohosts", "broken", "two", "missing")) {
             for (String app : List.of("app", "held", "")) {
@@ -198,7 +198,7 @@ class OpenApiTest {
     }
 
     @Test
-    void commands_takeAndAnswerWhatIsDescribed() throws IOException {
+    void commandResponsesMatchTheSchema() throws IOException {
         String route = "/throttle-app/:app";
         for (String body :
                 List.of("{\"ttlMinutes\":5,\"ratio\":0.5,\"store\":\"ok\",\"reason\":\"x\"}", "{\"other\":1}")) {

@@ -132,7 +132,7 @@ class OtherNodesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void ask_whoeverLeads_hasTheAnswerOfEach(boolean secret) throws Exception {
+    void queryReachesLeaderAndFollowerAlike(boolean secret) throws Exception {
         GroupSecret[] secrets = secret ? new GroupSecret[] {SECRET} : new GroupSecret[0];
         TestNode leader = node("leads:1", true, secrets);
         TestNode follower = node("follows:1", false, secrets);
@@ -143,12 +143,12 @@ class OtherNodesTest {
     }
 
     @Test
-    void ask_inAGroupOfOne_hasNoAnswers() {
+    void queryInASingleNodeGroupReturnsNoReplies() {
         assertThat(ask()).isEmpty();
     }
 
     @Test
-    void ask_whoDoesNotAnswer_isSilentInTime() throws Exception {
+    void hungOrUnreachableNodeIsReportedAsFailed() throws Exception {
         other("hangs:1", ScriptedLeader.SILENCE);
         add("dead:1", new InstanceKey("127.0.0.1", FreePorts.allocate()));
         add("unknown:1", null);
@@ -162,7 +162,7 @@ class OtherNodesTest {
 
     /** Each look at the history took a second for as long as a machine was gone. */
     @Test
-    void ask_whomTheGroupKnowsToBeDown_isNotWaitedFor() throws Exception {
+    void memberKnownToBeDownIsNotQueried() throws Exception {
         ScriptedLeader hangs = other("down:1", ScriptedLeader.SILENCE);
         group.members = List.of(new MemberStatus("down:1", hangs.address(), false, false, false, null, null));
         isSilent(ask().getFirst(), "does not answer the group");
@@ -170,7 +170,7 @@ class OtherNodesTest {
     }
 
     @Test
-    void ask_whereNobodyMayLookWithoutALogin_isAnsweredToNodesAlone() throws Exception {
+    void nodeThatRequiresALoginAnswersOnlyPeersWithTheSecret() throws Exception {
         TestNode node = node("a:1", false, SECRET);
         node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(node.get("/group").status()).isEqualTo(401);
@@ -180,7 +180,7 @@ class OtherNodesTest {
 
     /** Two nodes that tell the same address would have counted twice, or for each other. */
     @Test
-    void answer_ofAnotherNode_doesNotCount() throws Exception {
+    void replyFromTheWrongNodeIsRejected() throws Exception {
         TestNode node = node("a:1", false, SECRET);
         add("b:1", node.address());
         isSilent(ask().getLast(), "is not the node that answers at");
@@ -188,14 +188,14 @@ class OtherNodesTest {
     }
 
     @Test
-    void answer_thatIsNotProven_doesNotCount() throws Exception {
+    void unsignedReplyIsRejectedWhenASecretIsConfigured() throws Exception {
         other("a:1", saying("a:1", "{}"));
         isTold(ask().getFirst(), "{}");
         isSilent(ask(SECRET).getFirst(), "does not prove");
     }
 
     @Test
-    void answer_thatIsTooLong_doesNotCount() throws Exception {
+    void tooLargeReplyIsRejected() throws Exception {
         other("a:1", saying("a:1", "x".repeat(1000)));
         other("b:1", saying("b:1", "x".repeat(1001)));
         PeerQueryClient others = others(SMALL);
@@ -207,7 +207,7 @@ class OtherNodesTest {
     }
 
     @Test
-    void answers_thatAreTooLongTogether_doNotAllCount() throws Exception {
+    void totalSizeOfConcurrentRepliesIsLimited() throws Exception {
         other("a:1", saying("a:1", "x".repeat(900)));
         other("b:1", saying("b:1", "x".repeat(900)));
         PeerQueryClient others = others(SMALL);
@@ -222,7 +222,7 @@ class OtherNodesTest {
     }
 
     @Test
-    void ask_whenTooManyQuestionsAreUnderWay_doesNotAskMore() throws Exception {
+    void queriesBeyondTheInFlightLimitAreNotSent() throws Exception {
         ScriptedLeader hangs = other("a:1", ScriptedLeader.SILENCE);
         for (int i = 0; i < 3; i++) {
             add("b:" + (i + 1), hangs.address());

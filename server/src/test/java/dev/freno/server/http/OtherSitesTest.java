@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Any web page that an operator had open could throttle apps, and lift throttles, through the operator's browser. */
 class OtherSitesTest {
     @Test
-    void command_thatAnotherSiteSends_isRefused() throws Exception {
+    void crossSiteCommandIsRefused() throws Exception {
         try (TestNode node = new TestNode()) {
             for (String header : List.of(
                     "Sec-Fetch-Site: cross-site",
@@ -35,7 +35,7 @@ class OtherSitesTest {
     }
 
     @Test
-    void command_ofTheNodesOwnPageOrOfAProgram_isDone() throws Exception {
+    void commandFromTheNodesOwnPageOrANonBrowserClientIsExecuted() throws Exception {
         try (TestNode node = new TestNode()) {
             for (String header : List.of(
                     "Sec-Fetch-Site: same-origin",
@@ -54,7 +54,7 @@ class OtherSitesTest {
     /** A page whose name points to this node is one site with it, to the browser. */
     @Tag("all-features")
     @Test
-    void request_underAnotherName_isRefusedWhereTheNamesAreConfigured() throws Exception {
+    void unknownHostHeaderIsRefusedWhenAllowedNamesAreConfigured() throws Exception {
         try (TestNode node = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), true))) {
             for (String host : List.of("freno.example:80", "127.0.0.1", "[::1]:8087", "localhost", "Node-1.example")) {
                 assertThat(status(node, "/throttle-app/a", host)).as(host).isEqualTo(200);
@@ -73,7 +73,7 @@ class OtherSitesTest {
     /** Only the leader's name was known, so that the others' reports were refused to whoever asked each node by its own. */
     @Tag("all-features")
     @Test
-    void request_underTheNameThatTheGroupHasForANode_isAnswered() throws Exception {
+    void hostNamesOfGroupMembersAreAcceptedInTheHostHeader() throws Exception {
         try (TestNode node = TestNode.withBrowserSettings(new CsrfProtection(Set.of("freno.example"), true))) {
             node.group.serviceId = "Freno-2.example:10008";
             node.group.becomeFollowerOf("freno-1.example:10008", new InstanceKey("freno-1.example", 8087));

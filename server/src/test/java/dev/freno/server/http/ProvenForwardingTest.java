@@ -100,7 +100,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void answers_ofTheLeader_areBelieved() throws Exception {
+    void signedResponsesOfTheLeaderAreAccepted() throws Exception {
         for (String target : List.of(CHECK, REFUSED, "/check/a/mysql/missing", "/throttle-app/b%C3%A9?reason=%22")) {
             Response direct = leader.get(target);
             Response passed = follower.get(target);
@@ -117,7 +117,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void request_asLongAsItMayBe_hasRoomForItsProof() throws Exception {
+    void requestOfMaximumSizeStillHasRoomForItsSignature() throws Exception {
         assertThat(follower.get(CHECK + "?" + "x".repeat(8_150), "X-Forwarded-For: " + "1".repeat(11_900))
                         .status())
                 .isEqualTo(200);
@@ -125,7 +125,7 @@ class ProvenForwardingTest {
 
     /** Whatever listened at the address of a leader, and named it, made a 200. */
     @Test
-    void falseLeader_makesNo200() throws Exception {
+    void impostorAtTheLeadersAddressCannotProduceA200() throws Exception {
         try (ScriptedLeader liar = new ScriptedLeader(line -> ScriptedLeader.leaderResponse(LEADER, 200, "{}"))) {
             follower.group.becomeFollowerOf(LEADER, liar.address());
             isNoLeader(follower.get(CHECK));
@@ -142,7 +142,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void answer_thatIsChangedOnTheWay_isNotBelieved() throws Exception {
+    void tamperedResponseIsRejected() throws Exception {
         for (UnaryOperator<Response> change : List.<UnaryOperator<Response>>of(
                 answer -> new Response(200, answer.headers(), answer.body()),
                 answer -> new Response(answer.status(), answer.headers(), "{}"),
@@ -158,7 +158,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void request_thatIsChangedOnTheWay_hasNoAnswer() throws Exception {
+    void tamperedCheckRequestYieldsNoLeader() throws Exception {
         UnaryOperator<List<String>> asksOther =
                 head -> head.stream().map(line -> line.replace("/over", "/ok")).toList();
         try (ScriptedLeader between = between(asksOther, answer -> answer)) {
@@ -168,7 +168,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void answer_toAnEarlierRequest_isNotBelieved() throws Exception {
+    void replayedResponseIsRejected() throws Exception {
         List<Response> seen = new CopyOnWriteArrayList<>();
         UnaryOperator<Response> first = answer -> {
             seen.add(answer);
@@ -197,7 +197,7 @@ class ProvenForwardingTest {
 
     /** Where commands need a login, the word of whoever said to be a node was enough to be one. */
     @Test
-    void command_whereLoginsAreNeeded_isTakenFromNodesAlone() throws Exception {
+    void onlyASignedFreshForwardedCommandBypassesTheLeadersLogin() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
         assertThat(leader.get("/throttled-apps").status()).isEqualTo(401);
@@ -211,7 +211,7 @@ class ProvenForwardingTest {
 
     /** A client that names somebody else would have had another one blamed. */
     @Test
-    void command_passedOn_comesFromTheClientWhomTheFollowerSaw() throws Exception {
+    void forwardedCommandIsAttributedToTheAddressThatTheFollowerSaw() throws Exception {
         follower.get("/throttle-app/a", "X-Forwarded-For: 1.1.1.1");
         assertThat(leader.publishedEvents)
                 .singleElement()
@@ -221,7 +221,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void command_thatIsChangedOnTheWay_isRefused() throws Exception {
+    void tamperedCommandIsRefused() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         for (UnaryOperator<List<String>> change : List.<UnaryOperator<List<String>>>of(
                 head -> with(head, "/throttle", "/unthrottle"),
@@ -241,7 +241,7 @@ class ProvenForwardingTest {
 
     /** The answer was that of a missing login, and only the leader's log told of the clocks. */
     @Test
-    void command_fromAnotherTime_isRefusedAndSaysWhy() throws Exception {
+    void forwardedCommandWithClockSkewIsRefusedWithAnExplanation() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         follower.moments.advance(Duration.ofSeconds(10));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
@@ -260,13 +260,13 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void command_fromAnotherTimeThatEverybodyMayGive_isDone() throws Exception {
+    void clockSkewDoesNotBlockACommandThatNeedsNoLogin() throws Exception {
         follower.moments.advance(Duration.ofMinutes(2));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
     }
 
     @Test
-    void check_whereNobodyMayAskWithoutALogin_isAskedForByNodes() throws Exception {
+    void signedForwardedCheckNeedsNoLoginAtTheLeader() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
         assertThat(leader.get(CHECK).status()).isEqualTo(401);
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
@@ -274,7 +274,7 @@ class ProvenForwardingTest {
     }
 
     @Test
-    void secret_whileItIsChanged_losesNoAnswer() throws Exception {
+    void forwardingWorksAtEveryStageOfASecretRotation() throws Exception {
         for (List<GroupSecret[]> pair : List.of(
                 List.of(both(SECRET, OTHER), both(SECRET)),
                 List.of(both(SECRET), both(SECRET, OTHER)),

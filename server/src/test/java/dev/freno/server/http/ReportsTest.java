@@ -38,7 +38,7 @@ class ReportsTest {
     }
 
     @Test
-    void aggregatedMetrics_ofEveryState_areTexts() throws Exception {
+    void aggregatedMetricsListAValueOrAnErrorForEachStore() throws Exception {
         String expected = "{\"mysql/broken\":\"error: Probe failed: access denied\","
                 + "\"mysql/cold\":\"error: Metric not collected yet\",\"mysql/equal\":\"1.000000\","
                 + "\"mysql/nohosts\":\"error: No hosts found\",\"mysql/ok\":\"0.300000\",\"mysql/over\":\"5.500000\","
@@ -49,7 +49,7 @@ class ReportsTest {
     }
 
     @Test
-    void aggregatedMetrics_ofStaleValue_sayStale() throws Exception {
+    void aggregatedMetricsReportAStaleValueAsAnError() throws Exception {
         node.moments.advance(Duration.ofSeconds(2));
 
         assertThat(node.get("/aggregated-metrics").body()).contains("\"mysql/ok\":\"error: Metric is stale\"");
@@ -58,7 +58,7 @@ class ReportsTest {
     // D9: a metric that was never healthy did not appear at all.
     @Tag("all-features")
     @Test
-    void metricsHealth_countsFromTheLastHealthyCheckOrTheStart() throws Exception {
+    void metricsHealthCountsFromTheLastHealthyCheckOrFromStartup() throws Exception {
         node.moments.advance(Duration.ofSeconds(1));
         node.stores.feedFreshReadings(node.moments.now());
         node.counters.healthMonitor().checkAllStores(node.moments.now());
@@ -78,7 +78,7 @@ class ReportsTest {
     /** Else a node that begins to lead would call stores unhealthy that were well all the time. */
     @Tag("all-features")
     @Test
-    void metricsHealth_ofANodeThatFollows_isWhatItReadsItself() throws Exception {
+    void metricsHealthOfAFollowerUsesItsOwnProbes() throws Exception {
         node.group.leading = false;
         node.moments.advance(Duration.ofSeconds(1));
         node.stores.feedFreshReadings(node.moments.now());
@@ -93,7 +93,7 @@ class ReportsTest {
     }
 
     @Test
-    void recentApps_showWhoAskedFromWhere() throws Exception {
+    void recentAppsListEachAppWithItsClientAddress() throws Exception {
         node.get("/check/one/mysql/ok");
         node.get("/check/two/mysql/ok", "X-Forwarded-For: 10.1.2.3");
         node.get("/check/three/mysql/missing", "X-Forwarded-For: 2001:db8::7");
@@ -112,21 +112,21 @@ class ReportsTest {
     }
 
     @Test
-    void recentApps_whenForwardedForIsEmpty_showThePeer() throws Exception {
+    void recentAppsUseThePeerAddressWhenForwardedForIsEmpty() throws Exception {
         node.get("/check/one/mysql/ok", "X-Forwarded-For: ");
 
         assertThat(node.get("/recent-apps").body()).startsWith("{\"one/127.0.0.1\":");
     }
 
     @Test
-    void recentApps_ofMinutesThatAreNone_areBadInput() throws Exception {
+    void recentAppsRejectANegativeNumberOfMinutes() throws Exception {
         assertThat(node.get("/recent-apps/-1").status()).isEqualTo(400);
         assertThat(node.get("/recent-apps/-1").body()).contains("'-1' is not a number of minutes");
     }
 
     // D42: of an IPv6 peer only the first character was shown. Where there is no IPv6, IPv4 is served.
     @Test
-    void recentApps_showAnIpv6PeerWhole() throws Exception {
+    void recentAppsShowTheCompleteIpv6Address() throws Exception {
         InetAddress loopback = HttpApi.hasIpv6() ? InetAddress.ofLiteral("::1") : InetAddress.ofLiteral("127.0.0.1");
         try (RawHttpClient client = new RawHttpClient(loopback, node.port)) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n")
@@ -138,7 +138,7 @@ class ReportsTest {
 
     @Tag("all-features")
     @Test
-    void vars_haveTheNamesOfTheOriginal() throws Exception {
+    void debugVarsUseTheNamesOfTheOriginalFreno() throws Exception {
         node.get("/check/app/mysql/ok");
         node.get("/check/app/mysql/over");
         node.get("/check/app/mysql/broken");
@@ -179,7 +179,7 @@ class ReportsTest {
     // D40: one request with a strange name made the report invalid JSON for all.
     @Tag("all-features")
     @Test
-    void vars_withAnyAppName_areValidJson() throws Exception {
+    void debugVarsAreValidJsonForAnyAppName() throws Exception {
         node.get("/check/%22%5C%3C%E2%80%A8/mysql/ok");
 
         assertThat(vars()).containsEntry("check.\"\\<\u2028.total", 1);
@@ -188,7 +188,7 @@ class ReportsTest {
     // D15: two readers at once, and new names, ended in a panic.
     @Tag("all-features")
     @Test
-    void vars_readByManyWhileNamesAppear_areAlwaysWhole() throws Exception {
+    void debugVarsAreCompleteUnderConcurrentReads() throws Exception {
         try (ExecutorService readers = Executors.newFixedThreadPool(6)) {
             for (int round = 0; round < 10; round++) {
                 node.get("/check/new-" + round + "/mysql/ok");
@@ -205,7 +205,7 @@ class ReportsTest {
 
     @Tag("all-features")
     @Test
-    void metrics_areTheSameNumbersForPrometheus() throws Exception {
+    void prometheusMetricsExportCheckCountsAndStoreValues() throws Exception {
         node.get("/check/app/mysql/ok");
         node.get("/check/app/mysql/over");
 

@@ -70,7 +70,7 @@ class RoutesTest {
 
     @Tag("all-features")
     @Test
-    void everyRoute_answersGetAndHeadAlike() throws Exception {
+    void everyRouteAnswersGetAndHeadAlike() throws Exception {
         for (String route : EVERY_ROUTE) {
             Response get = node.get(route);
             Response head = node.head(route);
@@ -87,7 +87,7 @@ class RoutesTest {
 
     @Tag("all-features")
     @Test
-    void everyRoute_withAnotherMethod_is405AndWithOptions200() throws Exception {
+    void everyRouteAnswersOptionsAndReturns405ForUnsupportedMethods() throws Exception {
         for (String route : EVERY_ROUTE) {
             String methods = methods(route);
             for (String method : List.of("POST", "PUT", "DELETE", "PATCH", "TRACE", "BREW")) {
@@ -115,7 +115,7 @@ class RoutesTest {
     }
 
     @Test
-    void unknownPath_is404InPlainText() throws Exception {
+    void unknownPathReturns404InPlainText() throws Exception {
         for (String target : List.of(
                 "/nope",
                 "/page",
@@ -148,7 +148,7 @@ class RoutesTest {
     }
 
     @Test
-    void wholeServer_isKnownToOptionsOnly() throws Exception {
+    void serverWideRequestTargetIsAcceptedOnlyForOptions() throws Exception {
         for (String target : List.of("*", "http://freno")) {
             Response options = node.request("OPTIONS", target);
             assertThat(options.status()).describedAs(target).isEqualTo(200);
@@ -161,7 +161,7 @@ class RoutesTest {
     }
 
     @Test
-    void fixedPartOfAPath_thatIsEscaped_isNotFound() throws Exception {
+    void percentEncodedRouteNameReturns404() throws Exception {
         for (String target :
                 List.of("/%73tatus", "/%63heck/app/mysql/ok", "/recent%2Dapps", "/throttle-app/a/%74tl/5")) {
             assertThat(node.get(target).status()).describedAs(target).isEqualTo(404);
@@ -171,7 +171,7 @@ class RoutesTest {
 
     // RFC 9110, 6.6.1: a server with a clock sends it, as the original does.
     @Test
-    void date_isInEveryAnswer() throws Exception {
+    void everyResponseHasADateHeader() throws Exception {
         for (String target : List.of("/check/app/mysql/ok", "/status", "/nowhere", "/check/%/mysql/ok")) {
             assertThat(node.get(target).header("date")).as(target).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
             assertThat(node.head(target).header("date")).as(target).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
@@ -182,7 +182,7 @@ class RoutesTest {
     }
 
     @Test
-    void absoluteForm_isUnderstood() throws Exception {
+    void absoluteUrlIsAcceptedAsRequestTarget() throws Exception {
         assertThat(node.get("http://freno.example:8087/status").status()).isEqualTo(200);
         assertThat(node.get("http://freno.example/check/app/mysql/ok?p=low").status())
                 .isEqualTo(200);
@@ -190,19 +190,19 @@ class RoutesTest {
 
     @Tag("all-features")
     @Test
-    void help_listsThePatternsInOrderOfRegistration() throws Exception {
+    void helpListsTheRoutesInRegistrationOrder() throws Exception {
         GoldenFiles.assertMatches("help.json", node.get("/help").body());
     }
 
     @Test
-    void liveness_isAlwaysOk() throws Exception {
+    void livenessRoutesReturnOk() throws Exception {
         for (String route : List.of("/lb-check", "/_ping", "/status")) {
             assertThat(node.get(route).body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
         }
     }
 
     @Test
-    void leadership_onTheLeader_isTold() throws Exception {
+    void leaderReportsItsLeadershipOnTheConsensusRoutes() throws Exception {
         assertThat(node.get("/leader-check").body()).isEqualTo("\"HTTP 200\"\n");
         assertThat(node.get("/raft/leader").body()).isEqualTo("\"127.0.0.1:10008\"\n");
         assertThat(node.get("/consensus/state").body()).isEqualTo("\"Leader\"\n");
@@ -212,7 +212,7 @@ class RoutesTest {
     }
 
     @Test
-    void leadership_onAFollowerThatKnowsNoLeader_isTold() throws Exception {
+    void followerWithoutALeaderReportsThatOnTheConsensusRoutes() throws Exception {
         try (TestNode follower = new TestNode()) {
             follower.group.leading = false;
             follower.group.leader = null;
@@ -230,7 +230,7 @@ class RoutesTest {
     }
 
     @Test
-    void status_whereTheGroupKnowsItsServices_listsThem() throws Exception {
+    void consensusStatusListsHealthyNodesAndDomainLeaders() throws Exception {
         try (TestNode sharing = new TestNode()) {
             sharing.group.services = new HealthyNodesAndDomainLeaders(
                     Map.of("z:prod", "n9:8087", "b:prod", "n1:8087"), List.of("n2:8087", "n3:8087"));
@@ -243,14 +243,14 @@ class RoutesTest {
 
     @Tag("all-features")
     @Test
-    void node_tellsItsNameAndItsMemcache() throws Exception {
+    void nodeReportsItsHostNameAndMemcacheConfiguration() throws Exception {
         assertThat(node.get("/hostname").body()).isEqualTo("\"node-1.example\"\n");
         assertThat(node.get("/config/memcache").body())
                 .isEqualTo("{\"MemcacheServers\":[],\"MemcachePath\":\"freno\"}\n");
     }
 
     @Test
-    void bug_inAHandler_is500WithoutInternalsAndTheNodeGoesOn() throws Exception {
+    void exceptionInAHandlerReturns500WithoutDetailsAndTheNodeKeepsServing() throws Exception {
         try (TestNode broken = new TestNode()) {
             broken.group.bug = new IllegalStateException("password=hunter2");
 

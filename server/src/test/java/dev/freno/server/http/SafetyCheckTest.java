@@ -80,7 +80,7 @@ class SafetyCheckTest {
 
     /** Clients of the original read the first keys; the names are those that it has since 2026. */
     @Test
-    void check_ofAStoreThatRequiresOthers_hasTheBodyOfTheContract() throws Exception {
+    void checksOfAStoreWithRequiredStoresMatchTheGoldenFile() throws Exception {
         StringBuilder transcript = new StringBuilder();
         for (double value : new double[] {10, 80, 10}) {
             read(primary, value);
@@ -104,7 +104,7 @@ class SafetyCheckTest {
     }
 
     @Test
-    void check_afterARefusal_isAllowedWhenTheStoreWasGoodForLongEnough() throws Exception {
+    void checkIsAllowedAgainOnlyAfterTheRecoveryPeriod() throws Exception {
         read(primary, 80);
         for (int second = 0; second < 3; second++) {
             node.moments.advance(Duration.ofSeconds(1));
@@ -119,7 +119,7 @@ class SafetyCheckTest {
     /** In the original any name that a client invents gets counters of its own. */
     @Tag("all-features")
     @Test
-    void check_ofANameThatIsNotConfigured_countsForTheFallback() throws Exception {
+    void checkOfAnUnconfiguredStoreIsCountedForTheFallbackStore() throws Exception {
         ask("/check/app/mysql/invented-1");
         ask("/check/app/mysql/invented-2");
         assertThat(node.get("/debug/vars").body())
@@ -128,7 +128,7 @@ class SafetyCheckTest {
     }
 
     @Test
-    void check_withLowPriority_waitsOnAStoreWhoseRequiredOneIsMarked() throws Exception {
+    void lowPriorityCheckIsRefusedWhileARequiredStoreBlocksLowPriority() throws Exception {
         read(primary, 80);
         ask("/check/app/mysql/orders");
         assertThat(ask("/check/app/mysql/primary?p=low")).startsWith("417 ");
@@ -137,7 +137,7 @@ class SafetyCheckTest {
     }
 
     @Test
-    void check_withAWait_endsWhenTheRequiredStoreIsFine() throws Exception {
+    void waitingCheckIsAllowedOnceTheRequiredStoreRecovers() throws Exception {
         LiveStore deep = stores.getLast();
         read(deep, 6);
         CompletableFuture<Response> answer = node.requestAsync("GET", "/check/app/mysql/orders?wait=30s");

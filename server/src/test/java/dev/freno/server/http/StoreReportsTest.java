@@ -31,7 +31,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_ofOneMetric_tellsTheVerdictTheHostsAndTheInventory() throws Exception {
+    void storeReportContainsVerdictHostsAndInventory() throws Exception {
         assertThat(node.get("/stores/mysql/over").body())
                 .isEqualTo("{\"Reason\":\"THRESHOLD_EXCEEDED\",\"Message\":\"Threshold exceeded\","
                         + "\"Metrics\":{\"default\":{\"Value\":5.5,\"Threshold\":1,\"Load\":5.5,"
@@ -43,7 +43,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_ofSeveralMetrics_tellsEach() throws Exception {
+    void storeReportListsEachMetric() throws Exception {
         JsonNode store = report("/stores/mysql/two");
         assertThat(store.get("Reason").asString()).isEqualTo("THRESHOLD_EXCEEDED");
         assertThat(store.get("Metrics").propertyNames()).containsExactly("lag", "threads");
@@ -52,7 +52,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_whenAHostDoesNotCount_saysWhyAndShowsItsReading() throws Exception {
+    void storeReportShowsWhyAHostIsExcludedAndItsValue() throws Exception {
         node.stores.ok.setHosts(List.of(TestStores.HOST, SECOND), node.moments.now());
         assertThat(host("ok", SECOND).toString())
                 .isEqualTo("{\"Counted\":false,\"Why\":\"JOINING\",\"Awaits\":\"FIRST_READING\"}");
@@ -73,14 +73,14 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_whenAHostFails_tellsTheKindAndTheReason() throws Exception {
+    void storeReportShowsTheKindAndCauseOfAProbeFailure() throws Exception {
         assertThat(host("broken", TestStores.HOST).toString())
                 .isEqualTo("{\"Counted\":true,\"Failure\":\"AUTH\",\"Message\":\"access denied\",\"AgeMillis\":12,"
                         + "\"Detail\":\"" + TestStores.DETAIL + "\"}");
     }
 
     @Test
-    void store_whenAValueIsOld_showsItAsStale() throws Exception {
+    void storeReportMarksAnOldValueAsStale() throws Exception {
         node.moments.advance(Duration.ofSeconds(2));
         assertThat(host("ok", TestStores.HOST).toString())
                 .isEqualTo("{\"Counted\":true,\"Value\":0.3,\"Failure\":\"STALE\",\"Message\":\"stale\","
@@ -91,7 +91,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_whenItsSourceFails_tellsWhyAndHowOldTheHostsAre() throws Exception {
+    void storeReportShowsAFailureOfHostDiscovery() throws Exception {
         node.stores.inventory = new DiscoveryStatus("HAProxy pool p", 0, null, null, "connection refused");
         assertThat(report("/stores/mysql/cold").get("Inventory").toString())
                 .isEqualTo("{\"Source\":\"HAProxy pool p\",\"Hosts\":0,\"Failing\":true,"
@@ -99,7 +99,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void store_whenItsSourceWarns_tellsWhatItSays() throws Exception {
+    void storeReportShowsAWarningFromHostDiscovery() throws Exception {
         node.stores.inventory = new DiscoveryStatus("HAProxy pool p", 2, 0L, "http://two: no answer", null);
         assertThat(report("/stores/mysql/ok").get("Inventory").toString())
                 .isEqualTo("{\"Source\":\"HAProxy pool p\",\"Hosts\":2,\"AgeMillis\":10000,\"Failing\":false,"
@@ -107,7 +107,7 @@ class StoreReportsTest {
     }
 
     @Test
-    void stores_always_holdEveryStore() throws Exception {
+    void storesReportListsEveryStore() throws Exception {
         JsonNode stores = report("/stores");
         assertThat(stores.propertyNames())
                 .containsExactly(
@@ -123,21 +123,21 @@ class StoreReportsTest {
 
     /** A bug in making a report looked like a store that is busy, and left no trace. */
     @Test
-    void store_thatCannotBeReported_isABug() throws Exception {
+    void exceptionWhileBuildingAStoreReportReturns500() throws Exception {
         node.stores.bug = new IllegalStateException("a bug");
         assertThat(node.get("/stores").status()).isEqualTo(500);
         assertThat(node.get("/stores/mysql/ok").status()).isEqualTo(500);
     }
 
     @Test
-    void store_thatIsGoneMeanwhile_isLeftOut() throws Exception {
+    void storeRemovedDuringTheRequestIsOmitted() throws Exception {
         node.stores.areGone = true;
         assertThat(node.get("/stores").body()).isEqualTo("{}\n");
         assertThat(node.get("/stores/mysql/ok").status()).isEqualTo(404);
     }
 
     @Test
-    void store_thatIsNotConfigured_is404NamingIt() throws Exception {
+    void reportOfAnUnconfiguredStoreReturns404WithItsName() throws Exception {
         assertThat(node.get("/stores/mysql/other").status()).isEqualTo(404);
         assertThat(node.get("/stores/mysql/other").body())
                 .isEqualTo("{\"StatusCode\":404,\"Message\":\"No store 'mysql/other'\"}\n");

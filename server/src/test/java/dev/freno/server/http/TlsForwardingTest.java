@@ -104,13 +104,13 @@ class TlsForwardingTest {
     }
 
     @Test
-    void leader_withTheSameCertificate_isBelievedUnderAnyName() throws Exception {
+    void leaderWithTheSameCertificateIsTrustedUnderAnyName() throws Exception {
         answers(ALLOWED, web(ours), HOST, web(ours));
         answers(ALLOWED, web(ours), OTHER_NAME, web(ours));
     }
 
     @Test
-    void leader_withAnotherCertificate_isBelievedByItsAuthorityAndName() throws Exception {
+    void leaderWithAnotherCertificateNeedsATrustedCaAndAMatchingName() throws Exception {
         answers(NO_LEADER, web(ours), HOST, web(others));
 
         String chain = Files.readString(others.serverCertificate()) + Files.readString(ours.authority());
@@ -121,12 +121,12 @@ class TlsForwardingTest {
     }
 
     @Test
-    void leader_thatProvesItselfByASecret_needsNoCertificateThatAnybodyKnows() throws Exception {
+    void leaderWithTheGroupSecretNeedsNoTrustedCertificate() throws Exception {
         answers(ALLOWED, web(ours), OTHER_NAME, web(others), SECRET);
     }
 
     @Test
-    void leader_thatAsksClientsForCertificates_seesTheNodes() throws Exception {
+    void followerPresentsItsCertificateToALeaderThatRequiresOne() throws Exception {
         WebSettings strict = web(ours.serverCertificate(), ours, ClientAuthMode.MUST_SHOW_ONE);
         WebSettings follower = web(ours.serverCertificate(), ours, ClientAuthMode.MAY_SHOW_ONE);
         answers(ALLOWED, strict, HOST, follower);

@@ -73,7 +73,7 @@ class TlsTest {
     }
 
     @Test
-    void requests_areAnsweredAsWithoutTls_inOrder() throws Exception {
+    void pipelinedResponsesOverTlsMatchThoseWithoutTls() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 TestNode plain = new TestNode();
                 RawHttpClient secure = connect(node, context(false));
@@ -94,7 +94,7 @@ class TlsTest {
     }
 
     @Test
-    void http2_isAgreedOnWithinTls() throws Exception {
+    void http2IsNegotiatedOverTls() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 HttpClient client =
                         HttpClient.newBuilder().sslContext(context(false)).build()) {
@@ -108,7 +108,7 @@ class TlsTest {
     }
 
     @Test
-    void clientWithoutTls_isCut() throws Exception {
+    void plaintextClientIsDisconnected() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 RawHttpClient client = new RawHttpClient(node.port)) {
             client.send(CHECK);
@@ -117,7 +117,7 @@ class TlsTest {
     }
 
     @Test
-    void clientWithoutACertificate_whereOneIsRequired_isRefused() throws Exception {
+    void clientWithoutARequiredCertificateIsRefused() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.MUST_SHOW_ONE)) {
             assertThatThrownBy(() -> {
                         try (RawHttpClient client = connect(node, context(false))) {
@@ -132,7 +132,7 @@ class TlsTest {
     }
 
     @Test
-    void client_whoseCertificateIsKnown_needsNoOtherLogin() throws Exception {
+    void clientWithAConfiguredCertificateNeedsNoOtherLogin() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.MAY_SHOW_ONE);
                 RawHttpClient stranger = connect(node, context(false));
                 RawHttpClient known = connect(node, context(true))) {
@@ -148,7 +148,7 @@ class TlsTest {
     }
 
     @Test
-    void clientsWithACertificate_areKnownByTheNameInIt() throws Exception {
+    void clientCertificateAuthenticatesEveryRequestOfItsConnection() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.MAY_SHOW_ONE);
                 RawHttpClient known = connect(node, context(true));
                 RawHttpClient unknown = connect(node, context(false))) {
@@ -163,7 +163,7 @@ class TlsTest {
     }
 
     @Test
-    void certificate_thatChanges_isShownToNewClientsWhileOthersGoOn() throws Exception {
+    void renewedCertificateIsServedToNewClientsWhileOpenConnectionsContinue() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 CapturedLog log = new CapturedLog(ServerTls.class);
                 RawHttpClient old = connect(node, context(false))) {

@@ -61,7 +61,7 @@ class WaitTest {
     }
 
     @Test
-    void check_isAnsweredWhenTheStoreTakesWrites() {
+    void waitingCheckIsAnsweredOnceTheStoreAcceptsWrites() {
         CompletableFuture<Response> answer = node.requestAsync("GET", CHECK);
         awaitWaiting(node, 1);
         read(node, 4);
@@ -75,7 +75,7 @@ class WaitTest {
     }
 
     @Test
-    void check_ofEachKind_waits() {
+    void everyKindOfCheckSupportsTheWaitParameter() {
         List<CompletableFuture<Response>> answers = List.of(
                 node.requestAsync("GET", "/check/app/mysql/over?p=low&wait=20"),
                 node.requestAsync("HEAD", "/check-if-exists/app/mysql/over?wait=1m"),
@@ -92,14 +92,14 @@ class WaitTest {
     }
 
     @Test
-    void check_whenTimeIsUp_hasTheVerdictOfThen() throws IOException {
+    void waitingCheckReturnsTheCurrentVerdictOnTimeout() throws IOException {
         Response answer = node.get("/check/app/mysql/over?wait=50ms");
         assertThat(answer.status()).isEqualTo(429);
         assertThat(answer.body()).isEqualTo(node.get("/check/app/mysql/over").body());
     }
 
     @Test
-    void check_thatIsAllowedOrNeverWillBe_isAnsweredAtOnce() throws IOException {
+    void checkReturnsImmediatelyWhenItIsAllowedOrWaitingCannotHelp() throws IOException {
         assertThat(node.get("/check/app/mysql/ok?wait=20s").status()).isEqualTo(200);
         assertThat(node.get("/check//mysql/over?wait=20s").status()).isEqualTo(417);
         assertThat(node.get("/check/app/mysql/missing?wait=20s").status()).isEqualTo(404);
@@ -112,7 +112,7 @@ class WaitTest {
     }
 
     @Test
-    void check_underAFullRule_waitsForItsEnd() throws IOException {
+    void checkOfAFullyThrottledAppWaitsUntilTheThrottleIsRemoved() throws IOException {
         node.get("/throttle-app/app");
         CompletableFuture<Response> answer = node.requestAsync("GET", "/check/app/mysql/ok?wait=20s");
         awaitWaiting(node, 1);
@@ -123,14 +123,14 @@ class WaitTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"61s", "2m", "60001ms", "99999999999999999999", "-1s", "soon", "", "1.5s", "5S", "5 s", "s"})
-    void check_withNoTimeToWait_isRefusedAndNamesIt(String wait) throws IOException {
+    void invalidWaitParameterReturns400QuotingIt(String wait) throws IOException {
         Response answer = node.get("/check/app/mysql/ok?wait=" + wait.replace(" ", "%20"));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body()).contains(wait);
     }
 
     @Test
-    void check_whoseClientHasGone_isForgotten() throws IOException {
+    void waitingCheckOfADisconnectedClientIsDiscarded() throws IOException {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             client.send("GET " + CHECK + " HTTP/1.1\r\nHost: freno\r\n\r\n");
             awaitWaiting(node, 1);
@@ -141,7 +141,7 @@ class WaitTest {
     }
 
     @Test
-    void check_thatIsCancelledOverHttp2_isForgotten() {
+    void waitingCheckCancelledOverHttp2IsDiscarded() {
         HttpClient client = node.vertx.createHttpClient(
                 new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
         HttpClientRequest request = TestNode.await(client.request(HttpMethod.GET, node.port, "127.0.0.1", CHECK));
@@ -154,7 +154,7 @@ class WaitTest {
 
     /** A silent client is cut, and one that waits looked like one. */
     @Test
-    void check_thatWaitsForLongerThanClientsMayBeSilent_isAnswered() {
+    void waitingCheckIsNotDisconnectedByTheIdleTimeout() {
         HttpLimits limits = new HttpLimits(
                 Duration.ofSeconds(5), Duration.ofSeconds(1), 8192, 16_384, 65_536, 1_000, Duration.ofSeconds(2));
         try (TestNode strict = new TestNode(limits, 60)) {
@@ -166,7 +166,7 @@ class WaitTest {
     }
 
     @Test
-    void stop_endsAllWhoWaitAtOnce() {
+    void shutdownAnswersAllWaitingChecksImmediately() {
         List<CompletableFuture<Response>> answers = asking(node, 50);
         awaitWaiting(node, 50);
         Future<Void> closed = node.api.close();
@@ -175,7 +175,7 @@ class WaitTest {
     }
 
     @Test
-    void check_onAFollower_waitsThereAndDelaysNoOther() throws IOException {
+    void forwardedChecksWaitOnTheLeaderWithoutDelayingOtherChecks() throws IOException {
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 100);
@@ -190,7 +190,7 @@ class WaitTest {
 
     /** One tried whether the leader is back, and all others waited until that one was answered. */
     @Test
-    void check_onAFollowerWhoseLeaderWasInTrouble_allWaitThere() {
+    void allForwardedChecksWaitOnALeaderThatHasRecovered() {
         node.group.leading = false;
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
@@ -202,7 +202,7 @@ class WaitTest {
     }
 
     @Test
-    void check_onAFollowerWhoseClientHasGone_isForgottenByBoth() throws IOException {
+    void clientDisconnectCancelsAForwardedWaitingCheckOnBothNodes() throws IOException {
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
             try (RawHttpClient client = new RawHttpClient(follower.port)) {
@@ -215,7 +215,7 @@ class WaitTest {
     }
 
     @Test
-    void stop_ofAFollower_endsAllWhoWaitAtOnce() {
+    void shutdownOfAFollowerAnswersAllWaitingChecksImmediately() {
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 20);
@@ -228,7 +228,7 @@ class WaitTest {
     }
 
     @Test
-    void check_whenLeadershipMoves_goesOnWaitingForTheNextLeader() {
+    void forwardedCheckKeepsWaitingWhenItsNodeBecomesLeader() {
         try (TestNode next = TestNode.createFollower()) {
             next.group.serviceId = "next";
             next.group.becomeFollowerOf(LEADER, node.address());
@@ -249,7 +249,7 @@ class WaitTest {
     }
 
     @Test
-    void check_whoseNodeLeadsNoMore_waitsAtTheNextLeader() {
+    void waitingCheckMovesToTheNewLeaderWhenItsNodeStepsDown() {
         try (TestNode old = TestNode.createFollower()) {
             old.group.leading = true;
             List<CompletableFuture<Response>> answers = asking(old, 10);

@@ -39,7 +39,7 @@ class ResponsesTest {
     }
 
     @Test
-    void status_roundTrips() {
+    void statusResponseRoundTrips() {
         assertRoundTrip(StatusResponse::fromJson, """
             {"StatusCode":200,"Message":"OK","Done":"a is throttled.","Warning":"no such store"}""");
         assertRoundTrip(StatusResponse::fromJson, """
@@ -47,13 +47,13 @@ class ResponsesTest {
     }
 
     @Test
-    void explain_roundTrips() {
+    void explainResponseRoundTrips() {
         assertRoundTrip(ExplainCheckResponse::fromJson, """
             {"StatusCode":429,"Reason":"STALE","Text":"Wait.","Advice":"Look.","Steps":[{"Step":"rules","Text":"None."}]}""");
     }
 
     @Test
-    void rules_roundTrip() {
+    void rulesResponseRoundTrips() {
         assertRoundTrip(RulesResponse::fromJson, """
             {"Throttles":[{"App":"a","Store":"main1","Alert":"c0ffee","Ratio":0.5,"ExpireAt":"0001-01-01T00:00:00Z",
             "SetAt":"2026-01-02T03:04:05Z","By":"alice","From":"10.0.0.1","Reason":"late"}],
@@ -64,13 +64,13 @@ class ResponsesTest {
     }
 
     @Test
-    void lastCheck_roundTrips() {
+    void lastAppCheckRoundTrips() {
         assertRoundTrip(LastAppCheck::fromJson, """
             {"CheckedAtEpoch":1767323045,"MinutesSinceChecked":3}""");
     }
 
     @Test
-    void group_roundTrips() {
+    void groupMembersResponseRoundTrips() {
         assertRoundTrip(GroupMembersResponse::fromJson, """
             {"Leader":"n1:1","Members":[{"Name":"n1:1","Http":"n1:2","Leads":true,"Self":true,"Answers":false,
             "EntriesBehind":3,"SinceAnswerMillis":4,"Version":"1.2.0","ClockAheadMillis":-5}],"Warnings":["w"],
@@ -82,7 +82,7 @@ class ResponsesTest {
     }
 
     @Test
-    void consensusStatus_roundTripsAndIdentifiesTheOriginal() {
+    void consensusStatusRoundTripsAndIdentifiesTheOriginalFreno() {
         String original = """
             {"ServiceID":"n1","Healthy":true,"IsLeader":true,"Leader":"n1","State":"Leader","Domain":"d","ShareDomain":"s",
             "ShareDomainServices":{"e":"n2"},"ShareDomainServicesList":["n1","n2"],"HealthyDomainServicesList":["n1"]}""";
@@ -96,14 +96,14 @@ class ResponsesTest {
     }
 
     @Test
-    void events_ofAnUnknownType_roundTrip() {
+    void eventOfAnUnknownTypeRoundTrips() {
         assertRoundTrip(EventsResponse::fromJson, """
             {"Events":[{"Id":"1","At":"2026-01-02T03:04:05Z","Type":"NEW","Topic":"NEWER","Text":"a < b.","Node":"n1",
             "Store":"mysql/main1","Host":"db1","App":"a","By":"alice","From":"10.0.0.1","Reason":"late"}],"More":true,%s}""".formatted(MISSING));
     }
 
     @Test
-    void history_roundTrips() {
+    void historyResponsesRoundTrip() {
         assertRoundTrip(ThrottledAppsHistoryResponse::fromJson, """
             {"From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","Held":[{"App":"a","Store":"mysql/main1",
             "HeldMillis":9,"LongestMillis":8,"Hosts":["db1:3306"],"Cause":"by db1"}],%s}""".formatted(MISSING));
@@ -120,7 +120,7 @@ class ResponsesTest {
     }
 
     @Test
-    void partsOfLiveUpdate_roundTrip() {
+    void partsOfALiveUpdateRoundTrip() {
         assertRoundTrip(
                 response -> Objects.requireNonNullElse(NodeSummary.fromJsonIfPresent(response), NodeSummary.UNKNOWN),
                 """
@@ -142,7 +142,7 @@ class ResponsesTest {
     }
 
     @Test
-    void liveUpdate_withOnlyChanges_distinguishesUnchangedFromEmpty() {
+    void incrementalLiveUpdateDistinguishesUnchangedFromEmpty() {
         assertThat(LiveStatusUpdate.fromJson(parse("""
             {"Now":5,"Rules":[],"Gone":{"Stores":["mysql/a"],"Apps":["b"]}}""")))
                 .isEqualTo(new LiveStatusUpdate(

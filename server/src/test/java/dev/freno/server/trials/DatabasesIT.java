@@ -57,7 +57,7 @@ class DatabasesIT {
 
     /** The status of R2 says 0 seconds all the time. */
     @Test
-    void check_onASlowLink_isRefused() {
+    void checkIsRefusedOnASlowReplicationLink() {
         lab.primary().execute("create or replace table meta.texts (t text)");
         lab.limitReplicaBandwidth(1, 20);
         lab.primary().execute("insert into meta.texts select repeat('x', 1000) from meta.seq_1_to_300");
@@ -66,7 +66,7 @@ class DatabasesIT {
 
     /** As behind a firewall that forgets a connection: R2 waits for a minute before it looks again. */
     @Test
-    void check_onADeadLink_isRefused() {
+    void checkIsRefusedOnADeadReplicationLink() {
         try (FaultProxy link = FaultProxy.startForPort(lab.primary().port())) {
             lab.changeReplicationSource(1, link.port());
             onlyR2.awaitAllowed();
@@ -77,7 +77,7 @@ class DatabasesIT {
     }
 
     @Test
-    void check_ofTheLastInAChain_isRefusedWhenTheOneBeforeStandsStill() {
+    void chainedReplicaIsRefusedWhenItsRelayStopsApplying() {
         lab.changeReplicationSource(1, lab.replica(0).port());
         onlyR2.awaitAllowed();
         lab.stopReplicaSqlThread(0);
@@ -86,7 +86,7 @@ class DatabasesIT {
 
     /** A lag of 1.6 s is 1 in whole seconds. */
     @Test
-    void check_ofADelayedReplica_isRefusedAtAFractionAboveTheThreshold() {
+    void delayedReplicaIsRefusedAtAFractionOfASecondAboveTheThreshold() {
         // By how much it is more than the delay depends on the moment at which that begins.
         Eventually.eventually(Duration.ofMinutes(1), () -> {
             lab.delayReplica(1, Duration.ofSeconds(1));
@@ -96,7 +96,7 @@ class DatabasesIT {
 
     /** Its threads, and then the whole server, begin anew amid the delay, and have nothing to apply yet. */
     @Test
-    void check_ofADelayedReplicaThatStartsAgain_isRefused() {
+    void delayedReplicaIsStillRefusedAfterARestart() {
         lab.delayReplica(1, Duration.ofSeconds(4));
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         lab.replica(1).execute("stop slave");
@@ -109,7 +109,7 @@ class DatabasesIT {
 
     /** A replica that starts again says 0 before it has applied anything, which a job that waited took for its permission. */
     @Test
-    void check_whenReplicationIsStartedAgain_isRefusedUntilItHasCaughtUp() {
+    void restartedReplicationIsRefusedUntilTheReplicaCatchesUp() {
         for (int round = 0; round < 3; round++) {
             lab.replica(1).execute("stop slave");
             node.awaitLag(lab.replica(1), FAR_BEHIND);
@@ -120,7 +120,7 @@ class DatabasesIT {
 
     /** Nobody is behind one that commits nothing. But what a job writes then hangs. */
     @Test
-    void check_whenThePrimaryIsFrozen_isRefusedFromTheThresholdOn() {
+    void frozenPrimaryRefusesChecksOnceTheThresholdHasElapsed() {
         lab.freezePrimary();
         long frozenNanos = System.nanoTime();
         for (Store store : new Store[] {replicas, withPrimary, onlyR2}) {
@@ -131,7 +131,7 @@ class DatabasesIT {
 
     /** What a job writes there fails. */
     @Test
-    void check_whenThePrimaryIsReadOnly_isRefused() {
+    void readOnlyPrimaryRefusesChecks() {
         lab.primary().execute("set global read_only=1");
         for (Store store : new Store[] {replicas, withPrimary, onlyR2}) {
             store.awaitRefused("READ_ONLY");
@@ -141,7 +141,7 @@ class DatabasesIT {
 
     /** R2 is behind, R1 takes the place of the dead primary, and R2 goes on behind that one. */
     @Test
-    void check_afterAFailover_isRefusedWhileAReplicaIsBehind() {
+    void checkIsRefusedAfterAFailoverWhileAReplicaLags() {
         lab.stopReplicaSqlThread(1);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         lab.killPrimary();
@@ -154,7 +154,7 @@ class DatabasesIT {
 
     /** Somebody who does not know yet that R1 is the primary goes on writing to P. */
     @Test
-    void check_whenTheOldPrimaryIsWrittenTo_isForTheNewOne() {
+    void writesToTheOldPrimaryDoNotCountAsLagOfTheNewTopology() {
         lab.promote(0);
         lab.primary().execute("create or replace table meta.lost (n int)");
         lab.primary().execute("insert into meta.lost select seq from meta.seq_1_to_100");
@@ -167,7 +167,7 @@ class DatabasesIT {
 
     /** Somebody prepared it once, and it has no part in what is replicated today. */
     @Test
-    void check_withAChannelThatWasNeverStarted_isAllowed() {
+    void neverStartedReplicationChannelIsIgnored() {
         lab.replica(0)
                 .execute("change master 'old' to master_host='127.0.0.1', master_port=" + FreePorts.allocate()
                         + ", master_user='x'");
@@ -184,7 +184,7 @@ class DatabasesIT {
 
     /** R2 passed for the primary, and so for up to date: many servers have the number 1, which is what MariaDB gives them. */
     @Test
-    void check_ofAReplicaWithTheNumberOfThePrimaryThatFollowsNobody_isRefused() {
+    void detachedReplicaWithThePrimarysServerIdIsRefused() {
         long number = lab.replica(1).queryLong("select @@server_id");
         lab.replica(1).execute("stop slave", "reset slave all", "set global server_id = 1", "set global read_only = 0");
         try {
@@ -201,7 +201,7 @@ class DatabasesIT {
 
     /** As with programs that write a heartbeat on every server: R1 passed for up to date by what it wrote itself. */
     @Test
-    void check_whenAReplicaWritesToo_isRefusedWhileItAppliesNothing() {
+    void replicaWithLocalWritesIsRefusedWhileItsApplierIsStopped() {
         lab.stopReplicaSqlThread(0);
         writeOnR1();
         node.awaitLag(lab.replica(0), FAR_BEHIND);
@@ -209,7 +209,7 @@ class DatabasesIT {
 
     /** What R1 wrote itself reached R2, which passed for up to date, too. */
     @Test
-    void check_ofTheLastInAChain_isRefusedWhenOnlyTheOneBeforeWrites() {
+    void chainedReplicaIsRefusedWhenItReceivesOnlyTheRelaysLocalWrites() {
         lab.changeReplicationSource(1, lab.replica(0).port());
         onlyR2.awaitAllowed();
         lab.stopReplicaSqlThread(0);

@@ -37,7 +37,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void afterASwitchoverToTheSkippedReplicaOfAPair_theOldPrimaryIsWatched() {
+    void oldPrimaryIsProbedAfterASwitchoverToASkippedReplica() {
         detach(third, first);
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
@@ -52,7 +52,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aReplicaThatIsCutOff_holdsJobsAcrossARestartUntilItIsForgotten() {
+    void disconnectedReplicaRefusesChecksAcrossARestartUntilForgetHost() {
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
             third.execute("stop replica");
@@ -74,7 +74,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aStartWhileThePrimaryIsDown_refusesChecksUntilAllReplicasAreFound() {
+    void nodeStartedWhileThePrimaryIsDownRefusesChecksUntilAllReplicasAreFound() {
         third.execute("stop replica sql_thread");
         set.insertOrder(first);
         try (FaultProxy seed = FaultProxy.startForPort(first.port())) {
@@ -90,7 +90,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aPassivePrimaryThatIsDownAtTheStart_isWatchedWhenItIsBack() {
+    void passivePrimaryThatIsDownAtStartupIsProbedOnceItReturns() {
         set.replicate(first, second);
         set.shutDown(second);
         try (SeededNode node = startNode()) {
@@ -106,7 +106,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aPairBehindAFloatingAddress_allowsWritesOnceTheDeadPrimaryIsForgotten() {
+    void pairBehindAFloatingAddressAllowsWritesOnceTheDeadPrimaryIsForgotten() {
         detach(third, first);
         try (FaultProxy floating = FaultProxy.startForPort(first.port());
                 SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + floating.port())) {
@@ -121,7 +121,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void theReplicasOfASkippedServerThatWasSplitOff_doNotBelongToTheStore() {
+    void replicasOfASkippedAndDetachedServerAreNotPartOfTheStore() {
         detach(third, first);
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
@@ -137,7 +137,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void throttles_outlastARestart() {
+    void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");
             node.restart();
@@ -146,7 +146,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aNewClusterAtTheSameAddress_startsAfresh_andItsLonePrimaryMustBeWritable() {
+    void newClusterAtTheSameAddressIsRediscoveredAndItsPrimaryMustBeWritable() {
         try (MariaDbCluster other = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
                 FaultProxy seed = FaultProxy.startForPort(first.port());
                 SeededNode node = SeededNode.ofMySql(directory, "127.0.0.1:" + seed.port())) {
@@ -165,7 +165,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void aDamagedFileOfKnownServers_refusesChecksUntilItIsDeleted() throws IOException {
+    void damagedKnownServersFileRefusesChecksUntilItIsDeleted() throws IOException {
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
         }
@@ -184,7 +184,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
-    void inAGroupOfThree_aNewReplicaIsWatched_andEveryNodeForgetsARetiredOne() throws IOException {
+    void allNodesOfAGroupDiscoverANewReplicaAndForgetARetiredOne() throws IOException {
         detach(third, first);
         List<String> members = Stream.generate(() -> "127.0.0.1:" + FreePorts.allocate())
                 .limit(3)

@@ -19,7 +19,7 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
 
     /** {@code SHOW REPLICAS} lists one replica for each server_id, and the other one was not watched. */
     @Test
-    void twoReplicasWithOneServerId_holdJobsUntilEachHasItsOwn() {
+    void replicasWithTheSameServerIdRefuseChecksUntilTheIdsDiffer() {
         detach(third, first);
         third.execute("set global server_id = 2");
         try {

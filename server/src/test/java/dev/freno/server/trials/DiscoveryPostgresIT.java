@@ -33,7 +33,7 @@ class DiscoveryPostgresIT {
     }
 
     @Test
-    void aStandbyThatIsGone_holdsJobsAcrossARestartUntilItIsForgotten() {
+    void missingStandbyRefusesChecksAcrossARestartUntilForgetHost() {
         try (PostgresCluster cluster = startCluster(1);
                 SeededNode node =
                         SeededNode.ofPostgres(directory, cluster.primary().address())) {
@@ -49,7 +49,7 @@ class DiscoveryPostgresIT {
     }
 
     @Test
-    void aSeedThatIsAStandby_leadsToThePrimary_alsoWhileItIsDownAfterARestart() {
+    void primaryFoundThroughAStandbySeedIsRememberedWhileTheSeedIsDown() {
         try (PostgresCluster cluster = startCluster(2);
                 SeededNode node =
                         SeededNode.ofPostgres(directory, cluster.standby(0).address())) {
@@ -69,7 +69,7 @@ class DiscoveryPostgresIT {
     }
 
     @Test
-    void aStartWhileThePrimaryIsDown_refusesChecksUntilItIsBack() {
+    void nodeStartedWhileThePrimaryIsDownRefusesChecksUntilItReturns() {
         try (PostgresCluster cluster = startCluster(0)) {
             cluster.primary().stop();
             try (SeededNode node =

@@ -86,7 +86,7 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void aFirstStartAfterASwitchover_findsThePrimaryAndItsOtherReplica() {
+    void firstStartAfterASwitchoverFindsTheNewPrimaryAndItsOtherReplica() {
         set.setReadOnly(first, true);
         promote(second);
         set.replicate(third, second);
@@ -97,7 +97,7 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void aRestartAfterAFailover_doesNotTrustTheOldPrimary() {
+    void nodeRestartedAfterAFailoverDoesNotTrustTheOldPrimary() {
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
             set.shutDown(first);
@@ -116,7 +116,7 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void aReplacedReplica_holdsJobsUntilItIsForgotten_andItsSuccessorIsWatched() {
+    void replacedReplicaRefusesChecksUntilForgetHostAndItsSuccessorIsProbed() {
         detach(third, first);
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
@@ -130,7 +130,7 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
-    void aReaderOfTheBinaryLog_holdsJobsOnlyWhileItIsConnectedAndNotSkipped() throws SQLException {
+    void binlogReaderRefusesChecksOnlyWhileConnectedAndNotSkipped() throws SQLException {
         int port = FreePorts.allocate();
         try (SeededNode node = startNode()) {
             node.awaitAllowed();

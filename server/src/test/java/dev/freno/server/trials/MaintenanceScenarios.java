@@ -15,7 +15,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** The relay passed for the primary because it wrote last, and a quarter of the checks were allowed. */
     @ParameterizedTest
     @EnumSource
-    void check_whenARelayWithItsOwnHeartbeatLosesItsLink_isRefused(Workload workload) {
+    void checkIsRefusedWhenARelayWithItsOwnHeartbeatLosesItsLink(Workload workload) {
         servers.replicate(otherReplica, replica);
         servers.setReadOnly(replica, false);
         runApplication(workload, primary);
@@ -34,7 +34,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** All jobs were stopped for as long as the passive server was down, and skip-host did not help. */
     @ParameterizedTest
     @EnumSource
-    void check_whenThePassivePrimaryOfAPairIsSkippedAndDown_isAllowed(Workload workload) {
+    void checkIsAllowedWhenASkippedPassivePrimaryIsDown(Workload workload) {
         servers.replicate(primary, replica);
         runApplication(workload, primary);
         try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
@@ -47,7 +47,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** Some operators for Kubernetes never add ALL to RESET REPLICA. The new primary passed for a stopped replica. */
     @ParameterizedTest
     @EnumSource
-    void check_whenTheNewPrimaryKeepsItsChannelToTheOldOneWhichIsDown_isAllowed(Workload workload) {
+    void checkIsAllowedWhenTheNewPrimaryKeepsAChannelToTheStoppedOldOne(Workload workload) {
         runApplication(workload, primary);
         try (WatchingNodes nodes = watchReplicas()) {
             application.pause();
@@ -66,7 +66,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** After a restart of the primary, two ANALYZE TABLE on a replica stopped all jobs: "its primary is read-only". */
     @ParameterizedTest
     @EnumSource
-    void check_whenAReadOnlyReplicaHasErrantTransactions_isAllowed(Workload workload) {
+    void checkIsAllowedWhenAReadOnlyReplicaHasErrantTransactions(Workload workload) {
         try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
             servers.shutDown(primary);
             nodes.awaitRefusal();
@@ -84,7 +84,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** The dead server passed for the successor of the new primary, so that a quiet store was refused indefinitely. */
     @ParameterizedTest
     @EnumSource
-    void check_afterAPromotionThatLosesATransaction_isAllowed(Workload workload) {
+    void checkIsAllowedAfterAPromotionThatLosesATransaction(Workload workload) {
         runApplication(workload, primary);
         try (WatchingNodes nodes = watchReplicas()) {
             application.pause();
@@ -105,7 +105,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** The half-loaded replica passed for a new primary, and the advice was to make the true primary its replica. */
     @ParameterizedTest
     @EnumSource
-    void explain_whileAReplicaIsRestoredFromADump_namesThatReplica(Workload workload) {
+    void replicaBeingRestoredFromADumpIsReportedAsLaggingAndNotAsAPrimary(Workload workload) {
         servers.insertOrder(primary);
         servers.insertOrder(primary);
         ReplicaSet.Dump dump = servers.dump(primary);
@@ -130,7 +130,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
     /** The position of a replica from before the reset was remembered, and writes were refused until a reload. */
     @ParameterizedTest
     @EnumSource
-    void check_afterTheBinaryLogsOfAllServersAreReset_isAllowed(Workload workload) {
+    void checkIsAllowedAfterTheBinaryLogsOfAllServersAreReset(Workload workload) {
         // The primary must not reach its old position again during the test.
         servers.insertOrders(primary, 500);
         servers.awaitCaughtUp(primary, replica, otherReplica);

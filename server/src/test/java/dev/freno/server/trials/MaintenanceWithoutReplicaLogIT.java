@@ -15,7 +15,7 @@ class MaintenanceWithoutReplicaLogIT extends MaintenanceFixture {
     /** Version 1.2.0 refused a quiet store indefinitely, and reported that the old primary had replaced the new one. */
     @ParameterizedTest
     @EnumSource
-    void check_afterAPromotionByFileAndPosition_isAllowed(Workload workload) {
+    void checkIsAllowedAfterAPromotionByBinlogCoordinates(Workload workload) {
         runApplication(workload, primary);
         try (WatchingNodes nodes = watchReplicas()) {
             application.pause();

@@ -80,13 +80,13 @@ class OwnHeartbeatsIT {
     }
 
     @Test
-    void check_whenAReplicaAppliesNothing_isRefusedWhateverItWritesItself() {
+    void stoppedReplicaIsRefusedDespiteItsOwnHeartbeats() {
         lab.replica(1).execute("stop slave");
         node.awaitLag(lab.replica(1), FAR_BEHIND);
     }
 
     @Test
-    void check_ofTheLastInAChain_isRefusedWhenOnlyTheOneBeforeWrites() {
+    void chainedReplicaIsRefusedWhenItReceivesOnlyTheRelaysHeartbeats() {
         lab.changeReplicationSource(1, lab.replica(0).port());
         lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);

@@ -72,7 +72,7 @@ class AlertContractTest {
     }
 
     @Test
-    void message_ofAlertsThatFire_holdsTheAppUntilTheyAreOver() throws Exception {
+    void firingAlertThrottlesTheAppUntilItIsResolved() throws Exception {
         assertThat(done(node, "/alert/archiver?store=ok", firing("ReplicaSlow")))
                 .contains("\"Done\":\"archiver is throttled on ok while an alert fires.\"");
         assertThat(node.get("/throttled-apps").body())
@@ -96,7 +96,7 @@ class AlertContractTest {
 
     /** Under another spelling of the name, the answer had the share and the end of the alert's rule. */
     @Test
-    void throttle_whileAnAlertHoldsTheApp_saysWhatIsSetAndWhatHolds() throws Exception {
+    void throttleResponseDuringAnAlertDescribesBothTheNewRuleAndTheAlert() throws Exception {
         done(node, "/alert/Archiver", firing("ReplicaSlow"));
         assertThat(done(node, "/throttle-app/archiver?ratio=0.5", ""))
                 .contains("archiver is throttled, 50 % of its checks are refused, until 2026-01-02T04:04:05Z."
@@ -105,7 +105,7 @@ class AlertContractTest {
 
     @Tag("all-features")
     @Test
-    void endOfOneGroup_whereAnotherOrAnOperatorHolds_changesNothingElse() throws Exception {
+    void resolvingOneAlertGroupKeepsTheRulesOfOtherGroupsAndOperators() throws Exception {
         node.get("/throttle-app/archiver/ttl/0/ratio/0.4?reason=index");
         done(node, "/alert/archiver", firing("A"));
         done(node, "/alert/archiver", firing("B"));
@@ -121,7 +121,7 @@ class AlertContractTest {
 
     /** An older alert whose silence had ended was held by a second rule, and the first one held the app after both were over. */
     @Test
-    void olderAlert_thatJoinsLater_holdsNoLongerThanItFires() throws Exception {
+    void olderAlertThatJoinsAGroupLaterLeavesNoRuleOnceAllAreResolved() throws Exception {
         String old = alert("A", "firing", "2026-01-02T02:00:00Z");
         String late = alert("A", "firing", "2026-01-02T03:00:00Z");
         done(node, "/alert/archiver", message("A", "firing", 0, late));
@@ -138,7 +138,7 @@ class AlertContractTest {
     }
 
     @Test
-    void message_thatDoesNotSayThatAllIsOver_holds() throws Exception {
+    void ambiguousAlertMessageThrottlesTheApp() throws Exception {
         String over = alert("A", "resolved", "2026-01-02T03:00:00Z");
         for (String unclear : List.of(
                 message("A", "resolved", 7, over),
@@ -153,7 +153,7 @@ class AlertContractTest {
     }
 
     @Test
-    void message_thatIsWrong_is400AndSaysWhy() throws Exception {
+    void invalidAlertMessageReturns400WithTheCause() throws Exception {
         String good = firing("A");
         for (List<String> row : List.of(
                 List.of("/alert/archiver", "", "JSON object"),
@@ -178,7 +178,7 @@ class AlertContractTest {
     }
 
     @Test
-    void message_ofManyAlerts_isTakenUpToTheBound() throws Exception {
+    void messageWithManyAlertsIsAcceptedUpToTheSizeLimit() throws Exception {
         String one = alert("A", "firing", "2026-01-02T03:00:00Z");
         String[] many = new String[RequestBody.MAX_ALERT_BYTES / (one.length() + 2) - 2];
         for (int i = 0; i < many.length; i++) {
@@ -195,7 +195,7 @@ class AlertContractTest {
     @EnumSource(
             value = HttpVersion.class,
             names = {"HTTP_1_1", "HTTP_2"})
-    void largeMessages_thatDoNotEnd_leaveTheHeapAndSmallOnesAlone(HttpVersion version) throws Exception {
+    void unfinishedLargeUploadsAreLimitedAndDoNotBlockSmallAlerts(HttpVersion version) throws Exception {
         HttpClient client = node.vertx.createHttpClient(
                 new HttpClientOptions().setProtocolVersion(version).setHttp2ClearTextUpgrade(false),
                 new PoolOptions().setHttp1MaxSize(100));
@@ -215,7 +215,7 @@ class AlertContractTest {
     }
 
     @Test
-    void message_toANodeThatFollows_goesToTheLeader() throws Exception {
+    void followerForwardsAnAlertToTheLeader() throws Exception {
         GroupSecret secret = GroupSecret.parse("0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef");
         try (TestNode leader = TestNode.withSecrets(secret);
                 TestNode follower = TestNode.createFollower(secret)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The alerts of {@code packaging}, as Prometheus evaluates them. */
 class AlertRulesIT {
     @Test
-    void alerts_whenPromtoolPlaysTheirTests_fireAsExpected(@TempDir Path directory) throws Exception {
+    void packagedAlertRulesPassTheirPromtoolTests(@TempDir Path directory) throws Exception {
         Optional<Path> promtool = ChildProcess.findExecutable("promtool");
         assumeThat(promtool)
                 .as("promtool is not installed; on Debian: apt-get install prometheus")

@@ -94,7 +94,7 @@ class AlertmanagerIT {
     }
 
     @Test
-    void rule_ofAnAlert_comesAndGoesWithIt_andEndsByItselfWithoutAlertmanager() throws Exception {
+    void throttleFollowsARealAlertAndExpiresWhenAlertmanagerStops() throws Exception {
         Optional<Path> program = ChildProcess.findExecutable("prometheus-alertmanager");
         assumeThat(program)
                 .as("Alertmanager is not installed; on Debian: apt-get install prometheus-alertmanager")

@@ -27,7 +27,7 @@ class HeldTimeTest {
     private static final long[] SILENT = checks(0, 0);
 
     @Test
-    void after_restsBetweenChecks_goesOnUntilOneIsAllowed() {
+    void throttledTimeIncludesPausesBetweenChecksUntilOneIsAllowed() {
         ThrottledTimeEstimate time =
                 of(ALLOWED, REFUSED, SILENT, SILENT, REFUSED, SILENT, ALLOWED, SILENT, REFUSED, ALLOWED);
 
@@ -37,7 +37,7 @@ class HeldTimeTest {
 
     /** Waits of one or two seconds were shown as 10 s each. */
     @Test
-    void after_shortWaits_areNotWholeSteps() {
+    void shortWaitsAreNotRoundedUpToWholeTimeSteps() {
         ThrottledTimeEstimate time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
 
         assertThat(time.millis()).isEqualTo(5 * ThrottledTimeEstimate.MIN_SLEEP_MILLIS);
@@ -45,7 +45,7 @@ class HeldTimeTest {
     }
 
     @Test
-    void after_anAppThatDoesNotAskAgain_endsSoon() {
+    void throttledTimeEndsSoonAfterTheAppStopsChecking() {
         ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE.addTimeStep(STEP, 1, 0);
         for (int i = 0; i < STEPS; i++) {
             time = time.addTimeStep(STEP, 0, 0);
@@ -56,12 +56,12 @@ class HeldTimeTest {
 
     /** Who works for a minute after a short wait is not held in that minute. */
     @Test
-    void after_bothInAStepAndThenSilence_isHeldInThatStepOnly() {
+    void stepWithAllowedAndRefusedChecksDoesNotExtendIntoIdleSteps() {
         assertThat(of(checks(2, 1), SILENT, SILENT, ALLOWED).millis()).isEqualTo(2 * STEP / 3);
     }
 
     @Test
-    void after_aRuleThatRefusesHalf_isHeldForHalfAndNeverForLong() {
+    void ruleThatRefusesHalfOfTheChecksCausesOnlyShortWaits() {
         ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
         for (int i = 0; i < STEPS; i++) {
             time = time.addTimeStep(STEP, 10, 10);
@@ -73,7 +73,7 @@ class HeldTimeTest {
 
     /** Counts lose the order within a step: that may cost a step each time that an answer differs from the one before. */
     @Test
-    void after_anyStory_isWithinAStepOfEachChange() {
+    void throttledTimeEstimateErrsByAtMostOneStepPerVerdictChange() {
         for (long seed = 1; seed <= 500; seed++) {
             Random random = new Random(seed);
             long[][] checks = new long[STEPS][2];

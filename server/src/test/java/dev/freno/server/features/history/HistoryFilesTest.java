@@ -57,7 +57,7 @@ class HistoryFilesTest {
 
     /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
     @Test
-    void disk_of500StoresAnd200AppsOverTwoDays_suffices() throws IOException {
+    void twoDaysOf500StoresAnd200AppsFitInTheDiskLimit() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
         HistoryBlockStore seconds = seconds(files, Long.MAX_VALUE);
         HistoryBlockStore tens = new HistoryBlockStore(
@@ -83,7 +83,7 @@ class HistoryFilesTest {
 
     /** All series that there can be at a time, whatever is configured. */
     @Test
-    void memory_ofTheFullestBlock_isBounded() {
+    void largestPossibleHistoryBlockUsesBoundedMemory() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
         HistorySegment sample = sample(0, 2 * HistoryRecorder.MAX_METRICS, 10, HistoryRecorder.MAX_COUNTS);
         var thread = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -96,7 +96,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void blocks_thatAreTooLarge_makeTheOldestGo() throws IOException {
+    void oldestBlocksAreDeletedWhenTheDiskLimitIsExceeded() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
         HistoryBlockStore seconds = seconds(files, 1_000);
         for (int i = 0; i < 10; i++) {
@@ -115,7 +115,7 @@ class HistoryFilesTest {
 
     /** The disk may be full for longer than the memory lasts. */
     @Test
-    void blocks_thatCannotBeStored_areKeptInMemoryForAWhile() {
+    void onlyALimitedNumberOfUnwrittenBlocksIsKeptInMemory() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         for (int i = 0; i < 10; i++) {
             seconds.addSample(sample(i * 60L, 1, 1, 1));
@@ -126,7 +126,7 @@ class HistoryFilesTest {
 
     /** A thread that comes late has one sample for several seconds, which may be those of two blocks. */
     @Test
-    void sample_ofSeveralSeconds_isInEachOfThemAndItsChecksAreCountedOnce() {
+    void sampleSpanningSeveralSecondsFillsEachButCountsItsChecksOnce() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         TimeRanges now = TimeRanges.of(58_000, 63_000);
         HistorySegment late = new HistorySegment(new TimeAxis(58_000, 5_000, 1), now, now, TimeSeriesLimit.unlimited());
@@ -171,7 +171,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void files_thatAreDamaged_areSetAsideAndTheRestIsTold() throws IOException {
+    void damagedFilesAreRenamedAndTheOtherFilesAreStillRead() throws IOException {
         write(3);
         Files.writeString(directory.resolve("seconds-60000"), "something else");
         Path cut = directory.resolve("seconds-120000");
@@ -190,7 +190,7 @@ class HistoryFilesTest {
 
     /** While the process had no free file descriptors, files that were whole were set aside, and deleted later. */
     @Test
-    void file_thatCannotBeOpenedForAWhile_isToldLater() throws IOException {
+    void temporarilyUnreadableFileIsKeptAndReadLater() throws IOException {
         write(2);
         Path file = directory.resolve("seconds-60000");
         byte[] bytes = Files.readAllBytes(file);
@@ -210,7 +210,7 @@ class HistoryFilesTest {
 
     /** Only three of these files were still there after an upgrade that was taken back and done again. */
     @Test
-    void file_ofANewerVersion_isLeftAsItIs() throws IOException {
+    void historyFileOfANewerVersionIsLeftUntouched() throws IOException {
         write(2);
         Path file = directory.resolve("seconds-60000");
         byte[] bytes = Files.readAllBytes(file);
@@ -228,7 +228,7 @@ class HistoryFilesTest {
 
     /** The head is whole, so that it is noticed only when somebody asks. */
     @Test
-    void file_whoseStoreIsDamaged_isSetAsideWhenItIsRead() throws IOException {
+    void fileWithDamagedStoreDataIsRenamedWhenItIsRead() throws IOException {
         write(2);
         Path file = directory.resolve("seconds-60000");
         byte[] bytes = Files.readAllBytes(file);
@@ -245,7 +245,7 @@ class HistoryFilesTest {
     }
 
     @Test
-    void directory_isForItsUserAlone() throws IOException {
+    void historyFilesAreReadableOnlyByTheirOwner() throws IOException {
         write(1);
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("seconds-0"))))

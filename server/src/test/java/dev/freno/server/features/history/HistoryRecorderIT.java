@@ -19,7 +19,7 @@ class HistoryRecorderIT {
     private final String host = lab.replica(0).address();
 
     @Test
-    void history_ofANodeThatFollows_isTheLeadersAndNamesWhoIsMissingLater() {
+    void followerServesTheLeadersHistoryAndReportsAStoppedNodeAsMissing() {
         String metric = "\"MetricQuery\": \"select 7.6\"";
         try (InProcessRaftGroup group =
                 InProcessRaftGroup.start(3, () -> LocalNode.prepareConfig(lab, clusterJson("behind", metric, host)))) {

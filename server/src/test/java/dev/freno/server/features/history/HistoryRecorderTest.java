@@ -20,7 +20,7 @@ class HistoryRecorderTest {
 
     /** What the history is for: one call says who was held between 07:00 and 07:25, why, and for which host. */
     @Test
-    void story_acrossAChangeOfLeader_saysWhoWasHeldAndByWhichHost() {
+    void historyAcrossALeaderChangeNamesThrottledAppsAndTheLaggingHost() {
         try (SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
                 SimulatedHistoryNode second = new SimulatedHistoryNode(directory.resolve("b"), "06:50:00")) {
             troubles(first, second);
@@ -39,7 +39,7 @@ class HistoryRecorderTest {
 
     /** The same an hour and a half later, when it is known by ten seconds only, from the files of two processes that were killed. */
     @Test
-    void story_afterARestart_isThereAgain() {
+    void historySurvivesAKillAndRestartOfTheNodes() {
         SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
         SimulatedHistoryNode second = new SimulatedHistoryNode(directory.resolve("b"), "06:50:00");
         troubles(first, second);
@@ -76,7 +76,7 @@ class HistoryRecorderTest {
 
     /** All of it was deleted. */
     @Test
-    void history_whenTheClockIsDaysAheadForAMinute_isKept() {
+    void historyIsKeptWhenTheClockBrieflyJumpsDaysAhead() {
         try (SimulatedHistoryNode node = new SimulatedHistoryNode(directory, "06:00:00")) {
             node.runUntil("06:30:00", () -> {});
             List<String> before = node.storedFileNames();
@@ -89,7 +89,7 @@ class HistoryRecorderTest {
 
     /** With a MySQL backend, the history of the first run was lost, because the directory above it was created a moment later. */
     @Test
-    void history_whoseDirectoryIsMissing_createsIt() {
+    void missingHistoryDirectoryIsCreated() {
         Path missing = directory.resolve("state").resolve("history");
         TimeSource moments = () -> new Moment(0, 0);
         BackgroundWorker writer = new BackgroundWorker("freno-past", moments);

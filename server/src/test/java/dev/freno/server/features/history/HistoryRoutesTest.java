@@ -57,7 +57,7 @@ class HistoryRoutesTest {
                 "/history/apps?from=x | 400 | 'x' is not a time",
                 "/history/apps/x?format=xml | 400 | 'xml' is not a format"
             })
-    void question_thatIsWrong_isToldSo(String target, int status, String message) throws IOException {
+    void invalidHistoryQueryReturnsAnErrorMessage(String target, int status, String message) throws IOException {
         Response response = node.get(target);
 
         assertThat(response.status()).isEqualTo(status);
@@ -65,7 +65,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void store_beforeTheFirstRecordOfAnyNode_isUnknownAndNothingIsMissing() throws IOException {
+    void periodBeforeTheFirstRecordHasNoDataAndNoMissingNodes() throws IOException {
         assertThat(node.get("/history/stores/mysql/ok?from=-1h").body())
                 .contains(
                         "\"Summary\":\"Nothing is known of ok from 02:04 to 03:04 UTC. No app asked.\"",
@@ -75,7 +75,7 @@ class HistoryRoutesTest {
     }
 
     @Test
-    void trial_ofAStoreWithoutAPast_saysSo() throws IOException {
+    void whatIfQueryReportsThatAStoreHasNoHistory() throws IOException {
         assertThat(node.get("/what-if/mysql/ok?threshold=0.5&from=-48h").body())
                 .contains("\"Text\":\"Nothing is known of ok in this time.\"", "\"Apps\":[]");
     }
@@ -91,13 +91,13 @@ class HistoryRoutesTest {
                 "/history/apps/x?from=-999999999d&points=1",
                 "/what-if/mysql/ok?threshold=0.5&from=-30d"
             })
-    void question_aboutAnyTime_isAnswered(String target) throws IOException {
+    void historyQueryAcceptsAnyTimeRange(String target) throws IOException {
         assertThat(node.get(target).status()).isEqualTo(200);
     }
 
     /** The page of a store with such a name had neither a chart nor events: it asks for both with the type of the store. */
     @Test
-    void question_aboutAStoreOfTheLongestName_isAnswered() throws IOException {
+    void historyAndEventQueriesAcceptTheLongestStoreName() throws IOException {
         String store = "mysql/" + "n".repeat(128);
         assertThat(node.get("/events?store=" + store).status()).isEqualTo(200);
         assertThat(node.get("/history/apps/x?store=" + store).status()).isEqualTo(200);
@@ -122,7 +122,7 @@ class HistoryRoutesTest {
     /** Two nodes whose threads all waited for the other one waited until the time-out, and called each other silent. */
     @Tag("all-features")
     @Test
-    void questionOfANode_whereAllThreadsWaitForOtherNodes_isAnswered() throws Exception {
+    void queryFromAnotherNodeIsAnsweredWhileAllThreadsWaitForOtherNodes() throws Exception {
         CountDownLatch goesOn = new CountDownLatch(1);
         List<Future<Boolean>> busy = Stream.generate(() -> occupy(node, "freno-waiting", goesOn))
                 .limit(32)
@@ -140,7 +140,7 @@ class HistoryRoutesTest {
 
     @Tag("all-features")
     @Test
-    void longTimes_whereAFewAskAboutThem_are503AndReportsDoNotWait() throws Exception {
+    void fifthConcurrentLongHistoryQueryGets503WhileMetricsStillAnswer() throws Exception {
         CountDownLatch goesOn = new CountDownLatch(1);
         Future<Boolean> busy = occupy(node, goesOn);
         List<CompletableFuture<Response>> asked = Stream.generate(() -> node.requestAsync("GET", TWO_DAYS))
@@ -169,7 +169,7 @@ class HistoryRoutesTest {
 
     @Tag("all-features")
     @Test
-    void client_thatIsGone_isToldNoMore() throws Exception {
+    void longHistoryQueryStopsWhenTheClientDisconnects() throws Exception {
         GroupSecret secret = new GroupSecret(new byte[GroupSecret.LENGTH]);
         try (TestNode asks = TestNode.withSecrets(secret);
                 TestNode other = TestNode.withSecrets(secret)) {

@@ -47,7 +47,7 @@ class MergeTest {
     }
 
     @Test
-    void of_nodesThatLedOneAfterTheOther_takesEachForItsTime() {
+    void mergedHistoryUsesTheValuesOfTheLeaderOfEachPeriod() {
         TimeRanges all = TimeRanges.of(0, END);
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", all, TimeRanges.of(0, 40_000), 1), told("b", all, TimeRanges.of(41_000, END), 2)),
@@ -62,7 +62,7 @@ class MergeTest {
     }
 
     @Test
-    void of_aTimeInWhichNobodyLed_takesTheWorstThatAnybodySaw() {
+    void mergedHistoryUsesTheWorstValueForAPeriodWithoutALeader() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
                         told("a", TimeRanges.of(0, END), TimeRanges.NONE, 1),
@@ -74,7 +74,7 @@ class MergeTest {
     }
 
     @Test
-    void missing_isWhatASilentNodeOrOneThatWasDownMayHaveLed() {
+    void gapIsReportedWhereAnUnreachableOrStoppedNodeMayHaveBeenLeader() {
         TimeRanges runningRanges = TimeRanges.of(0, 10_000).unionWith(TimeRanges.of(20_000, END));
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", runningRanges, TimeRanges.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
@@ -87,7 +87,7 @@ class MergeTest {
 
     /** After an installation each node was said to have no record of the time before it. */
     @Test
-    void missing_beforeTheGroupBegan_isNothing() {
+    void noGapIsReportedBeforeTheGroupFirstStarted() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
                         told("a", TimeRanges.of(20_000, END), TimeRanges.of(20_000, END), 1),
@@ -99,7 +99,7 @@ class MergeTest {
     }
 
     @Test
-    void missing_whereSomebodyLedAllTheTime_isNothing() {
+    void noGapIsReportedWhenAReachableNodeWasLeaderThroughout() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(told("a", TimeRanges.of(0, END), TimeRanges.of(0, END - 2_000), 1)),
                 Map.of("b", "does not answer"),
@@ -109,7 +109,7 @@ class MergeTest {
     }
 
     @Test
-    void bytes_thatAnotherNodeReads_areTheSameStory() throws IOException {
+    void historySegmentRoundTripsThroughSerialization() throws IOException {
         HistorySegment segment = told("a", TimeRanges.of(0, 50_000), TimeRanges.of(0, 20_000), 1.234f)
                 .segment();
 

@@ -14,7 +14,7 @@ class SpansTest {
 
     /** Compares with sets of single instants. */
     @Test
-    void operations_onRandomSpans_areThoseOfSets() {
+    void unionSubtractionAndIntersectionOfTimeRangesMatchThoseOfBitSets() {
         Random random = new Random(7);
         for (int round = 0; round < 2_000; round++) {
             TimeRanges one = random(random);

@@ -35,7 +35,7 @@ class StoreMetricSamplerTest {
     }
 
     @Test
-    void take_afterAPeakOfAMoment_hasThePeak() {
+    void sampleRecordsABriefPeak() {
         trace.onMetricResults(lag(0.1));
         trace.onMetricResults(lag(9));
         trace.onMetricResults(lag(0.2));
@@ -45,7 +45,7 @@ class StoreMetricSamplerTest {
     }
 
     @Test
-    void take_afterAMomentWithoutAValue_hasThat() {
+    void sampleRecordsABriefProbeFailureRatherThanAHighValue() {
         MetricCheckResult noValue = new MetricCheckResult(
                 "lag", CheckReason.PROBE_FAILED, 0, 1, SimulatedHistoryNode.R1, 0, ProbeFailureKind.TIMEOUT);
         trace.onMetricResults(List.of(noValue));
@@ -56,7 +56,7 @@ class StoreMetricSamplerTest {
 
     /** A node that begins knows nothing for a moment, which must not hide what follows. */
     @Test
-    void take_whenTheFirstValueHasCome_hasThat() {
+    void firstValueReplacesTheNotCollectedYetStateInASample() {
         trace.onMetricResults(List.of(new MetricCheckResult(
                 "lag", CheckReason.NOT_COLLECTED_YET, 0, 1, null, MetricCheckResult.NO_AGE, null)));
         trace.onMetricResults(lag(0.2));
@@ -65,14 +65,14 @@ class StoreMetricSamplerTest {
     }
 
     @Test
-    void take_whenNothingHasChanged_isStillAPoint() {
+    void unchangedValueIsStillSampled() {
         worstFinding(3);
 
         assertThat(worstFinding(3)).isEqualTo(at(3));
     }
 
     @Test
-    void hosts_haveTheirHighestValueThenTheNewest() {
+    void hostSampleHasThePeakValueAndTheNextOneTheLatestValue() {
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(5, 1));
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 2));
 
@@ -85,7 +85,7 @@ class StoreMetricSamplerTest {
     }
 
     @Test
-    void hosts_thatHaveLeft_areThereForTheLastTime() {
+    void removedHostAppearsInOneLastSample() {
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 4));
         trace.hostsChanged(List.of(SimulatedHistoryNode.R3));
 

@@ -68,7 +68,7 @@ class StoredHistoryTest {
     }
 
     @Test
-    void block_ofVersionOne_isReadAndWrittenTheSame() throws IOException {
+    void versionOneBlockIsReadAndWrittenUnchanged() throws IOException {
         byte[] written = HistoryFileFormat.write(block());
         byte[] golden = GoldenBinaryFiles.read("history/block-v1", written);
 
@@ -87,7 +87,7 @@ class StoredHistoryTest {
 
     /** What belongs to a server, such as a replication slot, is a host with a name alone. */
     @Test
-    void host_withoutAPort_isReadAsItWasWritten() throws IOException {
+    void hostWithoutAPortRoundTripsThroughSerialization() throws IOException {
         InstanceKey slot = new InstanceKey("slot.debezium_orders", InstanceKey.NO_PORT);
         HistorySegment segment = HistorySegment.empty(STEPS);
         segment.seriesOfStore(STORE)
@@ -102,7 +102,7 @@ class StoredHistoryTest {
 
     /** A load was shown as a thousandth more after each time that it was stored. */
     @Test
-    void load_thatWasStored_isShownAsBefore() throws IOException {
+    void loadRatioIsUnchangedByStoringAndReadingIt() throws IOException {
         HistorySegment stored = sample(0, true, CheckReason.OK, 0.7);
         StoreTimeSeries series = requireNonNull(
                 read(HistoryFileFormat.write(stored), new HistoryRecorder.HistoryQuery(null, null, STEPS, true))
@@ -135,7 +135,7 @@ class StoredHistoryTest {
     }
 
     @Test
-    void story_ofVersionOne_isRead() throws IOException {
+    void versionOneHistorySegmentIsStillReadable() throws IOException {
         HistorySegment segment = new HistorySegment(
                 STEPS, TimeRanges.of(STEPS.fromMillis(), STEPS.stepStartMillis(1)), TimeRanges.NONE, room());
         segment.putStoreSeries(STORE, block().seriesOfStore(STORE));
@@ -149,7 +149,7 @@ class StoredHistoryTest {
 
     /** A node of a later 1.x in the same group may know more reasons. */
     @Test
-    void read_whenAReasonIsNotKnown_leavesThatOutAlone() throws IOException {
+    void unknownCheckReasonIsSkippedAndTheOtherDataIsRead() throws IOException {
         Deflater deflater = new Deflater();
         byte[] written =
                 TimeSeriesCodec.encode(requireNonNull(block().seriesByStore().get(STORE)), deflater);

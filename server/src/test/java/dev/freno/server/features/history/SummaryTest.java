@@ -62,7 +62,7 @@ class SummaryTest {
 
     /** The moment in which the node began, and its hosts had not answered, was named rather than a lag of minutes. */
     @Test
-    void of_aLagAfterTheStartOfTheNode_namesTheLag() {
+    void summaryNamesTheLagRatherThanMissingValuesAtStartup() {
         silent(0, 1);
         well(1, 6);
         behind(6, 18);
@@ -74,14 +74,14 @@ class SummaryTest {
 
     /** "For 17 s between 02:08 and 02:08". */
     @Test
-    void of_aShortRefusal_namesItsMinute() {
+    void summaryOfAShortRefusalNamesASingleMinute() {
         well(0, 6);
         behind(6, 8);
         assertThat(text()).startsWith("main1 refused writes for 20 s at 08:27 UTC. ");
     }
 
     @Test
-    void of_aHostThatWasSilentForLong_namesItAfterTheLag() {
+    void summaryNamesALongUnreachableHostAfterTheLaggingOne() {
         silent(0, 18);
         behind(18, 20);
 
@@ -91,7 +91,7 @@ class SummaryTest {
     }
 
     @Test
-    void of_aHostThatWasSilentAndNothingElse_namesIt() {
+    void summaryNamesAnUnreachableHostWhenNothingElseFailed() {
         silent(3, 4);
 
         assertThat(text()).contains("main1-r1:3306 had no value at 08:26. No app asked.");
@@ -99,7 +99,7 @@ class SummaryTest {
 
     /** A store "took writes all the time", though no node had run for minutes. */
     @Test
-    void of_aTimeWithoutData_doesNotSayAllTheTime() {
+    void summaryMentionsAPeriodWithoutData() {
         well(0, 24);
         well(42, 60);
         assertThat(text())
@@ -110,7 +110,7 @@ class SummaryTest {
 
     /** A store "took writes all the time", though it requires another one, and jobs were held because that one refused. */
     @Test
-    void of_aStoreThatIsWell_doesNotSayThatJobsCouldWrite() {
+    void summaryOfAHealthyStoreStillListsThrottledApps() {
         well(0, 60);
         for (int i = 0; i < 60; i++) {
             store.addDataPoint(i, "archiver", CheckReason.THRESHOLD_EXCEEDED, 10);
@@ -121,7 +121,7 @@ class SummaryTest {
     }
 
     @Test
-    void of_aShare_tellsItInPercent() {
+    void summaryShowsARatioInPercent() {
         store.addDataPoint(
                 3,
                 new MetricCheckResult(
@@ -132,7 +132,7 @@ class SummaryTest {
 
     /** "The worst was replica-2 at 03:31: 4.991, the threshold is 0.5." */
     @Test
-    void of_aLag_tellsItInSeconds() {
+    void summaryShowsLagInSeconds() {
         store.addDataPoint(
                 3,
                 new MetricCheckResult(

@@ -42,7 +42,7 @@ class TrialTest {
 
     /** Two nodes see the same lag with thresholds of their own. What was at one is what would have been at the other. */
     @Test
-    void trial_ofTheThresholdThatAnotherNodeHad_isWhatWasThere() {
+    void simulatedThresholdMatchesWhatANodeWithThatThresholdRecorded() {
         // Of six, these two noticed every error put into Trial that any of them did.
         for (int seed : List.of(2, 6)) {
             Random random = new Random(seed);
@@ -118,7 +118,7 @@ class TrialTest {
     }
 
     @Test
-    void trial_ofAHigherThreshold_leavesFailuresAndRulesAsTheyWere() {
+    void simulatingAHigherThresholdKeepsRefusalsByProbeFailuresAndRules() {
         ask(
                 0,
                 10,
@@ -143,7 +143,7 @@ class TrialTest {
     }
 
     @Test
-    void trial_ofALowerThreshold_letsExemptAppsGoOn() {
+    void simulatingALowerThresholdDoesNotThrottleExemptApps() {
         for (int i = 0; i < 60; i++) {
             store.addDataPoint(i, value(CheckReason.OK, 0.7));
             store.addDataPoint(i, "archiver", CheckReason.OK, 1);
@@ -163,7 +163,7 @@ class TrialTest {
     }
 
     @Test
-    void trial_ofOneOfTwoMetrics_leavesTheOther() {
+    void simulatingOneMetricKeepsRefusalsByTheOtherMetric() {
         ask(0, 10, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 5; i < 10; i++) {
             store.addDataPoint(
@@ -183,7 +183,7 @@ class TrialTest {
     }
 
     @Test
-    void trial_whereAStoreRecovers_goesOnAsItDoes() {
+    void simulationAppliesTheRecoveryPeriodOfTheStore() {
         ask(0, 10, value(CheckReason.OK, 0.2));
         ask(10, 20, value(CheckReason.OK, 0.8));
         ask(20, 60, value(CheckReason.OK, 0.2));
@@ -203,7 +203,7 @@ class TrialTest {
 
     /** "A threshold of 0.5 instead of 1", and "may be too low", of a metric that never refused a write. */
     @Test
-    void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
+    void simulationOfANonThrottlingMetricHasNoPreviousThreshold() {
         MetricSpec watched =
                 new MetricSpec("default", 1, 1, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
         store.setNonThrottlingMetrics(Set.of("default"));
@@ -220,7 +220,7 @@ class TrialTest {
     }
 
     @Test
-    void of_anApp_saysWhatWouldHaveBeen() {
+    void simulationResultDescribesHowLongAnAppWouldHaveBeenThrottled() {
         AppThrottlingStats was =
                 new AppThrottlingStats("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
         AppThrottlingStats wouldBe = new AppThrottlingStats(

@@ -66,7 +66,7 @@ class AuditLogTest {
     }
 
     @Test
-    void read_whenSomebodyDidSomething_writesALineOfJson() throws Exception {
+    void eachAuditedActionIsWrittenAsOneJsonLine() throws Exception {
         assertThat(written(
                         start(false),
                         new Event.RuleCommandHandled(THROTTLE, ANN, CommandOutcome.DONE),
@@ -112,7 +112,7 @@ class AuditLogTest {
 
     /** Whoever can be refused as often as they like could push all other lines out of the file. */
     @Test
-    void read_whenManyAreRefused_writesSomeAndCountsTheRest() throws Exception {
+    void refusedLoginsBeyondTheRateLimitAreWrittenAsACount() throws Exception {
         AuditLog log = start(false);
         for (int i = 0; i < AuditLog.MAX_REFUSALS + 5; i++) {
             log.write(new Event.LoginRefused(ANN, "wrong password"), now());
@@ -132,7 +132,7 @@ class AuditLogTest {
 
     /** It was lost if the node stopped before it had another line to write. */
     @Test
-    void close_whenLinesWereLeftOut_writesTheirNumber() throws Exception {
+    void closingTheAuditLogWritesTheNumberOfDroppedLines() throws Exception {
         AuditLog log = start(false);
         for (int i = 0; i < AuditLog.MAX_REFUSALS + 5; i++) {
             log.write(new Event.LoginRefused(ANN, "wrong password"), now());
@@ -142,7 +142,7 @@ class AuditLogTest {
     }
 
     @Test
-    void demand_whenALineIsRequired_writesItFirst() throws Exception {
+    void mandatoryAuditLineIsWrittenBeforeTheCommandRuns() throws Exception {
         AuditLog log = start(true);
         log.recordBeforeExecution(THROTTLE, ANN);
         assertThat(Files.readString(file()))
@@ -152,7 +152,7 @@ class AuditLogTest {
     }
 
     @Test
-    void demand_whenTheFileCannotBeWritten_failsUntilItCan() throws Exception {
+    void mandatoryAuditLineFailsUntilTheFileIsWritable() throws Exception {
         Files.createDirectories(file());
         AuditLog log = start(true);
         assertThatThrownBy(() -> log.recordBeforeExecution(THROTTLE, ANN)).isInstanceOf(IOException.class);
@@ -164,7 +164,7 @@ class AuditLogTest {
     }
 
     @Test
-    void demand_whenNoLineIsRequired_isFineAtOnce() throws Exception {
+    void unwritableOptionalAuditLogDoesNotBlockCommands() throws Exception {
         Files.createDirectories(file());
         try (AuditLog log = start(false)) {
             log.recordBeforeExecution(THROTTLE, ANN);
@@ -172,7 +172,7 @@ class AuditLogTest {
     }
 
     @Test
-    void start_whenTheFileCannotBeWritten_saysSoAtOnce() throws Exception {
+    void unwritableAuditFileIsLoggedAsAnErrorAtStartup() throws Exception {
         Files.createDirectories(file());
         try (CapturedLog log = new CapturedLog(AuditLog.class)) {
             start(false).close();
@@ -183,7 +183,7 @@ class AuditLogTest {
 
     /** Programs that also end a line at U+2028 read more lines than there were, and terminals obeyed U+009B. */
     @Test
-    void line_withHiddenCharacters_hasThemEscaped() throws Exception {
+    void invisibleCharactersAreEscapedInAuditLines() throws Exception {
         String name = "a\u2028b\u009bc\u0085d\u202ee\u007ff\udb40\udc41\ud83d\ude00";
         assertThat(written(start(false), new Event.LoginRefused(new RequestSender(name, "::1", "::1"), "no")))
                 .singleElement()
@@ -195,7 +195,7 @@ class AuditLogTest {
 
     /** Commands had no answer while a disk hung, and took effect minutes later. */
     @Test
-    void demand_whileTheDiskHangs_givesUp() {
+    void mandatoryAuditLineTimesOutWhileTheDiskHangs() {
         AuditLog log = start(true);
         CompletableFuture<Void> disk = new CompletableFuture<>();
         writer.execute(disk::join);

@@ -96,7 +96,7 @@ class EventJournalTest {
     }
 
     @Test
-    void find_whatSomebodyDid_saysWhoFromWhereAndWhy() {
+    void journalRecordsTheAuthorAddressAndReasonOfACommand() {
         try (EventJournal journal = open(null)) {
             tell(journal, THROTTLED);
 
@@ -113,7 +113,7 @@ class EventJournalTest {
 
     /** Details of failures can name accounts. */
     @Test
-    void find_aHostThatFails_doesNotSayAllThatTheLogDoes() {
+    void journalOmitsTheErrorDetailsOfAFailedProbe() {
         try (EventJournal journal = open(null)) {
             tell(
                     journal,
@@ -132,7 +132,7 @@ class EventJournalTest {
     }
 
     @Test
-    void find_byStoreAppAndTopic_findsWhatConcernsThem() {
+    void eventsCanBeFilteredByStoreAppAndTopic() {
         try (EventJournal journal = open(null)) {
             Event everywhere = new Event.RuleCommandHandled(
                     new RuleCommand.UnthrottleApp("gh-ost", null, RuleOrigin.ofTimestampOnly(0)),
@@ -156,7 +156,7 @@ class EventJournalTest {
     }
 
     @Test
-    void find_moreThanAskedFor_givesTheNewestAndSaysSo() {
+    void limitedSearchReturnsTheNewestEventsAndFlagsThatThereAreMore() {
         try (EventJournal journal = open(null)) {
             for (int i = 0; i < 5; i++) {
                 seconds.incrementAndGet();
@@ -175,7 +175,7 @@ class EventJournalTest {
 
     /** A network that breaks must not take away what people did. */
     @Test
-    void read_aStorm_isBoundedAndCounted() {
+    void eventStormIsRateLimitedAndSummarizedAsACount() {
         try (EventJournal journal = open(null)) {
             tell(journal, THROTTLED);
             for (int i = 0; i < EventJournal.MAX_EVENTS_PER_WINDOW + 7; i++) {
@@ -198,7 +198,7 @@ class EventJournalTest {
     }
 
     @Test
-    void read_forDays_keepsTheNewest() {
+    void journalKeepsALimitedNumberOfHostEvents() {
         try (EventJournal journal = open(null)) {
             tell(journal, THROTTLED);
             for (int i = 0; i < EventJournal.MAX_KEPT + 7; i++) {
@@ -211,7 +211,7 @@ class EventJournalTest {
 
     /** The events of two days were gone after a moment. */
     @Test
-    void find_whenTheClockWasAheadForAMoment_hasAllEvents() {
+    void eventsSurviveABriefForwardJumpOfTheClock() {
         try (EventJournal journal = open(null)) {
             tell(journal, THROTTLED);
             seconds.addAndGet(KEPT.toSeconds() + 1);
@@ -222,7 +222,7 @@ class EventJournalTest {
     }
 
     @Test
-    void open_afterARestart_goesOn() throws IOException {
+    void journalSurvivesARestartAndATruncatedLastLine() throws IOException {
         try (EventJournal journal = open(directory)) {
             tell(journal, THROTTLED, refuses());
         }
@@ -249,7 +249,7 @@ class EventJournalTest {
 
     /** Lines as they were stored since 1.0, and two of a later version: never change one, add to them. */
     @Test
-    void open_ofStoredLines_readsThem() throws IOException {
+    void journalReadsLinesStoredByTheFirstRelease() throws IOException {
         Files.writeString(directory.resolve("deeds.jsonl"), """
                 {"Id":"gjdgxs-1","At":"1970-01-12T13:46:40Z","Type":"HAND","Topic":"RULES","Text":"archiver is throttled.",\
                 "Node":"n1:1","Store":"main1","App":"archiver","By":"ann","From":"203.0.113.9","Reason":"late"}
@@ -292,7 +292,7 @@ class EventJournalTest {
     }
 
     @Test
-    void open_whereNothingCanBeWritten_isInMemory() throws IOException {
+    void journalFallsBackToMemoryWhenItsDirectoryIsUnwritable() throws IOException {
         Path inTheWay = Files.createFile(directory.resolve("file"));
         try (EventJournal journal = open(inTheWay)) {
             tell(journal, THROTTLED);

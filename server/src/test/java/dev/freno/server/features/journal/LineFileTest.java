@@ -23,7 +23,7 @@ class LineFileTest {
     }
 
     @Test
-    void append_whenTheFileIsFull_keepsSoManyOldOnes() throws IOException {
+    void fullFileIsRotatedAndTheConfiguredNumberOfOldFilesIsKept() throws IOException {
         try (RotatingLineFile file = new RotatingLineFile(file(), 8, 2, true)) {
             for (int line = 1; line <= 7; line++) {
                 file.append("l " + line + "\n");
@@ -36,7 +36,7 @@ class LineFileTest {
     }
 
     @Test
-    void append_toANewFile_makesItForItsUserOnly() throws IOException {
+    void newFileIsReadableOnlyByItsOwner() throws IOException {
         try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             file.append("x\n");
         }
@@ -45,7 +45,7 @@ class LineFileTest {
 
     /** As logrotate does it. */
     @Test
-    void append_whenSomebodyMovedTheFileAway_beginsANewOne() throws IOException {
+    void newFileIsStartedAfterExternalLogRotation() throws IOException {
         try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             file.append("1\n");
             Files.move(file(), old(9));
@@ -60,7 +60,7 @@ class LineFileTest {
     }
 
     @Test
-    void append_whenTheFileCannotBeWritten_failsUntilItCan() throws IOException {
+    void appendFailsUntilTheFileIsWritable() throws IOException {
         Files.createDirectories(file());
         try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             assertThatThrownBy(() -> file.append("1\n")).isInstanceOf(IOException.class);

@@ -39,7 +39,7 @@ class SearchResultTest {
     }
 
     @Test
-    void merge_whatEachNodeSeesOfAHost_isToldOnce() {
+    void hostFailureSeenBySeveralNodesIsListedOnce() {
         EventSearchResult a = new EventSearchResult(List.of(fails("a", 40), fails("a", 11), fails("a", 5)), false);
         EventSearchResult b = new EventSearchResult(List.of(fails("b", 12), fails("b", 6)), false);
         EventSearchResult c = new EventSearchResult(List.of(fails("c", 90), fails("c", 4)), false);
@@ -48,7 +48,7 @@ class SearchResultTest {
     }
 
     @Test
-    void merge_whatEachNodeTellsOfItself_staysAsItIs() {
+    void eventsThatNodesReportAboutThemselvesAreNotMerged() {
         EventSearchResult a =
                 new EventSearchResult(List.of(entry("a", 2, EventKind.GROUP, EventTopic.GROUP, "")), false);
         EventSearchResult b =
@@ -59,7 +59,7 @@ class SearchResultTest {
 
     /** After a data directory was copied to the other nodes, each older event was listed once for each node. */
     @Test
-    void merge_whatSeveralNodesHaveFromACopy_isToldOnce() {
+    void eventFromACopiedDataDirectoryIsListedOnce() {
         EventEntry old = entry("a", 2, EventKind.GROUP, EventTopic.GROUP, "");
         EventSearchResult each = new EventSearchResult(List.of(old), false);
 
@@ -69,7 +69,7 @@ class SearchResultTest {
 
     /** Else there would be a hole where one node had no room for more. */
     @Test
-    void merge_whereOneNodeKnowsMore_endsWhereAllIsKnown() {
+    void mergedEventsEndWhereTheTruncatedResultOfOneNodeEnds() {
         EventSearchResult a = new EventSearchResult(List.of(fails("a", 900), fails("a", 800)), true);
         EventSearchResult b = new EventSearchResult(List.of(fails("b", 850), fails("b", 100)), false);
         EventSearchResult merged = EventSearchResult.merge(List.of(a, b), 9);
@@ -84,7 +84,7 @@ class SearchResultTest {
     }
 
     @Test
-    void parse_anAnswer_readsWhatItUnderstands() throws IOException {
+    void parserSkipsUnknownEventsAndRejectsMalformedResponses() throws IOException {
         String known = fails("a", 1).toJson();
         String newer = known.replace("FAILING", "SOMETHING_NEW");
         String withoutText = known.replace("Text", "Words");

@@ -48,7 +48,7 @@ class PageFilesTest {
     }
 
     @Test
-    void everyFileOfTheFolder_isServed() throws Exception {
+    void everyPageFileIsServedWithSecurityHeaders() throws Exception {
         for (Path file : files()) {
             String name = FOLDER.relativize(file).toString();
             Response response = node.get(name.equals("index.html") ? "/" : "/page/" + name);
@@ -62,7 +62,7 @@ class PageFilesTest {
     }
 
     @Test
-    void noFile_needsAnotherSiteOrAnAbsoluteAddress() throws Exception {
+    void noPageFileReferencesAnotherSiteOrAnAbsolutePath() throws Exception {
         for (Path file : files()) {
             if (!file.toString().endsWith("woff2")) {
                 assertThat(Files.readString(file))
@@ -74,7 +74,7 @@ class PageFilesTest {
     }
 
     @Test
-    void file_thatTheBrowserHas_isNotSentAgain() throws Exception {
+    void pageFileWithAMatchingEtagReturns304() throws Exception {
         String tag = node.get("/page/app.js").header("etag");
 
         assertThat(tag).isNotEqualTo(node.get("/page/dom.js").header("etag"));
@@ -87,7 +87,7 @@ class PageFilesTest {
     }
 
     @Test
-    void file_whereTheClientTakesGzip_isShorter() throws Exception {
+    void pageFileIsCompressedWhenTheClientAcceptsGzip() throws Exception {
         Response zipped = node.get("/page/app.js", "Accept-Encoding: deflate, gzip;q=0.8");
         assertThat(zipped.header("content-encoding")).isEqualTo("gzip");
         assertThat(zipped.header("vary")).isEqualToIgnoringCase("accept-encoding");
@@ -103,7 +103,7 @@ class PageFilesTest {
 
     /** Without data nothing needs to be hidden; and the page has to be there to ask for the login. */
     @Test
-    void page_whereNobodyMayDoAnything_isShown() throws Exception {
+    void pageIsServedWithoutALoginEvenIfAllDataRequiresOne() throws Exception {
         try (TestNode closed = new TestNode()) {
             closed.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
 
@@ -131,7 +131,7 @@ class PageFilesTest {
     }
 
     @Test
-    void file_thatIsNotThere_isNotFound() throws Exception {
+    void unknownPageFileReturns404() throws Exception {
         for (String target :
                 List.of("/page/nope.js", "/page/vendor/uPlot.LICENSE", "/page/vendor%2FuPlot.esm.js", "/page/..")) {
             assertThat(node.get(target).status()).as(target).isEqualTo(404);
@@ -140,7 +140,7 @@ class PageFilesTest {
     }
 
     @Test
-    void docs_areServedWithAndWithoutASlash() throws Exception {
+    void docsAreServedWithAndWithoutATrailingSlash() throws Exception {
         assertThat(node.get("/docs").body()).contains("href=\"./docs/configuration\"");
         assertThat(node.get("/docs/").body()).contains("href=\"../docs/configuration\"");
         Response page = node.get("/docs/configuration", "Accept-Encoding: gzip");
@@ -154,7 +154,7 @@ class PageFilesTest {
 
     /** Only names that were listed when the site was made are looked up, so no path leads out of it. */
     @Test
-    void docs_haveNothingElse() throws Exception {
+    void unlistedDocsPathsAndPathTraversalReturn404() throws Exception {
         for (String target : List.of(
                 "/docs/nope",
                 "/docs/..",

@@ -54,7 +54,7 @@ class PageTextIT {
      * name turned the sentence after it, and a name without visible characters could not be clicked.
      */
     @Test
-    void texts_ofAnyKind_stayInTheirPlaces() throws Exception {
+    void longOrInvisibleNamesAndReasonsDoNotBreakThePageLayout() throws Exception {
         String deadHost = "127.0.0.1:" + FreePorts.allocate();
         try (LocalNode node = LocalNode.prepareConfigWithKeys("", """
                         "MySQL": {"User": "u", "Password": "p", "ThrottleThreshold": 1, "Clusters": {%s, %s}}

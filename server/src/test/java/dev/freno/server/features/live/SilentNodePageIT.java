@@ -60,7 +60,7 @@ class SilentNodePageIT {
     /** While a bug or a frozen node kept news away, open pages went on to show the last state as the present one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void page_whenTheNodeTellsNothingNew_saysSinceWhen(boolean sendsEmptyLines) throws IOException {
+    void pageWarnsWhenTheNodeStopsSendingUpdates(boolean sendsEmptyLines) throws IOException {
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {

@@ -34,7 +34,7 @@ class StoreHintTest {
     }
 
     @Test
-    void hint_ofAHostThatCannotBeReached_isWhatItsSourceWarnsOf() {
+    void hintForAnUnreachableHostIsTheWarningFromHostDiscovery() {
         assertThat(hint(new MetricReading.Failure(ProbeFailureKind.CONNECT, "unknown host", 0), LABEL))
                 .isEqualTo(LABEL);
         assertThat(hint(new MetricReading.Failure(ProbeFailureKind.CONNECT, "unknown host", 0), null))
@@ -43,7 +43,7 @@ class StoreHintTest {
     }
 
     @Test
-    void hint_ofALagThatNobodyCanProve_saysWhoseWordItIs() {
+    void hintNamesTheReplicaAsTheSourceOfAnUnprovenLag() {
         assertThat(hint(
                         new MetricReading.Value(0, 0, true, ReadingExplanation.of("the replica itself says: why")),
                         null))

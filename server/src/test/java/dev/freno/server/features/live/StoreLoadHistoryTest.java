@@ -15,7 +15,7 @@ class StoreLoadHistoryTest {
     }
 
     @Test
-    void past_hasTheWorstOfEachStep() {
+    void loadHistoryKeepsTheWorstValueOfEachInterval() {
         history.recordLoad(0, 0.5f);
         history.recordLoad(1_000, 2.25f);
         history.recordLoad(4_999, 0.1f);
@@ -29,7 +29,7 @@ class StoreLoadHistoryTest {
 
     /** Such as a process that was frozen. */
     @Test
-    void past_whereNobodyLooked_hasNoValue() {
+    void loadHistoryHasNoValueForIntervalsWithoutSamples() {
         history.recordLoad(0, 0.5f);
         history.recordLoad(20_000, 0.5f);
         assertThat(past()).isEqualTo("{\"Past\":[0.5,null,null,null],\"PastTo\":20000");
@@ -40,7 +40,7 @@ class StoreLoadHistoryTest {
 
     /** The page would otherwise be sent a change each second. */
     @Test
-    void since_whileTheStoreRefuses_staysWhatItWas() {
+    void startTimeOfARefusalStaysConstantWhileItLasts() {
         assertThat(history.writesRefusedSinceMillis(WriteRefusalPeriod.NONE, at(5_000)))
                 .isNull();
         WriteRefusalPeriod refusal = new WriteRefusalPeriod(1_000_000_000, 1_000_000_000);

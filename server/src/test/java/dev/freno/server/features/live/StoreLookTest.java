@@ -59,7 +59,7 @@ class StoreLookTest {
 
     /** People read "No hosts found" of a store whose hosts they had skipped. */
     @Test
-    void put_whenAllHostsAreSkipped_saysThatNoneCounts() {
+    void storeViewReportsThatAllHostsAreSkipped() {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
@@ -91,7 +91,7 @@ class StoreLookTest {
 
     /** While a primary was read-only, no store of the node could be shown, and open pages kept the last state. */
     @Test
-    void put_whenThePrimaryIsReadOnly_saysSo() {
+    void storeViewReportsAReadOnlyPrimary() {
         JsonFields store = shown(false, PRIMARY);
         assertThat(store.getString("Reason")).isEqualTo("READ_ONLY");
         assertThat(store.getString("Host")).isEqualTo("primary:3306");
@@ -102,7 +102,7 @@ class StoreLookTest {
 
     /** The same happened where all metrics are only watched and the first one is above its threshold. */
     @Test
-    void put_whenAllMetricsAreOnlyWatched_showsTheFirst() {
+    void storeViewShowsTheFirstMetricWhenNoMetricThrottles() {
         JsonFields store = shown(true, null);
         assertThat(store.getString("Reason")).isEqualTo("OK");
         assertThat(store.getString("Metric")).isEqualTo("lag");
@@ -111,7 +111,7 @@ class StoreLookTest {
 
     /** "Wait" was the advice for a replica whose applier a duplicate key had stopped. */
     @Test
-    void hint_whenTheCauseIsKnown_isWhatToDoAboutIt() {
+    void hintGivesTheRemedyForAStoppedApplier() {
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST), NOW);
@@ -130,7 +130,7 @@ class StoreLookTest {
 
     /** While a slot was nearest to its threshold, {@code freno status --hosts} left out all standbys. */
     @Test
-    void put_whenAFollowerDecides_showsTheHostsToo() {
+    void storeViewListsStandbysWhenAReplicationSlotIsTheWorstValue() {
         InstanceKey slot = new InstanceKey("slot.cdc", InstanceKey.NO_PORT);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("postgresql", "main"),
@@ -162,7 +162,7 @@ class StoreLookTest {
     /** While a metric of the primary was nearest to its threshold, all replicas were missing. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void put_whenAMetricOfThePrimaryDecides_showsTheReplicasToo(int placeOfLag) {
+    void storeViewListsReplicasWhenAMetricOfThePrimaryIsTheWorstValue(int placeOfLag) {
         MetricSpec lag = new MetricSpec("lag", 1, 1_000_000);
         MetricSpec busy =
                 new MetricSpec("busy", 40, 1_000_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
@@ -182,7 +182,7 @@ class StoreLookTest {
 
     /** It was red, and refused writes since nobody asked about it. */
     @Test
-    void put_ofADormantStore_showsItsLastValues() {
+    void viewOfADormantStoreShowsItsLastValues() {
         InstanceKey other = new InstanceKey("replica2", 3306);
         LiveStore store = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "main"),
@@ -204,7 +204,7 @@ class StoreLookTest {
      * one does.
      */
     @Test
-    void put_whenTheStoreRequiresAnother_countsThatOne() {
+    void storeViewReflectsTheStateOfARequiredStore() {
         StoreKey required = new StoreKey("mysql", "main");
         MetricSpec lag = new MetricSpec("lag", 1, 1_000_000);
         LiveStore other = new LiveStore(new StoreSpec(required, List.of(lag), HostIgnoreRules.NONE));
@@ -235,7 +235,7 @@ class StoreLookTest {
 
     /** The page, {@code freno status} and the metrics showed that it accepts writes, while every check was refused. */
     @Test
-    void store_thatAnotherGroupFindsUnhealthy_refusesWrites() {
+    void storeViewShowsARefusalCausedByTheShareDomain() {
         StoreKey main = new StoreKey("mysql", "main");
         LiveStore store = new LiveStore(new StoreSpec(
                 main, List.of(new MetricSpec("lag", 1, Duration.ofSeconds(5).toNanos())), HostIgnoreRules.NONE));

@@ -49,7 +49,7 @@ class WebPageSnapshotTest {
     }
 
     @Test
-    void since_hasWhatLooksOtherwise_andAllForNewcomers() {
+    void knownClientGetsOnlyChangesAndANewClientGetsEverything() {
         snapshot.beginNextVersion(2);
         store("main1", 0);
         store("main2", 1);
@@ -65,7 +65,7 @@ class WebPageSnapshotTest {
     }
 
     @Test
-    void since_whereAStoreIsGone_namesItUntilItIsBack() {
+    void removedStoreIsReportedAsGoneUntilItIsAddedAgain() {
         snapshot.beginNextVersion(2);
         snapshot.stores.removeObsoleteJsonFragments(Set.of("main1")::contains);
         snapshot.beginNextVersion(3);
@@ -79,7 +79,7 @@ class WebPageSnapshotTest {
     }
 
     @Test
-    void since_longAgo_isEverything() {
+    void clientWithAVeryOldVersionGetsAFullSnapshot() {
         for (int i = 0; i < 700; i++) {
             snapshot.beginNextVersion(i);
             snapshot.stores.removeObsoleteJsonFragments(Set.of("main1")::contains);
@@ -90,7 +90,7 @@ class WebPageSnapshotTest {
 
     /** What another node had seen before came to stand above what happened after it. */
     @Test
-    void add_ofAnEventThatComesLate_putsItInItsPlaceInTime() {
+    void lateEventIsInsertedInChronologicalOrder() {
         snapshot.addEvent(event("lost", 900));
         snapshot.addEvent(event("began", 100));
         snapshot.beginNextVersion(2);

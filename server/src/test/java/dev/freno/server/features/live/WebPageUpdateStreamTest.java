@@ -73,7 +73,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void now_ofANodeThatLeads_showsAllThereIsToSee() throws Exception {
+    void snapshotOfTheLeaderContainsStoresAppsAndRules() throws Exception {
         node.get("/throttle-app/archiver?store_name=ok&reason=late");
         node.get("/check/archiver/mysql/ok");
         node.get("/check/gh-ost/mysql/over");
@@ -101,7 +101,7 @@ class WebPageUpdateStreamTest {
 
     /** While a rule held each job, the store was shown as one that nobody waits for. */
     @Test
-    void now_whileARuleHoldsApps_namesThemAtTheirStores() throws Exception {
+    void snapshotListsThrottledAppsUnderTheirStores() throws Exception {
         node.get("/throttle-app/all?store_name=ok");
         node.get("/check/archiver:users/mysql/ok");
         node.get("/check/archiver:users/mysql/equal");
@@ -124,7 +124,7 @@ class WebPageUpdateStreamTest {
 
     /** Jobs that rest for as long as Retry-After says were shown as waiting for ten seconds of each minute. */
     @Test
-    void now_whileAStoreRefuses_namesAppsThatRestBetweenTwoChecks() throws Exception {
+    void snapshotListsAppsAsWaitingBetweenTwoRefusedChecks() throws Exception {
         node.get("/check/gh-ost/mysql/over");
         node.get("/check/urgent/mysql/over");
         now("");
@@ -144,7 +144,7 @@ class WebPageUpdateStreamTest {
 
     /** What one store could not show ended in "internal error" for all of them, and open pages kept showing the last state. */
     @Test
-    void now_whenOneStoreCannotBeShown_showsTheOthersAndSaysSo() throws Exception {
+    void renderingFailureOfOneStoreIsReportedAndDoesNotHideTheOthers() throws Exception {
         node.stores.bug = new IndexOutOfBoundsException(-1);
         node.stores.brokenStore = "ok";
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
@@ -162,7 +162,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void now_afterAnother_hasOnlyWhatIsNew() throws Exception {
+    void incrementalSnapshotContainsOnlyChanges() throws Exception {
         String id = now("").path("Id").asString();
         oneSecondLater();
         node.get("/skip-host/h1");
@@ -176,7 +176,7 @@ class WebPageUpdateStreamTest {
 
     /** Its own rules and events, and what the leader sees of the rest, also after something has changed there. */
     @Test
-    void now_ofANodeThatFollows_showsWhatTheLeaderSees() throws Exception {
+    void snapshotOfAFollowerShowsTheLeadersStoreValues() throws Exception {
         String leader = "leader:1";
         node.group.serviceId = leader;
         node.group.leader = leader;
@@ -219,7 +219,7 @@ class WebPageUpdateStreamTest {
 
     /** A leader of 1.0.0 was asked since its latest answer, and told only the end of each store's past: the page lost its charts. */
     @Test
-    void now_ofANodeThatFollows_neverAsksSinceOneOfTheTwoLatestAnswers() throws Exception {
+    void followerNeverRequestsChangesSinceOneOfTheTwoLatestSnapshots() throws Exception {
         AtomicInteger answers = new AtomicInteger();
         List<Integer> distances = new CopyOnWriteArrayList<>();
         try (ScriptedLeader leader = new ScriptedLeader(line -> {
@@ -243,7 +243,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void stream_tellsEverythingFirst_andThenWhatChanges() throws Exception {
+    void streamSendsAFullSnapshotFirstAndThenOnlyChanges() throws Exception {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
             assertThat(client.header("content-type")).isEqualTo("text/event-stream");
             assertThat(client.header("cache-control")).isEqualTo("no-store");
@@ -262,7 +262,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void stream_afterABreak_goesOnWhereItWas() throws Exception {
+    void reconnectedStreamResumesFromTheLastEventId() throws Exception {
         String seen;
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
             seen = client.nextMessage().id();
@@ -278,7 +278,7 @@ class WebPageUpdateStreamTest {
 
     /** Hundreds of kilobytes of rules are told anew with each picture, and the client reads nothing of it for a while. */
     @Test
-    void stream_toASlowReader_skipsWhatIsOld() throws Exception {
+    void streamSkipsOutdatedUpdatesForASlowReader() throws Exception {
         for (int i = 0; i < 1_000; i++) {
             throttle("app-" + i, "x".repeat(RuleOrigin.MAX_REASON));
         }
@@ -315,7 +315,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void stream_whereNobodyMayLookAnyMore_endsAndIsRefused() throws Exception {
+    void streamEndsWhenTheClientLosesReadAccess() throws Exception {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
             client.nextMessage();
             node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
@@ -327,7 +327,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void stop_endsAllStreamsAtOnce() throws Exception {
+    void stoppingTheNodeEndsOpenStreams() throws Exception {
         try (ServerSentEventClient client = new ServerSentEventClient(node.port)) {
             client.nextMessage();
             Future<Void> closed = node.stop();
@@ -337,7 +337,7 @@ class WebPageUpdateStreamTest {
     }
 
     @Test
-    void stream_ofAClientWhoHasTooMany_is503WithASentence() throws Exception {
+    void clientWithTooManyStreamsGets503WithAnExplanation() throws Exception {
         List<RawHttpClient> open = new ArrayList<>();
         try {
             for (int i = 0; i < WebPageUpdateStream.MAX_STREAMS_PER_CLIENT; i++) {

@@ -34,7 +34,7 @@ class AbandonedEntriesIT {
 
     /** The writer stands still after its write, as the thread of a killed or frozen process does. */
     @Test
-    void entry_whenItsNodeIsNotHeardOfAgain_expiresBeforeTheValueIsStale() {
+    void memcachedEntryOfADeadNodeExpiresByItself() {
         TestStore store = TestStore.of("s").addHost().recordValue(0.25, 0);
         AtomicLong millis = new AtomicLong();
         StoreRegistry served = TestStore.registryOf(store);

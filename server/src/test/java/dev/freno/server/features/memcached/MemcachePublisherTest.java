@@ -71,14 +71,14 @@ class MemcachePublisherTest {
         "freno-production/mysql/main1, 653676168",
         "freno/mysql/größe, 568558297",
     })
-    void serverOf_anyKey_isItsChecksumModuloTheServers(String key, long checksum) {
+    void keyIsAssignedToAServerByItsCrc32ModuloTheServerCount(String key, long checksum) {
         for (int servers = 1; servers <= 7; servers++) {
             assertThat(MemcacheWriter.serverIndexForKey(key, servers)).isEqualTo((int) (checksum % servers));
         }
     }
 
     @Test
-    void isKey_ofWhatMemcachedDoesNotTake_isFalse() {
+    void keysThatAreTooLongOrContainSpacesOrControlCharactersAreInvalid() {
         assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "m".repeat(238))).isTrue();
         assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "m".repeat(239))).isFalse();
         assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "ß".repeat(120))).isFalse();
@@ -89,7 +89,7 @@ class MemcachePublisherTest {
 
     /** {@code freno/mysql/main1} belongs to the first of three servers, {@code freno/mysql/main2} to the second. */
     @Test
-    void publisher_whenOneServerHangs_servesTheOthersAndCloses() {
+    void hungServerBlocksNeitherOtherServersNorShutdown() {
         CountDownLatch hangs = new CountDownLatch(1);
         MemcacheSocket.MemcacheConnector connector = (server, attempt) -> {
             if (server.host().equals("hung")) {
@@ -123,7 +123,7 @@ class MemcachePublisherTest {
 
     /** {@code /metrics} failed as a whole where a server was listed twice, to have more of the keys. */
     @Test
-    void publisher_ofAServerThatIsListedTwice_isOneWithTheKeysOfBothPlaces() {
+    void serverListedTwiceReceivesTheKeysOfBothPositions() {
         List<TestStore> stores = List.of(fresh("main1"), fresh("main2"));
         try (MemcachePublisher publisher =
                 publisher(List.of("twice:1", "twice:1", "idle:3"), stores, (server, attempt) -> remembering())) {
@@ -135,7 +135,7 @@ class MemcachePublisherTest {
     }
 
     @Test
-    void publisher_withoutServers_hasNoThreads() {
+    void publisherWithoutServersStartsNoThreads() {
         try (MemcachePublisher publisher = publisher(List.of(), List.of(fresh("main1")), (server, attempt) -> {
             throw new AssertionError();
         })) {
@@ -146,7 +146,7 @@ class MemcachePublisherTest {
     }
 
     @Test
-    void publisher_ofAStoreThatCannotBePublished_saysWhy() {
+    void storeWithAnInvalidMemcachedKeyIsSkippedWithAWarning() {
         try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             publisher(List.of("mc:1"), List.of(TestStore.of("a b")), (server, attempt) -> remembering())
                     .close();
@@ -157,7 +157,7 @@ class MemcachePublisherTest {
     }
 
     @Test
-    void publisher_ofAStoreWhoseValuesAreStaleTooSoon_saysSo() {
+    void storeWhoseValuesGoStaleBeforeEntriesExpireIsSkippedWithAWarning() {
         TestStore hasty = TestStore.withMaxValueAge("hasty", Duration.ofMillis(900));
         try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             publisher(List.of("mc:1"), List.of(hasty), (server, attempt) -> remembering())

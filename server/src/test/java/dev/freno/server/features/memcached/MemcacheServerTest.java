@@ -84,7 +84,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenConnected_deletesFirstAndThenWritesTheTimeAndTheValue() {
+    void writerDeletesOldEntriesAfterConnectingAndThenWritesTimestampAndValue() {
         store.recordValue(0.25, 7);
         tick(10);
         assertThat(server.drainReceivedBatches()).containsExactly(List.of(delete(KEY), delete(OTHER)));
@@ -97,7 +97,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenTheValueIsTheSame_writesItAgain() {
+    void unchangedValueIsRewrittenPeriodically() {
         publishFirst();
         tick(TICK);
         assertThat(server.drainReceivedWrites()).contains(put(0, "0.250000"));
@@ -107,7 +107,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenTheValueHasChanged_writesAtOnce() {
+    void changedValueIsWrittenImmediately() {
         publishFirst();
         store.recordValue(1234567.1234565, 2);
         tick(2);
@@ -115,7 +115,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenTheProbeFails_deletesAtOnceAndAgainWhileAnOlderEntryMayTurnUp() {
+    void failedProbeDeletesTheEntryRepeatedlyWhileADelayedWriteCouldArrive() {
         publishFirst();
         store.recordFailure(0, 2);
         tick(2);
@@ -131,7 +131,7 @@ class MemcacheServerTest {
 
     /** D1: in the original, memcached kept getting the last value of a hung server, with the time of writing. */
     @Test
-    void tick_whenTheValueGrowsOld_stopsWritingInTimeAndDeletesWhenItIsStale() {
+    void agingValueIsNoLongerWrittenAndIsDeletedOnceStale() {
         publishFirst();
         long last = FRESHNESS_MILLIS - MemcacheMetricValue.LIFETIME.toMillis();
         tick(last);
@@ -145,7 +145,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenAChangedValueComesLate_deletesTheFormerOne() {
+    void changedValueThatIsTooOldToPublishDeletesThePreviousEntry() {
         publishFirst();
         store.recordValue(9, 2);
         tick(2 + FRESHNESS_MILLIS / 2);
@@ -153,7 +153,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenThisNodeDoesNotLead_deletesOnceAndLetsGo() {
+    void formerLeaderDeletesItsEntriesOnceAndDisconnects() {
         publishFirst();
         isLeading = false;
         tick(2);
@@ -166,7 +166,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenItNeverLed_doesNothing() {
+    void nodeThatWasNeverLeaderDoesNotConnectToMemcached() {
         isLeading = false;
         tick(0);
         feed.deleteEntriesAndDisconnect();
@@ -175,7 +175,7 @@ class MemcacheServerTest {
 
     /** D48: in the original an older value could win, because each was written by a task of its own. */
     @Test
-    void tick_afterAServerWasAway_neverWritesAnOlderValue() {
+    void writerNeverWritesAnOutdatedValueAfterAnOutage() {
         publishFirst();
         store.recordValue(1, 2);
         server.failAfterWrites(0);
@@ -194,7 +194,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_afterAServerWasAway_deletesWhatFailedMeanwhile() {
+    void writerDeletesTheEntryOfAStoreThatFailedDuringAnOutage() {
         publishFirst();
         server.failAfterWrites(0);
         store.recordFailure(0, 2);
@@ -208,7 +208,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenAServerIsDown_triesAgainInTimeAndSaysSoOnce() {
+    void unreachableServerIsRetriedPeriodicallyAndLoggedOnce() {
         server.refuseConnections(true);
         try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             for (long millis = 0; millis < 10 * RETRY; millis += 10) {
@@ -227,7 +227,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenAServerAcceptsAndDoesNotAnswer_givesItNoValues() {
+    void serverThatAcceptsConnectionsButDoesNotAnswerReceivesNoValues() {
         store.recordValue(1, 0);
         for (int attempt = 0; attempt < 3; attempt++) {
             server.failAfterWrites(0);
@@ -238,7 +238,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_withManyStores_sendsBatchesOfABoundedSize() {
+    void manyStoresAreWrittenInBatchesOfLimitedSize() {
         List<TestStore> stores = new ArrayList<>(fresh(700));
         IntStream.range(700, 1_200)
                 .forEach(i -> stores.add(TestStore.of("m" + i).addHost()));
@@ -256,7 +256,7 @@ class MemcacheServerTest {
 
     /** A value of the second batch was that of before the first one, however long the server took for it. */
     @Test
-    void tick_whenABatchTakesLong_determinesAnewWhatIsInTheNext() {
+    void valuesAreReadAgainBeforeEachBatch() {
         List<TestStore> stores = fresh(2 * MemcacheWriter.MAX_BATCH);
         MemcacheWriter many = feed(stores.toArray(TestStore[]::new));
         tick(many, 0);
@@ -273,7 +273,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenThisNodeCeasesToLeadWithinIt_deletesTheRest() {
+    void losingLeadershipBetweenBatchesDeletesTheRemainingEntries() {
         MemcacheWriter many = feed(fresh(2 * MemcacheWriter.MAX_BATCH).toArray(TestStore[]::new));
         tick(many, 0);
         server.drainReceivedBatches();
@@ -289,7 +289,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenThereIsNothingToWrite_looksNowAndThenWhetherTheServerIsThere() {
+    void idleWriterPeriodicallyTestsItsConnection() {
         tick(0);
         tick(10);
         long quiet = 10 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis() + MemcacheWriter.IDLE.toMillis();
@@ -303,7 +303,7 @@ class MemcacheServerTest {
     }
 
     @Test
-    void tick_whenToConnectTookLong_doubtsFromThenOn() {
+    void windowForRepeatedDeletesStartsAfterASlowConnectCompletes() {
         long late = 2 * MemcacheWriter.STALE_WRITE_WINDOW.toMillis();
         server.onConnect(() -> now = timeAtMillis(late));
         tick(0);

@@ -50,7 +50,7 @@ class MemcacheSocketIT {
     }
 
     @Test
-    void execute_ofALargeBatch_hasAllDoneWhenItReturns() throws IOException {
+    void largeBatchIsFullyAppliedWhenTheCallReturns() throws IOException {
         List<MemcacheCommand> puts = largest("1700000000000:1.000000");
         List<MemcacheCommand> removals = largest(null);
         try (MemcacheSocket connection = connectPatiently()) {
@@ -73,12 +73,12 @@ class MemcacheSocketIT {
     }
 
     @Test
-    void connect_toANameOfLocalhost_isMade() {
+    void connectsToMemcachedByHostName() {
         connectAndRemoveUntilInTime(new InstanceKey("localhost", memcached.port()), 0);
     }
 
     @Test
-    void connections_thatWereClosed_leaveNoFiles() throws IOException {
+    void closedConnectionsLeakNoFileDescriptors() throws IOException {
         connectAndClose(3);
         long files = openFiles();
         connectAndClose(40);
@@ -87,7 +87,7 @@ class MemcacheSocketIT {
 
     /** Writing has no time limit of its own, and must not need one. */
     @Test
-    void execute_whenTheServerIsFrozen_failsInTime() throws IOException {
+    void batchToAFrozenServerTimesOut() throws IOException {
         memcached.freezeProcess();
         for (List<MemcacheCommand> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
             try (MemcacheSocket connection = connector.connect(server, 0)) {
@@ -128,7 +128,7 @@ class MemcacheSocketIT {
 
     /** A database greets whoever connects; other servers hang up, which may be before the connection counts as made. */
     @Test
-    void connectOrExecute_whenTheServerIsNoMemcached_fails() throws IOException {
+    void connectionToAServerThatIsNotMemcachedFails() throws IOException {
         for (String greeting : List.of("5.5.5-10.11\r\n", "VALUE k 0 1\r\nx\r\nEND\r\n", "\r\n\0\0\0", "")) {
             try (ServerSocket stranger = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
                 Thread.startVirtualThread(() -> greet(stranger, greeting));

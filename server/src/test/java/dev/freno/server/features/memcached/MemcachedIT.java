@@ -161,7 +161,7 @@ class MemcachedIT {
     }
 
     @Test
-    void entry_whenReadByAnOrdinaryClient_hasTheTimeOfTheMeasurementAndSixDecimals() {
+    void entryContainsTheMeasurementTimeAndTheValueWithSixDecimals() {
         long asked = System.currentTimeMillis();
         Entry entry = awaitEntry(first, STEADY);
         assertThat(entry.epochMillis())
@@ -173,7 +173,7 @@ class MemcachedIT {
     }
 
     @Test
-    void entry_ofANodeThatAnswersNobodyWithoutALogin_isThereForAll() {
+    void nodeThatRequiresALoginStillPublishesToMemcached() {
         node.close();
         node = node("none");
         try {
@@ -187,7 +187,7 @@ class MemcachedIT {
 
     /** D38: in the original, one name that could not be resolved at the start turned publishing off, silently, for ever. */
     @Test
-    void server_thatIsDeadOrCannotBeResolved_costsItsOwnKeysOnlyAndIsVisible() {
+    void deadOrUnresolvableServerLosesOnlyItsOwnKeysAndShowsInMetrics() {
         awaitEntry(first, STEADY);
         awaitEntry(second, OTHER);
         for (String store : LOST) {
@@ -205,7 +205,7 @@ class MemcachedIT {
 
     /** D1: in the original, memcached kept getting new entries for a hung server. */
     @Test
-    void entry_whenTheStoreTurnsStale_vanishesInTimeAndComesBack() {
+    void entryDisappearsWhenTheStoreGoesStaleAndReturnsOnRecovery() {
         lab.freezeReplica(0);
         long oldest = 0;
         long deadline = System.nanoTime() + LocalNode.AWAIT_TIMEOUT.toNanos();
@@ -226,7 +226,7 @@ class MemcachedIT {
     }
 
     @Test
-    void memcached_whenKilledAndStartedAgain_hasTheEntriesAgain() {
+    void entriesAreRewrittenAfterMemcachedRestarts() {
         first.kill();
         Eventually.eventually("failure", LocalNode.AWAIT_TIMEOUT, () -> memcacheVar(first.address(), "connected") == 0);
         node.awaitCheckStatus(STEADY, 200);
@@ -236,7 +236,7 @@ class MemcachedIT {
     }
 
     @Test
-    void memcached_whenFrozen_disturbsNobodyAndIsWrittenAgain() {
+    void frozenMemcachedDoesNotAffectOtherServersAndIsUpdatedOnceResumed() {
         first.freezeProcess();
         long frozen = System.currentTimeMillis();
         try {
@@ -276,7 +276,7 @@ class MemcachedIT {
     }
 
     @Test
-    void close_ofTheNode_deletesTheEntriesWhetherServersAnswerOrNot() {
+    void shutdownDeletesTheEntriesEvenIfAnotherServerIsFrozen() {
         node.close();
         try {
             assertThat(read(first, STEADY)).isEmpty();

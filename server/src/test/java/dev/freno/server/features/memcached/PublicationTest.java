@@ -32,7 +32,7 @@ class PublicationTest {
     }
 
     @Test
-    void of_aStoreOfWhichNothingIsKnown_isNone() {
+    void storeWithoutAValueIsNotPublished() {
         TestStore store = TestStore.of("s");
         assertThat(of(store, 0)).isNull();
         assertThat(of(store.addHost(), 0)).isNull();
@@ -40,14 +40,14 @@ class PublicationTest {
     }
 
     @Test
-    void of_aFreshValue_isThatValueWhateverItsThreshold() {
+    void freshValueIsPublishedEvenAboveTheThreshold() {
         assertThat(of(TestStore.of("s").addHost().recordValue(0.25, 10), 60)).isEqualTo(value(0.25, 10 * MILLI));
         assertThat(of(TestStore.of("s").addHost().recordValue(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
     }
 
     /** D1: the original went on to publish the last value of a hung server, each time as if it were new. */
     @Test
-    void of_aValue_endsWhenAnEntryCouldOutliveIt() {
+    void valueIsNoLongerPublishedOnceItsEntryCouldOutliveItsFreshness() {
         TestStore store = TestStore.of("s").addHost().recordValue(2, 0);
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS)).isEqualTo(value(2, 0));
         assertThat(of(store, FRESHNESS_MILLIS - LIFETIME_MILLIS + 1)).isEqualTo(late(2, 0));
@@ -57,7 +57,7 @@ class PublicationTest {
 
     /** D4: in the original, a server that answered NaN had it published. */
     @Test
-    void of_whatIsNoNumber_isNone() {
+    void nanInfiniteAndNegativeValuesAreNotPublished() {
         for (double nonsense : new double[] {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -2}) {
             TestStore store = TestStore.of("s").addHost().recordValue(1, 0).recordValue(nonsense, 10);
             assertThat(of(store, 20)).as("%s", nonsense).isNull();
@@ -65,13 +65,13 @@ class PublicationTest {
     }
 
     @Test
-    void of_aProbeThatFails_isNone() {
+    void storeWithAFailedProbeIsNotPublished() {
         assertThat(of(TestStore.of("s").addHost().recordValue(1, 0).recordFailure(0, 10), 10))
                 .isNull();
     }
 
     @Test
-    void of_severalMetrics_isTheFirstWhileAllOthersAreGood() {
+    void firstMetricIsPublishedOnlyWhileAllOtherMetricsAreHealthy() {
         TestStore store = new TestStore("s", "lag", "load").addHost().recordValue(0, 7, 100);
         assertThat(of(store, 100)).isNull();
         assertThat(of(store.recordValue(1, 5, 50), 100)).isEqualTo(value(7, 100 * MILLI));
@@ -83,7 +83,7 @@ class PublicationTest {
 
     /** A metric that is only watched, as PostgreSQL's oldest snapshot, deleted the entry while checks were allowed. */
     @Test
-    void of_aMetricThatIsOnlyWatched_doesNotMatter() {
+    void nonThrottlingMetricDoesNotAffectPublishing() {
         TestStore store =
                 TestStore.withLagPrediction("s").addHost().recordValue(1, 100).recordValue(1, 600, 100);
         assertThat(of(store, 100)).isEqualTo(value(1, 100 * MILLI));
@@ -92,7 +92,7 @@ class PublicationTest {
 
     /** The entry showed a low value while checks were refused because the lag was about to pass the threshold. */
     @Test
-    void of_aLagThatGrowsTooFast_isNone() {
+    void lagPredictedToExceedTheThresholdIsNotPublished() {
         TestStore store =
                 TestStore.withLagPrediction("s").addHost().recordValue(0.1, 0).recordValue(0.1, 100);
         assertThat(of(store, 100)).isEqualTo(value(0.1, 100 * MILLI));
@@ -101,7 +101,7 @@ class PublicationTest {
 
     /** The entry was there while checks were refused because another leader of the share domain found the store unhealthy. */
     @Test
-    void of_aStoreThatAnotherLeaderFindsUnhealthy_isNoneWhateverItsValue() {
+    void storeThatIsUnhealthyInTheShareDomainIsNotPublished() {
         for (double value : new double[] {1, 7}) {
             TestStore store = TestStore.of("s").addHost().recordValue(value, 10);
             StoreRegistry stores = TestStore.registryOf(store);
@@ -118,7 +118,7 @@ class PublicationTest {
 
     /** Readers see one value, and no other store: it must not outlive the good state of those that count as well. */
     @Test
-    void of_aStoreThatRequiresAnother_isThereWhileThatOneIsGood() {
+    void storeIsPublishedOnlyWhileItsRequiredStoreIsHealthy() {
         TestStore store =
                 TestStore.dependingOnStore("orders", "primary").addHost().recordValue(1, 100);
         TestStore primary = TestStore.of("primary").addHost().recordValue(5, 50);
@@ -133,7 +133,7 @@ class PublicationTest {
 
     /** A value above the threshold stayed while a required store refused writes: apps with a higher threshold of their own wrote. */
     @Test
-    void of_aHighValueOfAStoreThatRequiresAnother_isNoneWhileThatOneRefusesWrites() {
+    void valueAboveTheThresholdIsNotPublishedWhileARequiredStoreRefusesWrites() {
         TestStore store =
                 TestStore.dependingOnStore("orders", "primary").addHost().recordValue(7, 20);
         TestStore recovers = TestStore.withRecoveryPeriod("primary").addHost().recordValue(1, 10);
@@ -143,7 +143,7 @@ class PublicationTest {
     }
 
     @Test
-    void of_aStoreThatRecovers_isNoneWhileItsValueLooksGood() {
+    void lowValueIsNotPublishedDuringTheRecoveryPeriod() {
         TestStore store = TestStore.withRecoveryPeriod("s").addHost().recordValue(7, 10);
         assertThat(of(store, 10)).isEqualTo(value(7, 10 * MILLI));
         assertThat(of(store.recordValue(1, 20), 20)).isNull();

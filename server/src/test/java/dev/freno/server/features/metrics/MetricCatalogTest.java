@@ -40,7 +40,7 @@ class MetricCatalogTest {
 
     @Tag("all-features")
     @Test
-    void page_holdsTheTableOfTheCatalog() throws IOException {
+    void metricsTableInTheDocsMatchesTheCatalog() throws IOException {
         Path written = Path.of("target", "golden", "metrics-table.md");
         Files.createDirectories(written.getParent());
         Files.writeString(written, rendered());

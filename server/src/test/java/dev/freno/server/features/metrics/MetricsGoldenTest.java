@@ -32,7 +32,7 @@ class MetricsGoldenTest {
 
     @Tag("all-features")
     @Test
-    void numbers_ofANodeThatHasSeenEverything_areAsTheyWere() throws Exception {
+    void metricsAndDebugVarsMatchTheGoldenFiles() throws Exception {
         try (TestNode node = new TestNode()) {
             for (String target : TARGETS) {
                 node.get(target);

@@ -18,7 +18,7 @@ class MetricsPageTest {
 
     /** The highest latency had the sentence of the quantiles. */
     @Test
-    void metrics_sayWhatTheyMean() throws Exception {
+    void eachMetricHasTheHelpTextOfTheCatalog() throws Exception {
         try (TestNode node = new TestNode()) {
             node.get("/check/app/mysql/ok");
             node.get("/throttle-app/a");
@@ -38,7 +38,7 @@ class MetricsPageTest {
     }
 
     @Test
-    void metrics_haveTheLabelsThatAreDescribed() throws Exception {
+    void eachMetricHasTheLabelsOfTheCatalog() throws Exception {
         try (TestNode node = new TestNode()) {
             node.get("/throttle-app/a");
             node.get("/check/app/mysql/ok");

@@ -94,12 +94,12 @@ class MonitoringTest {
     }
 
     @Test
-    void alerts_askForWhatANodeExposes() throws IOException {
+    void alertRulesQueryOnlyExportedMetrics() throws IOException {
         assertThat(alerts()).hasSizeGreaterThan(5).allSatisfy(MonitoringTest::assertExposed);
     }
 
     @Test
-    void alerts_sayWhatToDoAndWhereToRead() throws IOException {
+    void eachAlertHasASummaryAnActionAndARunbookLink() throws IOException {
         List<String> onCall =
                 Files.readString(PROJECT.resolve("docs/on-call.md")).lines().toList();
         for (String alert : alerts()) {
@@ -112,7 +112,7 @@ class MonitoringTest {
     }
 
     @Test
-    void dashboard_asksForWhatANodeExposes() throws IOException {
+    void dashboardQueriesOnlyExportedMetrics() throws IOException {
         List<JsonNode> targets = all(dashboard().get("panels"))
                 .filter(panel -> panel.has("targets"))
                 .flatMap(panel -> all(panel.get("targets")))
@@ -127,7 +127,7 @@ class MonitoringTest {
     }
 
     @Test
-    void dashboard_usesEachOfItsVariables_andNoOther() throws IOException {
+    void dashboardUsesExactlyTheVariablesItDefines() throws IOException {
         Set<String> used = Pattern.compile("\\$\\{?([a-z]\\w*)")
                 .matcher(dashboard().get("panels").toString())
                 .results()

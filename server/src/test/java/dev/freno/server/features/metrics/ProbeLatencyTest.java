@@ -25,13 +25,13 @@ class ProbeLatencyTest {
     }
 
     @Test
-    void vars_beforeAnyProbe_areZeroAndFinite() {
+    void latencyStatisticsAreFiniteBeforeTheFirstProbe() {
         assertThat(debugVars()).containsEntry("probes.latency.min", 0L);
         assertThat(debugVars().values()).allMatch(number -> Double.isFinite(number.doubleValue()));
     }
 
     @Test
-    void vars_afterProbes_areTheirStatistics() {
+    void latencyStatisticsMatchTheRecordedProbes() {
         for (int i = 1; i <= 100; i++) {
             meters.countSuccess(i * 1_000_000L);
         }
@@ -57,7 +57,7 @@ class ProbeLatencyTest {
     }
 
     @Test
-    void rates_ofASteadyStream_areItsRate() {
+    void movingAveragesEqualAConstantProbeRate() {
         for (int tick = 0; tick < 10; tick++) {
             probe(100);
         }
@@ -67,7 +67,7 @@ class ProbeLatencyTest {
     }
 
     @Test
-    void rates_afterTheStreamHasStopped_decayTheFasterTheShorter() {
+    void shorterMovingAveragesDecayFasterAfterProbesStop() {
         probe(100);
         for (int tick = 0; tick < 12; tick++) {
             probe(0);

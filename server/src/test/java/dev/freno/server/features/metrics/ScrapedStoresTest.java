@@ -35,7 +35,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void storesInEachState_haveTheirThresholdBesideTheirValue_andTheReason() throws IOException {
+    void storeMetricsExportValueThresholdAndRefusalReason() throws IOException {
         assertThat(scraped("freno_store_value{"))
                 .contains(
                         "freno_store_value{metric=\"default\",store=\"mysql/over\"} 5.5",
@@ -58,7 +58,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void storesThatAreGone_haveNoSeries() throws IOException {
+    void removedStoresExportNoSeries() throws IOException {
         node.get("/check/app/mysql/over");
         node.served.replaceStores(List.of(node.stores.ok));
         node.counters.onStoresChanged();
@@ -70,7 +70,7 @@ class ScrapedStoresTest {
 
     /** Its readings are old because nobody asks, and a check would wait for new ones. */
     @Test
-    void dormantStore_refusesNothingByItsOldValue() throws IOException {
+    void dormantStoreIsNotExportedAsRefusingWrites() throws IOException {
         node.moments.advance(Duration.ofHours(1));
         assertThat(node.stores.dormancy.becomeDormantIfIdle(node.moments.now().nanos()))
                 .isTrue();
@@ -86,7 +86,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void hosts_haveTheirFreshValues() throws IOException {
+    void hostMetricsExportFreshValuesAndNanForStaleOnes() throws IOException {
         String host = "freno_host_value{host=\"replica-1:3306\",metric=\"default\",store=\"mysql/ok\"} ";
         assertThat(scraped("freno_host_value{")).hasSize(6).contains(host + "0.3");
 
@@ -95,14 +95,14 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void hosts_whenAStoreIsGoneMeanwhile_areLeftOut() throws IOException {
+    void hostsOfAStoreRemovedDuringTheScrapeAreOmitted() throws IOException {
         node.stores.areGone = true;
         assertThat(scraped("freno_host_value{")).isEmpty();
         assertThat(scraped("freno_store_value{")).hasSize(8);
     }
 
     @Test
-    void hosts_beyondTheBound_areLeftOut() throws IOException {
+    void hostsBeyondTheLimitAreNotExported() throws IOException {
         node.stores.cold.setHosts(
                 IntStream.rangeClosed(0, MAX_HOSTS)
                         .mapToObj(i -> new InstanceKey("db" + i, 3306))
@@ -112,7 +112,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void rules_tellTheirShareAndTheirTimes() throws IOException {
+    void throttleMetricsExportRatioStartAndExpiry() throws IOException {
         node.get("/throttle-app/archiver/ttl/0/ratio/0.5?store_name=ok");
         node.get("/throttle-app/batch/ttl/1");
         String archiver = "{app=\"archiver\",store_name=\"ok\"} ";
@@ -129,7 +129,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void rules_beyondTheBound_areOnlyCounted() throws IOException {
+    void rulesBeyondTheLimitAreCountedButNotExportedIndividually() throws IOException {
         for (int i = 0; i <= MAX_RULES; i++) {
             node.get("/throttle-app/app" + i);
         }
@@ -138,7 +138,7 @@ class ScrapedStoresTest {
     }
 
     @Test
-    void latencies_countOneIn64Checks_andEachCommand() throws IOException {
+    void latencyIsSampledForOneIn64ChecksAndForEveryCommand() throws IOException {
         for (int i = 0; i < 4; i++) {
             node.get("/throttle-app/a");
         }

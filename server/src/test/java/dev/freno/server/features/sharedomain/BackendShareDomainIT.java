@@ -74,7 +74,7 @@ final class BackendShareDomainIT {
     }
 
     @Test
-    void check_whileTheLeaderOfAnotherDomainFindsItsStoreUnhealthy_isRefusedAndThenAllowedAgain() {
+    void checksAreRefusedWhileAnotherDomainReportsTheStoreUnhealthy() {
         try (LocalNode east = node("east", lab.replica(0));
                 LocalNode west = node("west", lab.replica(1))) {
             east.awaitCheckStatus("main", 200);

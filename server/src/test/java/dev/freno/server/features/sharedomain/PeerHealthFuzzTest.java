@@ -78,7 +78,7 @@ class PeerHealthFuzzTest {
     }
 
     @Test
-    void parse_ofAnyBody_isAReportOrAFailure() {
+    void fuzzedPeerReportIsEitherParsedOrRejected() {
         InputFuzzer mutations = InputFuzzer.ofTexts(List.of(REPORT, "{}"), WORDS);
         InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(mutations.nextMutatedInput(random)));
         InputFuzzer.runWithSeeds(4_000, random -> assertHarmless(generated(random)));

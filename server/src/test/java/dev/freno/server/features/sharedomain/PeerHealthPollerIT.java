@@ -65,7 +65,7 @@ class PeerHealthPollerIT {
 
     /** D12: in the original, a null in the answer of any peer ended the process, and one that hung hung the questions. */
     @Test
-    void start_amongHostilePeers_hearsTheOneThatMakesSenseAndSaysOnceWhatIsWrongWithEach() throws Exception {
+    void pollerUsesTheValidPeerAndLogsEachMisbehavingPeerOnce() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         AtomicInteger askedInVain = new AtomicInteger();
         peer("sane", request -> {

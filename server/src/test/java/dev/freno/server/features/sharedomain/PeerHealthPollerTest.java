@@ -71,7 +71,7 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whileLeading_takesInWhatThePeerSays() {
+    void leaderAppliesTheHealthReportOfItsPeer() {
         roundAt(0);
         assertThat(asked).containsExactly(new InstanceKey("there", 8087));
         assertThat(isHealthy()).isTrue();
@@ -81,14 +81,14 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whileAnotherNodeLeads_asksNobody() {
+    void followerPollsNoPeers() {
         leading = false;
         roundAt(0);
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void round_whenAPeerGoesOnFailing_asksItByTlsAndWithoutByTurns() {
+    void failingPeerIsPolledAlternatelyWithAndWithoutTls() {
         answer = PeerHealthPollerTest::fails;
         for (int second = 0; second < 4; second++) {
             roundAt(second * 1_000L);
@@ -101,7 +101,7 @@ class PeerHealthPollerTest {
 
     /** Only leaders are asked, and this node is none of the others, whatever stands in the table. */
     @Test
-    void round_whenTheLeaderOfADomainChanges_asksTheNewOneOnly() {
+    void onlyTheNewLeaderOfADomainIsPolledAfterALeaderChange() {
         leaders = Map.of("there", "there:8087", "twin", OWN);
         answer = () -> says(9);
         roundAt(0);
@@ -115,7 +115,7 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whenThereAreMoreLeadersThanTheBound_asksTheFirstAndSaysSo() {
+    void peersBeyondTheLimitAreNotPolledAndAWarningIsLogged() {
         leaders = IntStream.range(0, PeerHealthPoller.MAX_PEERS + 1)
                 .boxed()
                 .collect(Collectors.toMap(i -> "domain" + i, i -> "peer%02d:8087".formatted(i)));
@@ -132,7 +132,7 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whenAPeerFails_isSaidOnceAndSoIsItsReturn() {
+    void peerFailureAndRecoveryAreEachLoggedOnce() {
         try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
             answer = () -> new FetchedResponse(500, Buffer.buffer());
             for (long at = 0; at < 3_000; at += 1_000) {
@@ -146,7 +146,7 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whenAPeerCallsAStoreUnhealthy_isSaidOnceAndSoIsItsEnd() {
+    void unhealthyStoreReportedByAPeerAndItsRecoveryAreEachLoggedOnce() {
         try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
             answer = () -> says(7);
             for (long at = 0; at < 3_000; at += 1_000) {
@@ -164,7 +164,7 @@ class PeerHealthPollerTest {
     }
 
     @Test
-    void round_whenAServiceIsNoAddress_asksTheOthers() {
+    void peerWithAnInvalidAddressIsSkippedAndTheOthersArePolled() {
         leaders = Map.of("a", "no address\n%s".formatted("x".repeat(500)), "b", "", "c", "there:8087");
         try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
             roundAt(0);

@@ -23,7 +23,7 @@ class PeerHealthReportTest {
     }
 
     @Test
-    void parse_ofAReport_hasTheSecondsOfEachStore() throws FetchException {
+    void parsedReportHasTheSecondsSinceLastHealthyOfEachStore() throws FetchException {
         assertThat(parse(
                         "{\"mysql/main\":{\"LastHealthyAt\":\"2022-11-01T10:00:00.123Z\",\"SecondsSinceLastHealthy\":0},"
                                 + "\n\"mysql/other\":{\"SecondsSinceLastHealthy\":17}}\n"))
@@ -52,7 +52,7 @@ class PeerHealthReportTest {
                 "'/main':{'SecondsSinceLastHealthy':5}",
                 "'mysql/':{'SecondsSinceLastHealthy':5}",
             })
-    void parse_ofAnEntryWithoutSense_leavesItOut(String entry) throws FetchException {
+    void malformedEntryIsSkippedAndTheOthersAreKept(String entry) throws FetchException {
         String json = "{" + entry + ",'mysql/other':{'SecondsSinceLastHealthy':3}}";
         assertThat(parse(json.replace('\'', '"'))).isEqualTo(Map.of(OTHER, 3L));
     }
@@ -60,13 +60,13 @@ class PeerHealthReportTest {
     @ParameterizedTest
     @CsvSource({"1.9, 1", "0.9, 0", "9223372036, 3153600000", "99999999999999999999999, 3153600000", "1e400, 3153600000"
     })
-    void parse_ofAnUnusualNumber_isWithinBounds(String number, long seconds) throws FetchException {
+    void unusualNumberOfSecondsIsClampedToTheValidRange(String number, long seconds) throws FetchException {
         assertThat(parse("{\"mysql/main\":{\"SecondsSinceLastHealthy\":" + number + "}}"))
                 .isEqualTo(Map.of(MAIN, seconds));
     }
 
     @Test
-    void parse_ofAStoreNamedTwice_takesTheLongerTime() throws FetchException {
+    void storeListedTwiceGetsTheLongerUnhealthyTime() throws FetchException {
         assertThat(parse("{\"mysql/main\":{\"SecondsSinceLastHealthy\":9},"
                         + "\"mysql/main\":{\"SecondsSinceLastHealthy\":0}}"))
                 .isEqualTo(Map.of(MAIN, 9L));
@@ -74,12 +74,12 @@ class PeerHealthReportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "[]", "7", "404 page not found", "{", "{}{}", "{} x", "{\"mysql/main\":{"})
-    void parse_ofWhatIsNoObject_isAFailure(String body) {
+    void reportThatIsNotAJsonObjectIsRejected(String body) {
         assertThatThrownBy(() -> parse(body)).isInstanceOf(FetchException.class);
     }
 
     @Test
-    void parse_ofTooManyStores_isAFailure() throws FetchException {
+    void reportWithTooManyStoresIsRejected() throws FetchException {
         assertThat(parse(report(PeerHealthReport.MAX_STORES))).hasSize(PeerHealthReport.MAX_STORES);
         assertThatThrownBy(() -> parse(report(PeerHealthReport.MAX_STORES + 1)))
                 .isInstanceOf(FetchException.class)

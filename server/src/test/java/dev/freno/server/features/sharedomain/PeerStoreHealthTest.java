@@ -19,13 +19,13 @@ class PeerStoreHealthTest {
     }
 
     @Test
-    void isHealthy_whenNobodyHasSaidAnything_isTrue() {
+    void storeIsHealthyWithoutAnyPeerReport() {
         assertThat(health.isHealthy(MAIN, 0)).isTrue();
         assertThat(health.isHealthy(new StoreKey("mysql", "unknown"), 0)).isTrue();
     }
 
     @Test
-    void isHealthy_isDecidedByAWholeSecond() {
+    void storeIsUnhealthyOnceAPeerReportsOneUnhealthySecond() {
         says("a", 0, 0);
         assertThat(health.isHealthy(MAIN, 0)).isTrue();
         says("a", 1, SECOND);
@@ -36,7 +36,7 @@ class PeerStoreHealthTest {
     }
 
     @Test
-    void isHealthy_whenSeveralPeersSpeak_theLongestTimeCounts() {
+    void longestUnhealthyTimeOfAllPeersDecides() {
         says("a", 0, 0);
         says("b", 7, 0);
         says("c", 3, 0);
@@ -52,7 +52,7 @@ class PeerStoreHealthTest {
 
     /** D9: what becomes of a peer that is gone is said, and tested: its last report counts for five seconds. */
     @Test
-    void isHealthy_whenThePeerIsGone_isItsLastWordForFiveSeconds() {
+    void lastReportOfAVanishedPeerCountsForFiveSeconds() {
         says("a", 4, 0);
         assertThat(health.isHealthy(MAIN, 5 * SECOND - 1)).isFalse();
         assertThat(health.isHealthy(MAIN, 5 * SECOND)).isTrue();
@@ -62,13 +62,13 @@ class PeerStoreHealthTest {
 
     /** Else each gap between two reports would make every store unhealthy. */
     @Test
-    void isHealthy_whileAReportStands_doesNotGrowWorse() {
+    void healthyReportDoesNotTurnUnhealthyAsItAges() {
         says("a", 0, 0);
         assertThat(health.isHealthy(MAIN, 4 * SECOND)).isTrue();
     }
 
     @Test
-    void accept_ofStoresThatAreNotConfigured_keepsNothing() {
+    void reportsAboutUnconfiguredStoresAreDiscarded() {
         health.recordPeerReport("a", new PeerHealthReport(Map.of(new StoreKey("mysql", "theirs"), 9L)), 0);
         assertThat(health.unhealthyStores()).isEmpty();
     }

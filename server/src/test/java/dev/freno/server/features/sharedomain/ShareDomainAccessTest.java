@@ -81,7 +81,7 @@ class ShareDomainAccessTest {
     }
 
     @Test
-    void leader_whereEverybodyMayAsk_isHeard() {
+    void peerThatAllowsAnonymousChecksCanBePolled() {
         there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         try (PeerHealthPoller poller = poller()) {
             awaitReport();
@@ -91,7 +91,7 @@ class ShareDomainAccessTest {
 
     /** Domains take up TLS one after the other, with certificates of authorities of their own. */
     @Test
-    void leader_thatSpeaksTlsWhileThisNodeDoesNot_isHeard(@TempDir Path directory) {
+    void peerWithTlsCanBePolledByANodeWithoutTls(@TempDir Path directory) {
         LabCertificates files = LabCertificates.create(directory);
         HttpServerTls tls = new HttpServerTls(
                 files.serverCertificate(),
@@ -117,7 +117,7 @@ class ShareDomainAccessTest {
     }
 
     @Test
-    void start_whenAPeerClosesConnectionsWithoutTls_beginsATlsHandshake() throws IOException {
+    void pollerTriesTlsWhenAPeerClosesPlaintextConnections() throws IOException {
         try (ServerSocket peer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             peer.setSoTimeout((int) Eventually.DEFAULT_TIMEOUT.toMillis());
             GroupStatus here = leaderWithPeer("127.0.0.1:" + peer.getLocalPort());
@@ -133,7 +133,7 @@ class ShareDomainAccessTest {
     }
 
     @Test
-    void leader_whereNobodyMayAsk_isHeardByWhoeverHasItsSecret() {
+    void peerThatRequiresALoginCanBePolledWithTheGroupSecret() {
         there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
         try (PeerHealthPoller poller = poller(SECRET)) {
             awaitReport();
@@ -142,7 +142,7 @@ class ShareDomainAccessTest {
     }
 
     @Test
-    void leader_whereNobodyMayAsk_isMissedWithAWordOnWhatToDo() {
+    void pollingAPeerThatRequiresALoginLogsAHintToSetGroupSecret() {
         there.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.OPEN));
         try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
             // A poller logs only the first failure of a peer. If that failure is a timeout, start another poller.

@@ -161,7 +161,7 @@ class ShareDomainIT {
 
     /** D27: a client that calls itself freno is bound by the share domain like any other; freno itself is not. */
     @Test
-    void check_whileTheOtherLeaderFindsTheStoreUnhealthy_isRefusedToAllButFrenoItself() {
+    void storeUnhealthyInAnotherDomainRefusesAllButInternalChecks() {
         await(CheckReason.OK);
         lab.freezeReplica(0);
         await(CheckReason.SHARE_DOMAIN);
@@ -173,7 +173,7 @@ class ShareDomainIT {
 
     /** D9: a peer that is gone stops nobody: what it said last counts for five seconds. */
     @Test
-    void check_whenTheOtherLeaderIsGone_isRefusedForSomeSecondsOnly() {
+    void refusalEndsSoonAfterTheOtherDomainsLeaderDisappears() {
         lab.freezeReplica(0);
         await(CheckReason.SHARE_DOMAIN);
         isGone = true;
@@ -182,7 +182,7 @@ class ShareDomainIT {
     }
 
     @Test
-    void node_ofARaftGroupWithAShareDomain_warnsThatItHasNoEffect() {
+    void raftNodeWarnsThatShareDomainHasNoEffect() {
         try (CapturedLog log = new CapturedLog(FrenoServer.class);
                 LocalNode node = LocalNode.prepareConfigWithKeys(
                                 lab,

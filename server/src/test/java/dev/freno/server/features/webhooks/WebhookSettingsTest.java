@@ -42,7 +42,7 @@ class WebhookSettingsTest {
     }
 
     @Test
-    void example_ofTheDocumentation_isRight() throws IOException {
+    void webhookExampleInTheDocsLoadsAsDescribed() throws IOException {
         String page = Files.readString(Path.of("..", "docs", "alerts.md"));
         String example = page.replaceFirst("(?s).*?```json\\n(.*?)```.*", "$1").replaceAll("\\$\\{\\w+}", "secret");
 
@@ -63,7 +63,7 @@ class WebhookSettingsTest {
     }
 
     @Test
-    void webhook_thatIsWrong_isToldWithoutItsSecrets() {
+    void invalidWebhookIsReportedWithoutRevealingItsSecrets() {
         List<String> problems = fixture.problemMessages(load("""
                 "Webhooks": {
                   "a": "hooks.example.com/hunter2",
@@ -78,7 +78,7 @@ class WebhookSettingsTest {
     }
 
     @Test
-    void topics_areThoseOfEvents() {
+    void webhookTopicsMatchTheEventTopics() {
         assertThat(WebhookSettings.TOPICS)
                 .isEqualTo(Set.copyOf(Arrays.stream(EventTopic.values())
                         .map(topic -> topic.name().toLowerCase(Locale.ROOT))

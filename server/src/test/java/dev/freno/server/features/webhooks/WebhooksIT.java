@@ -24,7 +24,7 @@ import tools.jackson.databind.ObjectMapper;
 @Tag("slow")
 class WebhooksIT {
     @Test
-    void store_thatRefuses_isToldOnceByAGroup_andAsTheConfigurationSaysByNow() throws Exception {
+    void groupReportsARefusingStoreOnceAndAppliesReloadedWebhookSettings() throws Exception {
         List<String> messages = new CopyOnWriteArrayList<>();
         HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         receiver.createContext("/", exchange -> {

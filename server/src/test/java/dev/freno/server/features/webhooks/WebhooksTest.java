@@ -174,7 +174,7 @@ class WebhooksTest {
     }
 
     @Test
-    void trouble_isToldOnceItHasLasted_andThenItsEnd() {
+    void problemIsReportedAfterTheConfiguredDelayAndAgainWhenItEnds() {
         StoreKey brief = new StoreKey("mysql", "brief");
         happens(refuses(MAIN1));
         happens(refuses(brief));
@@ -203,7 +203,7 @@ class WebhooksTest {
     }
 
     @Test
-    void accountThatWritesWithoutAsking_isToldWithTheRefusal() {
+    void unthrottledWriterIsReportedTogetherWithTheRefusal() {
         happens(refuses(MAIN1));
         seconds.addAndGet(100);
         happens(new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
@@ -218,7 +218,7 @@ class WebhooksTest {
 
     /** The pager got the same message every ten minutes, all night. */
     @Test
-    void accountThatStillWritesWithoutAsking_isReportedOnceForEachRefusal() {
+    void unthrottledWriterIsReportedOnlyOncePerRefusal() {
         Event etl = new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
         happens(refuses(MAIN1));
         happens(etl);
@@ -240,7 +240,7 @@ class WebhooksTest {
 
     /** A node was reported as down after it had been removed, and not when it was added again and died. */
     @Test
-    void memberThatIsRemoved_isForgotten() {
+    void removedMemberIsNotReportedAsUnreachable() {
         Event dies = new Event.MemberReachabilityChanged("freno2:10008", false);
         happens(dies);
         awaitLook();
@@ -282,7 +282,7 @@ class WebhooksTest {
 
     /** A store that recovered while no client asked was reported as refusing writes. */
     @Test
-    void refusalOfADormantStore_isReportedOnlyIfItLastsAfterThat() {
+    void timeWhileAStoreIsDormantDoesNotCountTowardsTheReportDelay() {
         happens(refuses(MAIN1));
         awaitLook();
         seconds.addAndGet(100);
@@ -307,7 +307,7 @@ class WebhooksTest {
      * was changed.
      */
     @Test
-    void hostThatFails_isReportedForEachMetric_untilThatIsGone() {
+    void hostFailuresAreTrackedSeparatelyForEachMetric() {
         tell(300, "hosts");
         reports.put(MAIN1, report(false, "threads"));
         happens(fails("threads"));
@@ -337,7 +337,7 @@ class WebhooksTest {
     }
 
     @Test
-    void nodeThatDoesNotLead_saysNothing_unlessNobodyLeads() {
+    void followerReportsNoStoreProblemsButReportsAMissingLeader() {
         leader = LeaderLocation.ELSEWHERE;
         happens(refuses(MAIN1));
         happens(new Event.MembersChanged(List.of("x"), List.of(), List.of("x")));
@@ -358,7 +358,7 @@ class WebhooksTest {
 
     /** What was known under the former leadership hid it. */
     @Test
-    void troubleUnderTheNextLeadership_isToldAndCountsFromItsBeginning() {
+    void reportDelayOfARefusalRestartsWhenLeadershipIsRegained() {
         tell(300, "stores", "group", "hosts");
         happens(refuses(MAIN1));
         happens(new Event.MemberReachabilityChanged("freno2:10008", false));
@@ -383,7 +383,7 @@ class WebhooksTest {
 
     /** After a change of leader, the end of a refusal that the former leader had reported was not. */
     @Test
-    void refusal_thatEndsSoonAfterAChangeOfLeader_isReportedIfItWasLong() {
+    void endOfALongRefusalIsReportedAfterALeaderChange() {
         happens(new Event.LeadershipChanged(true));
         for (int lasted : new int[] {299, 300}) {
             happens(refuses(MAIN1));
@@ -396,7 +396,7 @@ class WebhooksTest {
      * A store that refused writes was forgotten when its configuration changed, because it does not publish that again.
      */
     @Test
-    void storeThatIsConfiguredAnew_isReportedIfItStillRefuses() {
+    void reconfiguredStoreIsReportedIfItStillRefusesWrites() {
         StoreKey mended = new StoreKey("mysql", "mended");
         StoreKey removed = new StoreKey("mysql", "removed");
         List.of(mended, removed, MAIN1).forEach(store -> happens(refuses(store)));
@@ -410,7 +410,7 @@ class WebhooksTest {
 
     /** The chat showed neither who had set a rule, nor why. */
     @Test
-    void rule_isReportedWithWhoSetItAndWhy() {
+    void ruleIsReportedWithItsAuthorAndReason() {
         tell(0, "rules");
         RuleOrigin origin = new RuleOrigin("ann", "10.4.0.17", 0, "locks on orders");
         happens(new Event.RuleCommandHandled(
@@ -421,7 +421,7 @@ class WebhooksTest {
     }
 
     @Test
-    void manyEventsAtOnce_areOneMessage() {
+    void simultaneousEventsAreCombinedIntoOneMessage() {
         tell(0, "stores");
         publishTogether(IntStream.range(0, 50)
                 .mapToObj(i -> refuses(new StoreKey("mysql", "s" + i)))
@@ -434,7 +434,7 @@ class WebhooksTest {
     }
 
     @Test
-    void receiverThatFails_isTriedAgain_andNoRedirectIsFollowed() {
+    void failedDeliveryIsRetriedAndRedirectsAreNotFollowed() {
         tell(0, "stores");
         status = 302;
         happens(refuses(MAIN1));
@@ -451,7 +451,7 @@ class WebhooksTest {
 
     /** Who corrected the address or the token lost everything that could not be sent until then. */
     @Test
-    void webhook_thatIsCorrected_getsWhatStillWaits() {
+    void correctedWebhookReceivesThePendingMessages() {
         tell("/wrong", 0, "stores");
         status = 404;
         happens(refuses(MAIN1));
@@ -465,7 +465,7 @@ class WebhooksTest {
 
     /** Nobody heard of logins that a node refused while another one led, nor of those that were added only there. */
     @Test
-    void event_thatOneNodeKnowsOf_isReportedWhoeverLeads() {
+    void followerReportsItsOwnLoginAndConfigurationEvents() {
         leader = LeaderLocation.ELSEWHERE;
         tell(0, "access", "configuration");
         publishTogether(
@@ -480,7 +480,7 @@ class WebhooksTest {
     }
 
     @Test
-    void text_thatSomebodyWrote_callsNobody() {
+    void chatMentionsInUserInputAreNeutralized() {
         tell(0, "access");
         happens(new Event.LoginRefused(new Event.RequestSender("<!channel>", "10.0.0.1", "10.0.0.1"), "no @everyone"));
         assertThat(await(1).text()).contains("&lt;!channel&gt;").doesNotContain("@everyone");
@@ -490,7 +490,7 @@ class WebhooksTest {
      * Discord refuses longer messages, and freno sent the same one again and again: nobody was told anything any more.
      */
     @Test
-    void message_isNeverLongerThanChatsTake() {
+    void messageIsTruncatedToTheLengthLimitOfChatServices() {
         refused = body ->
                 JsonMapper.shared().readTree(body).path("text").asString().length() > 2_000;
         tell(1, "stores", "access");
@@ -512,7 +512,7 @@ class WebhooksTest {
 
     /** One event that a receiver does not take kept all later ones from it. */
     @Test
-    void event_thatAReceiverRefuses_isLeftOut() {
+    void eventRejectedByTheReceiverDoesNotBlockOtherEvents() {
         refused = body -> body.contains("mysql/bad") || body.length() > 2_000;
         tell(0, "stores");
         for (String name : List.of("a", "b", "bad", "c", "d", "e", "f", "g", "h", "i", "j", "k")) {
@@ -530,7 +530,7 @@ class WebhooksTest {
 
     /** The name in a refused login was a link in the chat, by which anybody could send people anywhere. */
     @Test
-    void text_withMarkupOfChats_isShownAsItWasWritten() {
+    void chatMarkupAndLinksInUserInputAreNeutralized() {
         tell(0, "access");
         String name = "[log in](www.evil.example) https://evil.example *a* _b_ ~c~ `d` ||e|| my_table \u001b[1m\u202e";
         happens(new Event.LoginRefused(new Event.RequestSender(name, "10.0.0.1", "10.0.0.1"), "no"));

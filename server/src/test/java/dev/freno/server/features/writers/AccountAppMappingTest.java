@@ -30,7 +30,7 @@ class AccountAppMappingTest {
     }
 
     @Test
-    void load_ofAccounts_takesTheClustersOwnOrThoseOfAll() {
+    void accountsOfAClusterOverrideTheGlobalAccounts() {
         String all = "\"Accounts\":{\"batch_rw\":[\"archiver\",\"cleaner\"],\"Shop\":[]},";
         assertThat(accounts(store(all, "")))
                 .isEqualTo(Map.of("batch_rw", List.of("archiver", "cleaner"), "Shop", List.of()));
@@ -40,7 +40,7 @@ class AccountAppMappingTest {
     }
 
     @Test
-    void load_ofAccountsThatAreNone_saysWhatIsWrong() {
+    void invalidAccountsSettingIsReportedWithTheExpectedType() {
         ConfigFixture fixture = new ConfigFixture(directory);
         assertThat(fixture.problemMessages(store("", "\"Accounts\":[\"shop\"],")))
                 .anySatisfy(problem -> assertThat(problem).contains("Accounts", "expected an object"));

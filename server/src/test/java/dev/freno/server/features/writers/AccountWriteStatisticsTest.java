@@ -72,7 +72,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenSomebodyWritesMostWithoutAsking_namesThem() {
+    void accountThatWritesMostWithoutCheckingFrenoIsReported() {
         asked.put("batch", now / SECOND);
         ask();
         write(2, Map.of("batch", MEGABYTE, "nightly_report", 4 * MEGABYTE));
@@ -89,7 +89,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenTheStoreTakesWrites_namesNobody() {
+    void noAccountIsReportedWhileTheStoreAcceptsWrites() {
         ask();
         write(5, Map.of("nightly_report", 4 * MEGABYTE));
         assertThat(tally.summarize(new LastCheckTimes(asked, leads), 0, moment())
@@ -99,7 +99,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenAppsAreConfigured_goesByThem() {
+    void configuredAppsOfAnAccountDecideWhetherItChecksFreno() {
         asked.put("archiver", now / SECOND - 60);
         ask();
         write(5, Map.of("batch_rw", 4 * MEGABYTE, "shop", 9 * MEGABYTE));
@@ -110,7 +110,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenSomebodyAskedLongAgo_tellsForHowLongNot() {
+    void reportStatesHowLongAnAccountHasNotCheckedFreno() {
         asked.put("batch", now / SECOND - 3600);
         ask();
         write(3, Map.of("Batch", MEGABYTE));
@@ -121,7 +121,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenThisNodeHasJustBegunToLead_namesNobody() {
+    void newLeaderReportsNoAccountYet() {
         leads = Duration.ofSeconds(20);
         ask();
         write(5, Map.of("batch", MEGABYTE));
@@ -134,7 +134,7 @@ class AccountWriteStatisticsTest {
 
     /** Nobody was ever named where pg_stat_statements is full and throws the rarest statements away. */
     @Test
-    void present_whenTheSumOfAnotherAccountFalls_namesWhoWrites() {
+    void writerIsReportedEvenIfTheCounterOfAnotherAccountDecreases() {
         write("shop", 9 * MEGABYTE);
         ask();
         for (int i = 0; i < 3; i++) {
@@ -146,7 +146,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenLittleIsWritten_namesNobody() {
+    void noAccountIsReportedAtALowWriteRate() {
         ask();
         write(5, Map.of("batch", 150_000L));
         assertThat(named()).isNull();
@@ -156,7 +156,7 @@ class AccountWriteStatisticsTest {
 
     /** A replica may need minutes for one large transaction, while others write as ever. */
     @Test
-    void present_whenThereWasOneTransaction_namesItsAccountOnlyIfThatWasHuge() {
+    void singleTransactionGetsItsAccountReportedOnlyIfItIsHuge() {
         ask();
         write(5, Map.of("shop", MEGABYTE));
         write("import", 30 * MEGABYTE);
@@ -168,7 +168,7 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void add_whenCountersBeginAnew_countsNothingAcrossThat() {
+    void noWritesAreCountedAcrossACounterResetOrFailover() {
         ask();
         write(3, Map.of("batch", MEGABYTE));
         written.clear(); // reset
@@ -188,7 +188,7 @@ class AccountWriteStatisticsTest {
 
     /** The statement is counted when it ends: until then a small writer would seem to write all. */
     @Test
-    void present_whenTheLogGrowsByMoreThanIsCounted_namesNobody() {
+    void noAccountIsReportedWhileMostLogGrowthIsUnattributed() {
         ask();
         for (int i = 0; i < 5; i++) {
             log += 20 * MEGABYTE;
@@ -201,14 +201,14 @@ class AccountWriteStatisticsTest {
     }
 
     @Test
-    void present_whenServersThemselvesWrite_leavesThatOut() {
+    void writesOfSystemAccountsAreIgnored() {
         ask();
         write(5, Map.of("system user", MEGABYTE, "rdsadmin", MEGABYTE, "batch", MEGABYTE));
         assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("batch");
     }
 
     @Test
-    void present_whenManyWrite_tellsOfTheFirst() {
+    void onlyTheTenLargestWritersAreListed() {
         ask();
         Map<String, Long> all = new HashMap<>();
         IntStream.rangeClosed(1, 1_000).forEach(i -> all.put("tenant" + i, 1_000L * i));
@@ -222,7 +222,7 @@ class AccountWriteStatisticsTest {
 
     /** Five minutes each of a store that refuses because its replica is slow: all who write much ask, or are known not to. */
     @Test
-    void present_inAHundredRunsWithoutACulprit_namesNobody() {
+    void hundredRandomWorkloadsWithoutAnUnthrottledWriterReportNoAccount() {
         for (int seed = 1; seed <= 100; seed++) {
             RandomGenerator random = new java.util.SplittableRandom(seed);
             AccountWriteStatistics run = new AccountWriteStatistics(Map.of("shop", List.of()));

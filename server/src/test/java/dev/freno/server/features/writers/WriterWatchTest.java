@@ -18,7 +18,7 @@ class WriterWatchTest {
     }
 
     @Test
-    void writer_isTheOnlyServerThatFollowsNoOther() {
+    void monitoredPrimaryIsTheOnlyServerWithoutAReplicationSource() {
         assertThat(AccountWriteMonitor.findSolePrimary(ReplicationRoles.NONE)).isNull();
         assertThat(AccountWriteMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, ""))))
                 .isEqualTo(ONE);

@@ -91,7 +91,7 @@ class WritersIT {
 
     /** One node watches all of them, as it names nobody before it has led for half a minute. */
     @Test
-    void silentWriter_onMariaDbAndOnPostgresWithAndWithoutExtensions_isNamed() {
+    void unthrottledWriterIsDetectedOnMariaDbAndOnPostgresWithAndWithoutExtensions() {
         TestClusterConfig counting =
                 TestClusterConfig.ofReplicas(1).withSetting("shared_preload_libraries", "pg_stat_statements");
         try (MariaDbCluster mariaDb = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
@@ -175,7 +175,7 @@ class WritersIT {
 
     @Tag("mysql")
     @Test
-    void silentWriter_onMySql_isNamed() {
+    void unthrottledWriterIsDetectedOnMySql() {
         // Quick rather than safe from a loss of power.
         String[] options = {
             "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0"

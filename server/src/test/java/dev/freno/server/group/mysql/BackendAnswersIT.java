@@ -56,7 +56,7 @@ final class BackendAnswersIT {
     }
 
     @Test
-    void submit_whenTheAnswerToTheCommitIsLost_isUnknownAndTheRulesAreReadAnew() throws Exception {
+    void lostCommitResponseYieldsAnUnknownOutcomeAndReloadsTheRules() throws Exception {
         try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
@@ -70,7 +70,7 @@ final class BackendAnswersIT {
     }
 
     @Test
-    void leader_whenTheAnswerToARenewalIsLost_leadsOn() throws Exception {
+    void leaderKeepsLeadershipWhenALeaseRenewalResponseIsLost() throws Exception {
         try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port());
                 CapturedLog log = new CapturedLog(LeaseElection.class);
                 CapturedLog failures = new CapturedLog(BackendErrors.class)) {
@@ -89,7 +89,7 @@ final class BackendAnswersIT {
     }
 
     @Test
-    void node_whenTheAnswerToItsFirstWordIsLost_leadsWhenItHasWaitedForItselfLikeForAnother() throws Exception {
+    void nodeBecomesLeaderEvenIfTheResponseToItsFirstClaimIsLost() throws Exception {
         fixture.execute("drop table %s.service_health");
         try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
             network.dropResponseTo(NAME);
@@ -101,7 +101,7 @@ final class BackendAnswersIT {
 
     /** The clock has gone on, and others may have led and changed the rules. */
     @Test
-    void leader_whoseProcessWasPaused_doesNotLeadBeforeItHasRenewedAndReadTheRules() throws Exception {
+    void pausedLeaderRenewsItsLeaseAndReloadsTheRulesBeforeLeadingAgain() throws Exception {
         MovableMoments clock = new MovableMoments();
         MySqlGroup leader = fixture.openNode(
                         MySqlBackendFixture.nodeIdentity(NAME), new RecordingGroupListener(), clock)
@@ -119,7 +119,7 @@ final class BackendAnswersIT {
 
     /** A process that was frozen took the lease of one that was started in its place for its own. */
     @Test
-    void namesake_whoseLeaseAnotherProcessOfItsNameHasTaken_doesNotLeadNorReleaseItAndSaysSo() throws Exception {
+    void processNeitherUsesNorReleasesTheLeaseOfAnotherProcessWithItsName() throws Exception {
         try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port());
                 CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
             MySqlBackendFixture.Node frozen = open(relay.port());

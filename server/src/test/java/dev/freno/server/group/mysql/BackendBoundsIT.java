@@ -60,7 +60,7 @@ final class BackendBoundsIT {
     }
 
     @Test
-    void submit_ofMoreThanCanBeUnderWay_isBusyAtOnceAndAllOthersAreAnswered() throws Exception {
+    void commandBeyondTheInFlightLimitIsRejectedAsBusyAndTheOthersComplete() throws Exception {
         MySqlGroup leader = leader();
         List<CompletableFuture<CommandResult>> results = new ArrayList<>();
         try (var connection = fixture.server.connect();
@@ -86,7 +86,7 @@ final class BackendBoundsIT {
     }
 
     @Test
-    void rows_beyondTheBound_areLeftOutAndSaidOnceAndMakeRoomWhenTheyGo() throws Exception {
+    void rowsBeyondTheRuleLimitAreIgnoredAndBlockNewRulesUntilDeleted() throws Exception {
         MySqlGroup leader = leader();
         try (CapturedLog log = new CapturedLog(BackendRuleStore.class)) {
             insert(Rules.MAX_THROTTLES + 50, "null");
@@ -114,7 +114,7 @@ final class BackendBoundsIT {
     }
 
     @Test
-    void table_withManyRowsThatHaveEnded_isReadAndWritten() throws Exception {
+    void tableWithManyExpiredRowsCanStillBeReadAndWritten() throws Exception {
         MySqlGroup leader = leader();
         insert(50_000, "'1980-01-01'");
         assertThat(throttle(leader, "b").get(60, TimeUnit.SECONDS)).isEqualTo(new CommandResult.Committed());

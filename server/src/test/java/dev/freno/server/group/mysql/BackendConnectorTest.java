@@ -94,7 +94,7 @@ class BackendConnectorTest {
 
     /** Each half second, and from three connections at once, a machine would soon be barred for all programs on it. */
     @Test
-    void connect_whenTheServerRefuses_isTriedMoreAndMoreRarely() {
+    void refusedLoginsAreRetriedWithIncreasingBackoff() {
         assertLogins(1);
         assertLogins(1);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -113,7 +113,7 @@ class BackendConnectorTest {
 
     /** Once a second a login was given up at a frozen server, which bars this machine after a hundred. */
     @Test
-    void connect_whileTheServerIsFrozen_isTriedMoreRarely() {
+    void loginsToAFrozenServerAreRetriedWithBackoff() {
         isFrozen = true;
         for (int second = 0; second < 100; second++) {
             assertThatThrownBy(() -> backend.connect(Duration.ofMillis(20))).isInstanceOf(SQLException.class);
@@ -123,7 +123,7 @@ class BackendConnectorTest {
     }
 
     @Test
-    void open_whenTheAuthoritiesCannotBeRead_failsAtOnceAndNamesTheFile() {
+    void unreadableCaFileFailsStartupAndIsNamedInTheError() {
         TlsSettings tls = new TlsSettings(TlsSettings.Mode.VERIFY_FULL, Path.of("no-such.pem"));
         assertThatThrownBy(() -> MySqlGroup.open(
                         settings(tls),

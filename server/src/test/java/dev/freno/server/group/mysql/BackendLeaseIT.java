@@ -117,7 +117,7 @@ final class BackendLeaseIT {
 
     /** D8: A leader whose backend hung led forever, beside another. */
     @Test
-    void leader_whenItsBackendFreezes_givesUpBeforeAnotherLeads() throws Exception {
+    void leaderCutOffFromTheBackendStepsDownBeforeAnotherNodeLeads() throws Exception {
         try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port())) {
             MySqlGroup one = through(relay, "127.0.0.1:1").group();
             awaitLeading(one);
@@ -146,7 +146,7 @@ final class BackendLeaseIT {
     }
 
     @Test
-    void handOver_whenAnotherNodeLives_returnsWhenThatLeads() throws Exception {
+    void handoverMakesTheOtherNodeLeader() throws Exception {
         MySqlBackendFixture.Node one = open("127.0.0.1:1");
         awaitLeading(one.group());
         MySqlGroup two = open("127.0.0.1:2").group();
@@ -167,7 +167,7 @@ final class BackendLeaseIT {
     }
 
     @Test
-    void leader_whenItIsKilled_isFollowedWithItsRules() throws Exception {
+    void successorOfAKilledLeaderHasItsRules() throws Exception {
         MySqlBackendFixture.Node one = open("127.0.0.1:1");
         awaitLeading(one.group());
         MySqlGroup two = open("127.0.0.1:2").group();
@@ -183,7 +183,7 @@ final class BackendLeaseIT {
 
     /** It read the rules through a connection to the server that the name had led to before, and lacked the newest. */
     @Test
-    void leader_whenTheBackendsNameHasMovedToAnotherServer_hasTheRulesThatAreThere() throws Exception {
+    void newLeaderReadsTheRulesFromTheNewServerAfterADnsChange() throws Exception {
         MariaDbCluster lab = SharedTestCluster.reset();
         MySqlGroup one = open("127.0.0.1:1").group();
         awaitLeading(one);
@@ -208,7 +208,7 @@ final class BackendLeaseIT {
     }
 
     @Test
-    void lease_whenItsRowIsDeletedOrTakenByHand_makesNoSecondLeader() throws Exception {
+    void deletingOrEditingTheLeaseRowNeverCreatesTwoLeaders() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
         awaitLeading(one);
         MySqlGroup two = open("127.0.0.1:2").group();
@@ -228,7 +228,7 @@ final class BackendLeaseIT {
 
     /** The clock of the backend may jump, or another server with another clock may take its place. */
     @Test
-    void lease_whenTheBackendsClockJumps_makesNoSecondLeader() throws Exception {
+    void clockJumpOfTheBackendNeverCreatesTwoLeaders() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
         awaitLeading(one);
         MySqlGroup two = open("127.0.0.1:2").group();
@@ -245,7 +245,7 @@ final class BackendLeaseIT {
     }
 
     @Test
-    void domains_inOneTable_doNotMeet() throws Exception {
+    void domainsSharingOneTableElectSeparateLeaders() throws Exception {
         fixture.releaseLease("other");
         MySqlGroup one = fixture.openNode(
                         new BackendNodeIdentity("127.0.0.1:1", MySqlBackendFixture.DOMAIN, "shared"),
@@ -269,7 +269,7 @@ final class BackendLeaseIT {
 
     /** D54: The documentation of the original has no table service_health. */
     @Test
-    void node_withoutTheTableOfHealth_leadsAllTheSameAndSaysSoOnce() throws Exception {
+    void nodeLeadsWithoutTheServiceHealthTableAndWarnsOnce() throws Exception {
         fixture.execute("drop table %s.service_health");
         try (CapturedLog log = new CapturedLog(HeartbeatTable.class)) {
             MySqlGroup one = open("127.0.0.1:1").group();
@@ -288,7 +288,7 @@ final class BackendLeaseIT {
 
     /** D23: A name that the table cannot hold made a group without a leader, or two groups one. */
     @Test
-    void node_whoseDomainDoesNotFit_neverLeadsAndWritesNothing() throws Exception {
+    void nodeWithATooLongDomainNameNeverLeadsAndWritesNothing() throws Exception {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup one = fixture.openNode(
                             new BackendNodeIdentity("127.0.0.1:1", "x".repeat(33), ""),
@@ -306,7 +306,7 @@ final class BackendLeaseIT {
     }
 
     @Test
-    void node_whenTheTablesComeLater_leadsThen() throws Exception {
+    void nodeBecomesLeaderOnceTheMissingTablesAreCreated() throws Exception {
         fixture.execute("drop table %s.service_election");
         MySqlGroup one = open("127.0.0.1:1").group();
         assertThat(one.status().state()).isEqualTo("Unhealthy");

@@ -42,7 +42,7 @@ final class BackendMembersIT {
     }
 
     @Test
-    void members_haveWhoLivesAndForAWhileWhoDied() throws Exception {
+    void crashedMemberIsListedAsUnreachable() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
         MySqlBackendFixture.Node two = open("127.0.0.1:2");
         MemberStatus living = awaitOther(one, BackendMembersIT::answers);
@@ -56,7 +56,7 @@ final class BackendMembersIT {
     }
 
     @Test
-    void members_whenOneStopsInOrder_areWithoutIt() throws Exception {
+    void cleanlyStoppedMemberIsRemovedFromTheList() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
         MySqlBackendFixture.Node two = open("127.0.0.1:2");
         awaitOther(one, BackendMembersIT::answers);
@@ -65,7 +65,7 @@ final class BackendMembersIT {
     }
 
     @Test
-    void members_withoutTheTableOfHealth_areItselfAndTheLeader() throws Exception {
+    void withoutTheServiceHealthTableANodeListsOnlyItselfAndTheLeader() throws Exception {
         fixture.execute("drop table %s.service_health");
         MySqlGroup one = open("127.0.0.1:1").group();
         eventually("it leads", one::isLeader);

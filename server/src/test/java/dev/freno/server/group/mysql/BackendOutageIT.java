@@ -92,7 +92,7 @@ final class BackendOutageIT {
     }
 
     @Test
-    void node_whoseBackendIsKilledAndStartedAgain_leadsAgainWithItsRules() throws Exception {
+    void nodeLeadsAgainWithItsRulesAfterTheBackendRestarts() throws Exception {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = leader();
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
@@ -111,7 +111,7 @@ final class BackendOutageIT {
 
     /** Connections stay open, new ones are taken, and nothing is ever answered. */
     @Test
-    void node_whoseBackendFreezes_answersAllCommandsAndLeadsAgainAfterThat() throws Exception {
+    void nodeFailsCommandsWhileTheBackendIsFrozenAndLeadsAgainAfterwards() throws Exception {
         MySqlGroup node = leader();
         assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
         lab.freezePrimary();
@@ -130,7 +130,7 @@ final class BackendOutageIT {
     }
 
     @Test
-    void node_whoseBackendIsReadOnlyForAWhile_doesNotLeadMeanwhileAndKeepsItsRules() throws Exception {
+    void nodeStepsDownButKeepsItsRulesWhileTheBackendIsReadOnly() throws Exception {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = leader();
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
@@ -147,7 +147,7 @@ final class BackendOutageIT {
 
     /** A forced node went on as leader when the backend was back, beside the one that had the lease. */
     @Test
-    void forced_isLeaderOnlyUntilTheBackendElectsOne() throws Exception {
+    void forcedLeadershipEndsWhenTheBackendIsAvailableAgain() throws Exception {
         lab.killPrimary();
         MySqlGroup forced = fixture.openNode(
                         fixture.settings(fixture.server.port(), true),
@@ -167,7 +167,7 @@ final class BackendOutageIT {
 
     /** After a restart it knew no rules, and allowed every app that was throttled. */
     @Test
-    void forced_afterARestart_knowsTheRulesOfBefore(@TempDir Path state) throws Exception {
+    void forcedLeaderRestoresItsRulesFromTheLocalCopyAfterARestart(@TempDir Path state) throws Exception {
         BackendNodeIdentity member = MySqlBackendFixture.nodeIdentity("127.0.0.1:2");
         int port = fixture.server.port();
         MySqlGroup before = fixture.openNode(
@@ -194,7 +194,7 @@ final class BackendOutageIT {
     }
 
     @Test
-    void node_startedBeforeItsSchema_saysWhatIsMissingAndLeadsWhenItIsThere() throws Exception {
+    void nodeLogsAMissingSchemaAndLeadsOnceItIsCreated() throws Exception {
         fixture.server.execute("drop database " + fixture.schema);
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = open();

@@ -21,26 +21,26 @@ class BackendRuleStoreTest {
     }
 
     @Test
-    void after_whenOnlyTheRatioIsGiven_keepsTheExpiryOfTheRow() {
+    void throttleWithOnlyARatioKeepsTheExpiryOfTheRow() {
         assertThat(BackendRuleStore.applyCommandToRow(row(9_000, 0.5), throttle(0.25, null)))
                 .isEqualTo(row(9_000, 0.25));
     }
 
     /** D21: A TTL alone lost the ratio on other nodes. */
     @Test
-    void after_whenOnlyTheExpiryIsGiven_keepsTheRatioOfTheRow() {
+    void throttleWithOnlyAnExpiryKeepsTheRatioOfTheRow() {
         assertThat(BackendRuleStore.applyCommandToRow(row(9_000, 0.5), throttle(null, new Expiry(7_001))))
                 .isEqualTo(row(8_000, 0.5));
     }
 
     @Test
-    void after_whenTheRowHasEnded_keepsNothingOfIt() {
+    void throttleInheritsNothingFromAnExpiredRow() {
         assertThat(BackendRuleStore.applyCommandToRow(row(5_000, 0.5), throttle(null, null)))
                 .isEqualTo(row(61_000, 1.0));
     }
 
     @Test
-    void flaw_whenItCannotBeARow_tellsWhy() {
+    void commandThatDoesNotFitTheTablesIsRefusedWithAReason() {
         assertThat(BackendRuleStore.findRefusalReason(
                         new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))))
                 .contains("slash");

@@ -81,7 +81,7 @@ final class BackendRulesIT {
 
     /** D21, D22: Other nodes had other ratios, and did not know of what was told to one of them. */
     @Test
-    void submit_onTheLeader_isKnownToAllNodesAsItIs() throws Exception {
+    void commandOnTheLeaderReachesAllNodesUnchanged() throws Exception {
         fixture();
         MySqlGroup leader = leader();
         MySqlGroup other = node("127.0.0.1:2");
@@ -112,7 +112,7 @@ final class BackendRulesIT {
     }
 
     @Test
-    void exempt_isKnownToAllNodesWithWhoSaidItAndEnds() throws Exception {
+    void exemptionWithItsAuthorAndItsRemovalReachAllNodes() throws Exception {
         fixture();
         MySqlGroup leader = leader();
         MySqlGroup other = node("127.0.0.1:2");
@@ -130,7 +130,7 @@ final class BackendRulesIT {
 
     /** Their table came after those of 1.0. */
     @Test
-    void exempt_withTheTablesOfTheFirstRelease_isRefusedWithTheWayOutAndAllElseWorks() throws Exception {
+    void exemptionOnTheFirstReleasesSchemaIsRefusedWithAnUpgradeHint() throws Exception {
         MySqlBackendFixture fixture = fixture(BackendSchemaTest.ofTheFirstRelease());
         MySqlGroup leader = leader();
         ExemptApp exempt = new ExemptApp("archiver", null, inMinutes(10), RuleOrigin.ofTimestampOnly(begunMillis));
@@ -147,7 +147,7 @@ final class BackendRulesIT {
 
     /** D20: A command that failed in SQL was in force all the same. */
     @Test
-    void submit_whenSqlFails_changesNothingAnywhere() throws Exception {
+    void commandThatFailsInSqlChangesNoRule() throws Exception {
         MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, throttle("before", 0.5, Expiry.NEVER));
@@ -167,7 +167,7 @@ final class BackendRulesIT {
 
     /** D19: Rows that had just ended were permanent for some seconds. D20, D21: NaN and -1 were taken for ratios. */
     @Test
-    void rows_writtenByOthers_areReadForWhatTheyAre() throws Exception {
+    void rowsWrittenByOtherProgramsAreInterpretedCorrectly() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         MySqlGroup node = leader();
         fixture.execute("insert into %s.throttled_apps (app_name, expires_at, ratio) values ('ended', now(), 1),"
@@ -195,7 +195,7 @@ final class BackendRulesIT {
 
     /** Throttles without an end that the original had set were over here, and none could be set. */
     @Test
-    void throttleWithoutAnEnd_whereTheDefaultOfTheColumnIsTheZeroDate_isInForceAndCanBeSet() throws Exception {
+    void permanentThrottleWorksWhenTheExpiryColumnDefaultsToTheZeroDate() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps modify expires_at timestamp not null"
                 + " default '0000-00-00 00:00:00'");
@@ -224,7 +224,7 @@ final class BackendRulesIT {
 
     /** Else a rule would be explained by what was said about another one. */
     @Test
-    void origin_whenANodeOfTheOriginalSetsTheRuleAnew_doesNotCountAndIsRemoved() throws Exception {
+    void authorAndReasonAreDiscardedWhenTheOriginalFrenoOverwritesARule() throws Exception {
         MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, skip("h1", "its disk is replaced"));
@@ -264,7 +264,7 @@ final class BackendRulesIT {
 
     /** A backend, or a leader, whose clock was ahead for a while deleted rules for good. */
     @Test
-    void purge_whenOneClockIsYearsAhead_leavesWhatEndedLessThanADayAgo() throws Exception {
+    void purgeKeepsRecentlyExpiredRulesWhenOneClockIsYearsAhead() throws Exception {
         MySqlBackendFixture fixture = fixture();
         fixture.execute("insert into %s.throttled_apps (app_name, throttled_at, expires_at) values"
                 + " ('for ever', now() - interval 9 day, null), ('in force', now() - interval 9 day, now() + interval 1 hour),"
@@ -287,7 +287,7 @@ final class BackendRulesIT {
     }
 
     @Test
-    void purge_whenMoreAreOverThanCanBeInForce_removesThoseThatEndedFirst() throws Exception {
+    void purgeDeletesTheOldestExpiredRulesBeyondTheRuleLimit() throws Exception {
         MySqlBackendFixture fixture = fixture();
         fixture.execute("insert into %s.exempt_apps (app_name, expires_at)"
                 + " select concat('job', seq), now() - interval seq second from %s.seq_1_to_1005");
@@ -304,7 +304,7 @@ final class BackendRulesIT {
 
     /** With the tables of the original, freno aborted a connection every minute. */
     @Test
-    void purge_withoutOneOfTheNewTables_stillPurgesTheOther() throws Exception {
+    void purgeStillWorksWhenOneOfTheNewerTablesIsMissing() throws Exception {
         for (String missing : List.of("rule_origins", "exempt_apps")) {
             try (MySqlBackendFixture fixture =
                     new MySqlBackendFixture(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION))) {
@@ -328,7 +328,7 @@ final class BackendRulesIT {
 
     /** Who upgrades has the tables of before: commands must not fail for what is new. */
     @Test
-    void origin_withoutItsTable_isOnlyTheInstantAndTheLogSaysSoOnce() throws Exception {
+    void withoutTheRuleOriginsTableRulesHaveNoAuthorAndEachNodeWarnsOnce() throws Exception {
         try (CapturedLog log = new CapturedLog(RuleAuthorTable.class)) {
             fixture(MySqlBackendFixture.ORIGINAL);
             MySqlGroup leader = leader();
@@ -346,7 +346,7 @@ final class BackendRulesIT {
     }
 
     @Test
-    void submit_ofWhatTheTablesOfTheOriginalCannotKeep_isRefused() throws Exception {
+    void ruleThatTheOriginalFrenosTablesCannotStoreIsRefused() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps convert to character set utf8mb4 collate utf8mb4_general_ci");
         MySqlGroup leader = leader();
@@ -366,7 +366,7 @@ final class BackendRulesIT {
 
     /** A throttle of {@code app} was refused where {@code App} had one, as the table takes both for the same name. */
     @Test
-    void submit_underTheNameThatTheRuleHas_isKeptWhateverTheCollation() throws Exception {
+    void differentlySpelledAppNameUpdatesTheRuleUnderACaseInsensitiveCollation() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
         fixture.execute("alter table %s.throttled_apps convert to character set utf8mb4 collate utf8mb4_general_ci");
         MySqlGroup leader = leader();
@@ -387,7 +387,7 @@ final class BackendRulesIT {
 
     /** Old servers make a column of that kind where the original's documentation asks for another. */
     @Test
-    void submit_whenTheColumnTurnsForEverIntoNow_isRefused() throws Exception {
+    void permanentThrottleIsRefusedWhenTheColumnTurnsNullIntoTheCurrentTime() throws Exception {
         MySqlBackendFixture fixture = fixture();
         fixture.execute("alter table %s.throttled_apps modify expires_at timestamp not null default current_timestamp");
         MySqlGroup leader = leader();
@@ -401,7 +401,7 @@ final class BackendRulesIT {
 
     /** D18: A TTL of ten years, the most that is taken, fits. */
     @Test
-    void submit_ofTheLongestTtl_isKept() throws Exception {
+    void maximumTtlOfTenYearsIsStored() throws Exception {
         fixture();
         MySqlGroup leader = leader();
         Expiry inTenYears = inMinutes(10L * 366 * 24 * 60);
@@ -410,7 +410,7 @@ final class BackendRulesIT {
     }
 
     @Test
-    void submit_whileATableIsLocked_failsAndTheLeaderStaysLeader() throws Exception {
+    void commandFailsOnALockedTableWithoutLossOfLeadership() throws Exception {
         MySqlBackendFixture fixture = fixture();
         MySqlGroup leader = leader();
         submit(leader, throttle("a", 0.5, null));

@@ -18,7 +18,7 @@ class BackendSchemaTest {
 
     /** Tables are added, and never changed. */
     @Test
-    void sql_hasTheTablesOfTheFirstReleaseAsTheyWere() throws IOException {
+    void schemaContainsTheTablesOfTheFirstReleaseUnchanged() throws IOException {
         String latest = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION);
 
         assertThat(ofTheFirstRelease().split("\n\n", -1))

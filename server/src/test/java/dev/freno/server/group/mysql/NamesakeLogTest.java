@@ -20,7 +20,7 @@ class NamesakeLogTest {
     }
 
     @Test
-    void saw_whenARowInItsNameIsRenewedAgainAndAgain_saysSoOnce() {
+    void leaseRepeatedlyRenewedByAProcessWithTheSameNameIsLoggedOnce() {
         try (CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
             saw(OWN, 10);
             assertThat(log.lines())
@@ -32,7 +32,7 @@ class NamesakeLogTest {
     }
 
     @Test
-    void saw_whenAStatementOfItsOwnCameLateOrOthersLead_isSilent() {
+    void delayedOwnRenewalOrAnotherLeaderIsNotLoggedAsADuplicateName() {
         try (CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
             saw(OWN, 2);
             saw(FOREIGN, 10);

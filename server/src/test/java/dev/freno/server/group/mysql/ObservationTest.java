@@ -14,33 +14,33 @@ class ObservationTest {
     private final TakeoverTimer observation = new TakeoverTimer(Duration.ofSeconds(5));
 
     @Test
-    void mayTake_whenNothingWasSeen_isFalse() {
+    void leaseCannotBeTakenBeforeItsRowWasRead() {
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 
     @Test
-    void mayTake_whenTheBackendSaysExpiredAtFirstSight_isFalseUntilItWasWatchedForALease() {
+    void expiredLeaseCanBeTakenOnlyAfterObservingItForALeaseDuration() {
         observation.recordLeaseRow(EXPIRED, SECOND);
         assertThat(observation.mayTakeOverLease(6 * SECOND - 1)).isFalse();
         assertThat(observation.mayTakeOverLease(6 * SECOND)).isTrue();
     }
 
     @Test
-    void mayTake_whenTheBackendSaysLive_isFalseHoweverLongItWasWatched() {
+    void unexpiredLeaseCanNeverBeTaken() {
         observation.recordLeaseRow(LIVE, 0);
         observation.recordLeaseRow(LIVE, 100 * SECOND);
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();
     }
 
     @Test
-    void mayTake_whenItExpiresWhileWatched_countsFromTheFirstSightOfThatRenewal() {
+    void observationTimeCountsFromTheFirstReadOfTheLatestRenewal() {
         observation.recordLeaseRow(LIVE, SECOND);
         observation.recordLeaseRow(EXPIRED, 7 * SECOND);
         assertThat(observation.mayTakeOverLease(7 * SECOND)).isTrue();
     }
 
     @Test
-    void mayTake_whenItWasRenewedOrTakenMeanwhile_beginsAnew() {
+    void renewalOrANewLeaseHolderRestartsTheObservationTime() {
         observation.recordLeaseRow(EXPIRED, 0);
         observation.recordLeaseRow(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
         assertThat(observation.mayTakeOverLease(8 * SECOND)).isFalse();
@@ -50,13 +50,13 @@ class ObservationTest {
     }
 
     @Test
-    void mayTake_whenItWasReleased_isTrueAtOnce() {
+    void releasedLeaseCanBeTakenImmediately() {
         observation.recordLeaseRow(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
         assertThat(observation.mayTakeOverLease(0)).isTrue();
     }
 
     @Test
-    void mayTake_afterForget_isFalse() {
+    void leaseCannotBeTakenAfterTheObservationIsCleared() {
         observation.recordLeaseRow(EXPIRED, 0);
         observation.clearLastReadLeaseRow();
         assertThat(observation.mayTakeOverLease(100 * SECOND)).isFalse();

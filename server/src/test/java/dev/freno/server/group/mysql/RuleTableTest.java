@@ -24,14 +24,14 @@ class RuleTableTest {
     }
 
     @Test
-    void whole_roundsUpAndKeepsForEver() {
+    void expiryIsRoundedUpToWholeSecondsUnlessPermanent() {
         assertThat(whole(new Expiry(1_001))).isEqualTo(new Expiry(2_000));
         assertThat(whole(new Expiry(2_000))).isEqualTo(new Expiry(2_000));
         assertThat(whole(Expiry.NEVER)).isEqualTo(Expiry.NEVER);
     }
 
     @Test
-    void rule_ofARowWithStore_isSplitAtTheFirstSlash() {
+    void rowNameIsSplitIntoAppAndStoreAtTheFirstSlash() {
         assertThat(rule(RuleTable.THROTTLES, "a:b/main", SOON))
                 .contains(new Throttle("a:b", "main", 0.5, SOON, ORIGIN));
         assertThat(rule(RuleTable.EXEMPTIONS, "a", SOON)).contains(new Exemption("a", null, SOON, ORIGIN));
@@ -39,7 +39,7 @@ class RuleTableTest {
 
     /** Other programs write to the tables, too. */
     @Test
-    void rule_ofARowThatIsNone_isEmpty() {
+    void invalidRowYieldsNoRule() {
         assertThat(rule(RuleTable.THROTTLES, "/main", SOON)).isEmpty();
         assertThat(rule(RuleTable.EXEMPTIONS, "a", Expiry.NEVER)).isEmpty();
         assertThat(rule(RuleTable.HOSTS, "", SOON)).isEmpty();

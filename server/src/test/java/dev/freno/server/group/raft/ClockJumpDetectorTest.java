@@ -14,7 +14,7 @@ final class ClockJumpDetectorTest {
     }
 
     @Test
-    void look_whenTheClockIsSet_saysByHowMuchAndIsNotSteadyForAnHour() {
+    void clockJumpIsMeasuredAndMarksTheClockUnstableForAnHour() {
         assertThat(clock.isClockStable(at(Duration.ofHours(9), Duration.ofHours(9))))
                 .isFalse();
         assertThat(clock.detectJump(at(Duration.ZERO, Duration.ofHours(5)))).isZero();

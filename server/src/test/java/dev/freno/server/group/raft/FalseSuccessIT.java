@@ -83,7 +83,7 @@ final class FalseSuccessIT {
 
     /** As after a broken connection. The follower kept the first entry only. */
     @Test
-    void appendEntries_whenAnEntryComesAgainWithMore_areAllKeptWhereSuccessIsTold() throws Exception {
+    void followerKeepsAllAcknowledgedEntriesWhenAnAppendIsResentWithMore() throws Exception {
         TermIndexProto last = lastEntry(TERM);
         for (int round = 0; round < ROUNDS; round++) {
             var first = send(request(TERM, last, 1));
@@ -95,7 +95,7 @@ final class FalseSuccessIT {
 
     /** What the old one sent could replace what the new one had been told to be safe. */
     @Test
-    void appendEntries_whenAnOldLeaderStillSends_keepWhatTheNewOneWasToldOf() throws Exception {
+    void appendFromAnOldLeaderDoesNotOverwriteEntriesAcknowledgedToTheNewOne() throws Exception {
         TermIndexProto last = lastEntry(TERM);
         for (int round = 0; round < ROUNDS; round++) {
             long term = TERM + 2L * round;

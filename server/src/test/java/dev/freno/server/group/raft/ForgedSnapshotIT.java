@@ -42,7 +42,7 @@ final class ForgedSnapshotIT {
     private Path directory;
 
     @Test
-    void installSnapshot_whenANameLeadsOutside_isRefusedAndChangesNothing() throws Exception {
+    void snapshotWithAPathOutsideTheDataDirectoryIsRefused() throws Exception {
         RaftNodes nodes = new RaftNodes(1, directory.resolve("nodes"), SingleNodeRaftFixture.FAST);
         try (nodes) {
             nodes.openAll();
@@ -66,7 +66,7 @@ final class ForgedSnapshotIT {
 
     /** As the leader of a later freno might send one to a node that was away for long. */
     @Test
-    void installSnapshot_whenOfALaterVersion_stopsTheNodeAndSaysWhy() throws Exception {
+    void snapshotOfANewerVersionStopsTheNodeWithAnExplanation() throws Exception {
         try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
             nodes.openAll();
             nodes.commitThrottles("app", 1);

@@ -39,7 +39,7 @@ final class GroupEventNotifierTest {
 
     /** No webhook reported a dead node if its leader had lost and regained leadership within a minute. */
     @Test
-    void look_afterLeadershipWasLostAndRegained_reportsSilentMembersAgain() {
+    void unreachableMemberIsReportedAgainAfterLeadershipIsRegained() {
         isLeading = true;
         look(0);
         look(1);

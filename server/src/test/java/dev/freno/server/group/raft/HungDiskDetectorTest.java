@@ -24,7 +24,7 @@ final class HungDiskDetectorTest {
 
     /** A leader whose disk hung without an error kept leading, and every command failed. */
     @Test
-    void onHeartbeat_whenTwoInARowAreNotWritten_resigns() {
+    void leaderResignsAfterTwoConsecutiveHeartbeatsAreNotWritten() {
         heartbeats(UNKNOWN, new CommandResult.Committed(), UNKNOWN);
         assertThat(resignations).isZero();
 
@@ -33,14 +33,14 @@ final class HungDiskDetectorTest {
     }
 
     @Test
-    void onHeartbeat_whenTheOthersHaveNotWrittenItEither_keepsLeading() {
+    void leaderStaysWhenTheFollowersHaveNotWrittenTheHeartbeatEither() {
         othersAreAhead = false;
         heartbeats(UNKNOWN, UNKNOWN, UNKNOWN);
         assertThat(resignations).isZero();
     }
 
     @Test
-    void onHeartbeat_whenAllDisksAreSlow_resignsOnlyOnceInTenMinutes() {
+    void leaderResignsAtMostOnceInTenMinutes() {
         heartbeats(UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN);
         assertThat(resignations).isEqualTo(1);
 

@@ -52,7 +52,7 @@ final class MixedVersionsIT {
 
     /** The way of a rolling upgrade: the newer node asks what the others read, and writes that. */
     @Test
-    void group_whenTheNewerNodeWritesWhatAllRead_goesOn() throws Exception {
+    void mixedVersionGroupWorksWhileTheNewerNodeWritesTheOldFormat() throws Exception {
         nodes.commitThrottles("by-an-older-leader", 1);
         eventually("the newer one follows", () -> newer.rules().throttles().size() == 2);
 
@@ -79,7 +79,7 @@ final class MixedVersionsIT {
 
     /** An older member would stop at it, and two of them would take the group along. */
     @Test
-    void exempt_whileAMemberSaysThatItCannotReadThat_isRefusedAndAllElseGoesOn() throws Exception {
+    void exemptionIsRefusedUntilAllMembersSupportItsFormat() throws Exception {
         ExemptApp exempt = new ExemptApp(
                 "archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.ofTimestampOnly(0));
         eventually(
@@ -109,7 +109,7 @@ final class MixedVersionsIT {
 
     /** Going on without it, they would disagree on the rules, and each could lead. */
     @Test
-    void olderNodes_whenTheNewerOneWritesWhatTheyCannotRead_stopAndLoseNothing() throws Exception {
+    void olderNodesStopAtAnUnreadableEntryWithoutLosingRules() throws Exception {
         List<Integer> older = nodes.open();
         eventually(
                 "both have stopped",

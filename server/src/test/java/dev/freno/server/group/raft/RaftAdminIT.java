@@ -79,7 +79,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void status_ofAWorkingGroup_showsEachMember() throws Exception {
+    void statusOfAHealthyGroupListsEveryMember() throws Exception {
         eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             RaftGroupReport report = adminOfWhole().status();
             assertThat(report.findLeader())
@@ -95,7 +95,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void status_whenTheMajorityIsGone_saysSo() throws Exception {
+    void statusReportsALostMajority() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         nodes.awaitEqualRules();
@@ -111,7 +111,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void add_ofANewNode_letsItCatchUpAndVote() throws Exception {
+    void addedNodeCatchesUpAndVotes() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         RaftGroup added = nodes.start(fourth, four);
@@ -135,7 +135,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void add_ofWhatCannotBeAdded_isRefusedWithTheReason() throws Exception {
+    void addingAStoppedForeignOrInvalidNodeIsRefusedWithTheReason() throws Exception {
         String foreign = RaftMembershipFixture.allocateAddresses(1).getFirst();
         var _ = nodes.start(foreign, List.of(foreign));
         eventually("the other group leads", () -> nodes.node(foreign).isLeader());
@@ -166,7 +166,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void remove_ofAFollower_leavesAGroupThatWorks() throws Exception {
+    void groupKeepsWorkingAfterAFollowerIsRemoved() throws Exception {
         String removed = removeAFollower();
 
         assertThat(admin().status().members()).hasSize(2).doesNotContain(InstanceKey.parse(removed, 1));
@@ -177,7 +177,7 @@ final class RaftAdminIT {
 
     /** "The group has no leader", said a node that was started again after its removal, while the others had one. */
     @Test
-    void start_ofARemovedMember_warnsThatTheGroupGoesOnWithoutIt() throws Exception {
+    void restartedRemovedNodeWarnsThatItIsNoLongerAMember() throws Exception {
         String removed = removeAFollower();
 
         RaftGroup again = nodes.start(removed, three);
@@ -194,7 +194,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void remove_whenThatLeavesNoMajority_isRefused() throws Exception {
+    void removalThatWouldLeaveNoMajorityIsRefused() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         nodes.awaitEqualRules();
@@ -210,7 +210,7 @@ final class RaftAdminIT {
 
     /** A leader that was to send itself entries under another name stopped leading. */
     @Test
-    void add_ofAnotherNameOfTheLeader_isRefused() throws Exception {
+    void addingTheLeaderUnderAnotherHostNameIsRefused() throws Exception {
         String other = whole.awaitLeader().replace("127.0.0.1", "localhost");
 
         assertThatThrownBy(() -> adminOfWhole().addMember(other, progress::add))
@@ -219,7 +219,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void add_toAGroupOfOne_growsItToThree() throws Exception {
+    void singleNodeGroupCanGrowToThreeNodes() throws Exception {
         String sole = three.getFirst();
         var _ = nodes.start(sole, List.of(sole));
         nodes.throttleApp("a");
@@ -243,7 +243,7 @@ final class RaftAdminIT {
 
     /** Its copy of the log may name it as a member; the leader would end it if it stood for election. */
     @Test
-    void start_whenItEndedWhileWaitingToBeAdded_goesOnWaiting() throws Exception {
+    void nodeRestartedWhileWaitingToJoinCanStillBeAdded() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         var _ = nodes.start(fourth, four);
@@ -258,7 +258,7 @@ final class RaftAdminIT {
 
     /** A script that was run again failed. */
     @Test
-    void change_thatIsMadeAlready_isDone() throws Exception {
+    void addingAMemberAndTransferringLeadershipAreIdempotent() throws Exception {
         String leader = whole.awaitLeader();
 
         adminOfWhole().addMember(WHOLE.get(1), progress::add);
@@ -270,13 +270,13 @@ final class RaftAdminIT {
     }
 
     @Test
-    void transfer_toWhoCannotLead_isRefused() throws Exception {
+    void leadershipTransferToANonMemberIsRefused() throws Exception {
         assertThatThrownBy(() -> adminOfWhole().transferLeadership(fourth, progress::add))
                 .hasMessageContaining("is no member");
     }
 
     @Test
-    void transfer_toANamedMember_returnsWhenThatLeads() throws Exception {
+    void leadershipTransferReturnsOnceTheNamedMemberLeads() throws Exception {
         String first = whole.awaitLeader();
         String target =
                 WHOLE.stream().filter(node -> !node.equals(first)).findFirst().orElseThrow();
@@ -291,7 +291,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void transfer_toAnybody_returnsWhenAnotherLeads() throws Exception {
+    void leadershipTransferWithoutATargetElectsAnotherMember() throws Exception {
         String first = whole.awaitLeader();
 
         adminOfWhole().transferLeadership(null, progress::add);
@@ -303,7 +303,7 @@ final class RaftAdminIT {
     }
 
     @Test
-    void remove_ofTheLeader_letsAnotherLeadFirstAndLosesNothing() throws Exception {
+    void removingTheLeaderTransfersLeadershipFirstAndLosesNoRule() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         nodes.awaitEqualRules();
@@ -322,7 +322,7 @@ final class RaftAdminIT {
 
     /** A group of one needs nobody's word, so its claim is long; with a second vote that would let two lead at once. */
     @Test
-    void add_toAGroupOfOne_neverLetsTwoLead() throws Exception {
+    void growingASingleNodeGroupNeverCreatesTwoLeaders() throws Exception {
         String sole = three.getFirst();
         String second = three.get(1);
         RaftGroup first = nodes.start(sole, List.of(sole));

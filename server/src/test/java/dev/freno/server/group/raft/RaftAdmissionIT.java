@@ -35,7 +35,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void start_whenAllAreNew_beginsWithAllOfThem() throws Exception {
+    void newGroupStartsWithAllNodesAsVoters() throws Exception {
         nodes.startAll(three);
 
         nodes.throttleApp("a");
@@ -51,7 +51,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void start_whenOneIsMissing_waitsAndBeginsWhenItComes() throws Exception {
+    void newGroupWaitsForAMissingNodeAndStartsWhenItArrives() throws Exception {
         var _ = nodes.start(three.get(0), three);
         RaftGroup second = nodes.start(three.get(1), three);
 
@@ -66,7 +66,7 @@ final class RaftAdmissionIT {
 
     /** Nobody knows what the third might hold, so it is waited for, but not for ever. */
     @Test
-    void start_whenOneStaysAway_beginsWithoutItAndTakesItInLater() throws Exception {
+    void newGroupEventuallyStartsWithoutAnAbsentNodeAndAdmitsItLater() throws Exception {
         var _ = nodes.start(three.get(0), three);
         var _ = nodes.start(three.get(1), three);
         nodes.throttleApp("a");
@@ -78,7 +78,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void start_whenAFollowerLostItsData_returnsWithAllRulesAndAVote() throws Exception {
+    void followerThatLostItsDataRejoinsWithAllRulesAndAVote() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         String leader = nodes.awaitLeader();
@@ -99,7 +99,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void start_whenTheLeaderLostItsData_returnsWithAllRules() throws Exception {
+    void leaderThatLostItsDataRejoinsWithAllRules() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         String wiped = nodes.awaitLeader();
@@ -115,7 +115,7 @@ final class RaftAdmissionIT {
 
     /** With its empty vote the node that lacks the newest rule would win, and the rule be gone. */
     @Test
-    void start_whenTheOnlyOtherHolderOfARuleIsGone_doesNotVoteForOneThatLacksIt() throws Exception {
+    void nodeThatLostItsDataDoesNotVoteForACandidateMissingACommittedRule() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         nodes.awaitEqualRules();
@@ -143,7 +143,7 @@ final class RaftAdmissionIT {
 
     /** Two machines were replaced while the third was off. When that returned, its old data replaced all rules set since. */
     @Test
-    void start_whenTheOthersBeganANewGroup_isRefused() throws Exception {
+    void nodeWithDataOfAnEarlierGroupRefusesToStart() throws Exception {
         nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.FREQUENT_SNAPSHOTS);
         nodes.startAll(three);
         for (int i = 0; i < 150; i++) {
@@ -167,7 +167,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void start_whenOneReturnsAfterTheOther_eachIsWholeAgain() throws Exception {
+    void allNodesCanLoseTheirDataOneAfterAnotherWithoutLosingRules() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
         for (String wiped : List.copyOf(three)) {
@@ -183,7 +183,7 @@ final class RaftAdmissionIT {
     }
 
     @Test
-    void close_whenStillLookingForTheGroup_endsAtOnceAndStartsAgain() throws Exception {
+    void nodeStoppedWhileLookingForItsGroupCanBeRestarted() throws Exception {
         var _ = nodes.start(three.get(0), three);
         nodes.stop(three.get(0));
 

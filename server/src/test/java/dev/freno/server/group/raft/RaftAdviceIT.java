@@ -83,7 +83,7 @@ final class RaftAdviceIT {
     }
 
     @Test
-    void advice_inAGroupOfThree_losesNoRule() throws Exception {
+    void recoveryAdviceForAGroupOfThreeLosesNoRule() throws Exception {
         open(3);
         nodes.close(2);
         nodes.commitThrottle("later");
@@ -106,7 +106,7 @@ final class RaftAdviceIT {
 
     /** A node took part with an old copy of its data, and could have voted for one that lacked acknowledged rules. */
     @Test
-    void start_withAnOldCopyOfTheData_isRefusedAndTheAdviceLosesNoRule() throws Exception {
+    void nodeWithAnOutdatedDataCopyRefusesToStartAndItsAdviceLosesNoRule() throws Exception {
         open(3);
         nodes.close(0);
         Path copy = directory.resolve("copy");
@@ -143,7 +143,7 @@ final class RaftAdviceIT {
     }
 
     @Test
-    void advice_inAGroupOfTwo_losesNoRule() throws Exception {
+    void recoveryAdviceForAGroupOfTwoLosesNoRule() throws Exception {
         open(2);
         String advice = damage(0);
         assertThat(advice).contains("group of two", "from the other node while that is stopped");
@@ -161,7 +161,7 @@ final class RaftAdviceIT {
     }
 
     @Test
-    void advice_forANodeThatIsAlone_isACopyOrAStartWithoutRules() throws Exception {
+    void recoveryAdviceForASingleNodeIsToRestoreABackupOrStartEmpty() throws Exception {
         open(1);
         nodes.close(0);
         Path copy = directory.resolve("copy");

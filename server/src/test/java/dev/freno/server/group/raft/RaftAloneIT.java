@@ -37,7 +37,7 @@ final class RaftAloneIT {
     }
 
     @Test
-    void open_whenBoundToAllInterfacesWithoutProtection_letsOnlyThisMachineIn() throws Exception {
+    void singleNodeWithoutAGroupSecretListensOnlyOnLoopback() throws Exception {
         SingleNodeRaftFixture alone = new SingleNodeRaftFixture(directory, "0.0.0.0:" + port);
         try (RaftGroup group = alone.openAndAwaitLeadership()) {
             assertThat(group.isLeader()).isTrue();
@@ -56,7 +56,7 @@ final class RaftAloneIT {
 
     /** Until the operator has restarted it with a secret. */
     @Test
-    void open_whenProtected_letsOthersIn() throws Exception {
+    void singleNodeWithAGroupSecretListensOnAllInterfaces() throws Exception {
         String bind = "0.0.0.0:" + port;
         var settings = new NodeGroupSettings.Raft(bind, List.of(bind), directory, false, null, List.of(SECRET), false);
         try (RaftGroup group = RaftGroup.open(

@@ -82,7 +82,7 @@ final class RaftClockIT {
     }
 
     @Test
-    void rules_whenTheClockWasWrongForAWhile_areAllThereAgain() throws Exception {
+    void rulesReturnAfterAWrongClockIsCorrected() throws Exception {
         submit(throttle("job", 60));
 
         for (Duration ahead : List.of(Duration.ofHours(2), Duration.ofDays(3650), Duration.ofDays(-3650))) {
@@ -99,7 +99,7 @@ final class RaftClockIT {
     }
 
     @Test
-    void rules_whenTheNodeIsRestartedWithAWrongClock_areAllThereAgain() throws Exception {
+    void rulesSurviveARestartWithAWrongClock() throws Exception {
         submit(throttle("job", 60));
         group.close();
         aheadMillis.set(Duration.ofDays(3650).toMillis());
@@ -113,7 +113,7 @@ final class RaftClockIT {
     }
 
     @Test
-    void rules_aDayAfterTheirEnd_areDropped() throws Exception {
+    void rulesArePurgedADayAfterTheyExpire() throws Exception {
         submit(throttle("job", 60));
         passedMillis.set(Duration.ofHours(24).toMillis());
         awaitThrottles();
@@ -128,7 +128,7 @@ final class RaftClockIT {
 
     /** Before the node noticed that its clock was set, the entry that it writes to a quiet group dropped the rules. */
     @Test
-    void rules_whenAQuietGroupWritesAnEntryWithAWrongClock_areKept() throws Exception {
+    void rulesSurviveAHeartbeatEntryWrittenWithAWrongClock() throws Exception {
         Duration never = Duration.ofHours(1);
         RaftTuning tuning = new RaftTuning(
                 Duration.ofMillis(20),
@@ -172,7 +172,7 @@ final class RaftClockIT {
     }
 
     @Test
-    void submit_whenRulesThatAreOverHaveAllPlaces_isCommitted() throws Exception {
+    void expiredRulesDoNotCountTowardsTheRuleLimit() throws Exception {
         long now = moments.now().epochMillis();
         Expiry soon = Expiry.afterMinutes(now, 1);
         List<CompletableFuture<CommandResult>> all = new ArrayList<>();

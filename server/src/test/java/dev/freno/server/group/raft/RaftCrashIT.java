@@ -25,7 +25,7 @@ final class RaftCrashIT {
     private Path directory;
 
     @Test
-    void kill_whileCommandsAreUnderWay_losesNoneThatWasAcknowledged() throws Exception {
+    void killingANodeUnderLoadLosesNoAcknowledgedCommand() throws Exception {
         long seed = Long.getLong("raft.crash.seed", new Random().nextLong(1_000_000));
         System.out.println("raft.crash.seed=" + seed);
         Random random = new Random(seed);

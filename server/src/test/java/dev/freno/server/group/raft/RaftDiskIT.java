@@ -69,7 +69,7 @@ final class RaftDiskIT {
     }
 
     @Test
-    void submit_whenTheLogCannotGrow_diesAndKeepsWhatItAcknowledged() throws Exception {
+    void nodeStopsWhenItsLogCannotGrowAndKeepsAcknowledgedCommands() throws Exception {
         Set<String> acknowledged = new HashSet<>();
         List<Path> obstacles = new ArrayList<>();
         try (RaftGroup group = fixture.openAndAwaitLeadership()) {
@@ -114,7 +114,7 @@ final class RaftDiskIT {
     }
 
     @Test
-    void submit_whenASnapshotCannotBeWritten_goesOnAndTriesLaterAgain() throws Exception {
+    void failedSnapshotIsRetriedLaterWhileCommandsStillCommit() throws Exception {
         try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             List<Path> obstacles = new ArrayList<>();
             for (int i = 900; i < 1_300; i++) {

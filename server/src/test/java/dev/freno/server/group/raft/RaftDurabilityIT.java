@@ -81,7 +81,7 @@ final class RaftDurabilityIT {
 
     /** Snapshots of the original were empty: a restart behind one brought back an old state or none. */
     @Test
-    void reopen_whenManyCommandsArePastASnapshot_hasAllInABoundedDirectoryAndNeverAPart() throws Exception {
+    void restartAfterLogCompactionRestoresAllRulesOrRefusesToStart() throws Exception {
         List<RuleCommand> commands = new ArrayList<>(List.of(throttle("early"), throttle("revoked")));
         for (int i = 0; i < 5_000; i++) {
             commands.add(throttle(SingleNodeRaftFixture.LONG_NAME + i % 200));
@@ -120,7 +120,7 @@ final class RaftDurabilityIT {
 
     /** Rules that came from a snapshot were never told, so that a skipped host counted again after a restart. */
     @Test
-    void reopen_whenNoCommandIsPastTheSnapshot_theListenerHearsItsRules() throws Exception {
+    void listenerIsNotifiedOfRulesRestoredFromASnapshot() throws Exception {
         Rules before;
         try (RaftGroup group = fixture.open(quiet(), new RecordingGroupListener(), new MovableMoments(), false)) {
             eventually("the node leads", group::isLeader);
@@ -158,7 +158,7 @@ final class RaftDurabilityIT {
     }
 
     @Test
-    void reopen_whenTheLastWriteWasTorn_hasAllThatWasAcknowledged() throws Exception {
+    void tornLastWriteLosesNoAcknowledgedCommand() throws Exception {
         Rules before = commitSome();
         Path segment = SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_inprogress")
                 .getLast();
@@ -172,7 +172,7 @@ final class RaftDurabilityIT {
     }
 
     @Test
-    void reopen_whenAnAcknowledgedEntryIsDamaged_isRefused() throws Exception {
+    void nodeWithADamagedAcknowledgedEntryRefusesToStart() throws Exception {
         commitSome();
         Path segment =
                 SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_").getFirst();
@@ -188,7 +188,7 @@ final class RaftDurabilityIT {
     }
 
     @Test
-    void reopen_whenTheNewestSnapshotIsDamaged_buildsOnTheOlderOne() throws Exception {
+    void damagedNewestSnapshotFallsBackToTheOlderOne() throws Exception {
         List<RuleCommand> commands = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
             commands.add(throttle("app" + i % 300));
@@ -208,7 +208,7 @@ final class RaftDurabilityIT {
     }
 
     @Test
-    void reopen_whenTheNewestSnapshotIsOfANewerVersion_isRefused() throws Exception {
+    void nodeWithASnapshotOfANewerVersionRefusesToStart() throws Exception {
         commitSome();
         Files.write(newestSnapshot(), RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
 
@@ -220,7 +220,7 @@ final class RaftDurabilityIT {
 
     /** A crash between a snapshot and its MD5 file must not make Ratis apply entries twice. */
     @Test
-    void reopen_whenTheNewestSnapshotHasNoMd5File_hasAll() throws Exception {
+    void snapshotWithoutAnMd5FileStillRestoresAllRules() throws Exception {
         Rules before = commitSome();
         try (RaftGroup group = fixture.openAndAwaitLeadership()) {
             commitAll(group, List.of(throttle("more")));
@@ -236,7 +236,7 @@ final class RaftDurabilityIT {
 
     /** A command that this version does not know is not skipped: the node stops, each time. */
     @Test
-    void reopen_whenTheLogHasACommandOfANewerVersion_diesAndSaysWhy() throws Exception {
+    void logEntryOfANewerVersionStopsTheNodeWithAnExplanation() throws Exception {
         Rules before = commitSome();
         Path segment = SingleNodeRaftFixture.listFiles(fixture.logDirectory(), "log_inprogress")
                 .getLast();

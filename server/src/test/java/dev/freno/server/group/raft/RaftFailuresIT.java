@@ -57,7 +57,7 @@ final class RaftFailuresIT {
 
     /** D16: snapshots of the original were empty, so that a node that was away came back without rules. */
     @Test
-    void open_whenAwayPastCompaction_getsASnapshotAndKeepsIt() throws Exception {
+    void nodeThatMissedCompactedEntriesReceivesASnapshotAndKeepsIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
             nodes.commitThrottles("early", 3);
             int away = nodes.findFollower();
@@ -103,7 +103,7 @@ final class RaftFailuresIT {
 
     /** Nothing waits for who is dead, or is catching up: each command is committed as it was sent, once. */
     @Test
-    void submit_whileOneOfThreeIsDeadOrCatchesUp_isCommittedAtTheFirstGo() throws Exception {
+    void commandsCommitOnTheFirstAttemptWhileOneOfThreeNodesIsDownOrCatchingUp() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
             nodes.commitThrottles("warm", BATCH);
             int away = nodes.findFollower();
@@ -133,7 +133,7 @@ final class RaftFailuresIT {
 
     /** D25: in the original a skipped host's time began anew with each replay, so that nodes disagreed. */
     @Test
-    void snapshot_whenTheGroupIsQuiet_isTakenByAllAndInstantsStayAsTheyWere() throws Exception {
+    void idleGroupTakesSnapshotsThatPreserveExpiryTimes() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(1000, Duration.ofMillis(200)))) {
             int leader = nodes.awaitLeader();
             SkipHost skip = new SkipHost("replica-1", new Expiry(4_000_000_000_000L), RuleOrigin.ofTimestampOnly(0));
@@ -161,7 +161,7 @@ final class RaftFailuresIT {
     }
 
     @Test
-    void submit_whenTheLogOfOneCannotGrow_thatOneDiesAndNothingAcknowledgedIsLost() throws Exception {
+    void memberWhoseLogCannotGrowStopsAndNoAcknowledgedCommandIsLost() throws Exception {
         for (boolean ofTheLeader : new boolean[] {false, true}) {
             Path place = Files.createDirectory(directory.resolve("of-the-leader-" + ofTheLeader));
             try (RaftNodes nodes = RaftNodes.openThreeNodes(place)) {
@@ -224,7 +224,7 @@ final class RaftFailuresIT {
     }
 
     @Test
-    void handOver_underAStreamOfCommands_losesNone() throws Exception {
+    void handoverUnderLoadLosesNoAcknowledgedCommand() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int first = nodes.awaitLeader();
             Set<String> acknowledged = ConcurrentHashMap.newKeySet();

@@ -39,7 +39,7 @@ final class RaftForcedIT {
     }
 
     @Test
-    void forced_whileTheOthersLive_takesPartInTheGroup() throws Exception {
+    void forcedNodeJoinsAsAFollowerWhileTheMajorityIsAlive() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int forced = nodes.findFollower();
             nodes.close(forced);
@@ -56,7 +56,7 @@ final class RaftForcedIT {
     }
 
     @Test
-    void forced_untilAMajorityIsBack_isTheOnlyLeader() throws Exception {
+    void forcedNodeIsTheOnlyLeaderUntilAMajorityReturns() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             nodes.commitThrottle("job");
             nodes.awaitEqualRules();
@@ -84,7 +84,7 @@ final class RaftForcedIT {
 
     /** After a power cut, a forced node let an app write that had been throttled in the last minute. */
     @Test
-    void forced_afterACrash_hasTheRulesSinceTheLastSnapshot() throws Exception {
+    void forcedNodeRecoversRulesWrittenAfterTheLastSnapshot() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             nodes.commitThrottle("job");
             nodes.awaitEqualRules();

@@ -31,7 +31,7 @@ final class RaftGroupContractIT extends GroupContract {
     }
 
     @Test
-    void isLeading_whenForced_isSoFromTheStartAndSaysWhy() throws Exception {
+    void forcedNodeLeadsFromTheStartAndReportsThatItIsForced() throws Exception {
         try (Group group = fixture.open(SingleNodeRaftFixture.FAST, listener, moments, true)) {
             assertThat(group.isLeader()).isTrue();
             assertThat(group.status().leading()).isTrue();

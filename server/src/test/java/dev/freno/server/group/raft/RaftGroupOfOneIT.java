@@ -55,7 +55,7 @@ final class RaftGroupOfOneIT {
     }
 
     @Test
-    void start_whenEachWasAloneWithoutRules_beginsAGroup() throws Exception {
+    void formerSingleNodesWithoutRulesFormOneGroup() throws Exception {
         for (String node : three) {
             nodes.runAsSingleNode(node);
         }
@@ -68,7 +68,7 @@ final class RaftGroupOfOneIT {
 
     /** Exemptions were written to the log without asking whether all members can read them: older ones would have stopped. */
     @Test
-    void start_whenTheOneWithRulesHasAnExemption_leavesThatBehind() throws Exception {
+    void exemptionsOfASingleNodeAreNotCarriedIntoANewGroup() throws Exception {
         nodes.runAsSingleNode(first, "a", "c");
         nodes.runAsSingleNode(second);
         try (RaftGroup alone = new SingleNodeRaftFixture(nodes.dataDirectory(first)).openAndAwaitLeadership()) {
@@ -93,7 +93,7 @@ final class RaftGroupOfOneIT {
 
     /** A configuration may be wrong, and be taken back before there is a group. */
     @Test
-    void start_whenItIsToBeAloneAgainBeforeAnybodyCame_hasItsRulesFromTheStart() throws Exception {
+    void singleNodeKeepsItsRulesWhenAGroupConfigurationIsRevertedEarly() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
         var _ = nodes.start(first, three);
         nodes.stop(first);
@@ -109,7 +109,7 @@ final class RaftGroupOfOneIT {
     }
 
     @Test
-    void start_whenTwoHaveRules_allHoldAndTheGroupsOwnStay() throws Exception {
+    void rulesOfSingleNodesAreMergedAndExistingGroupRulesWin() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
         nodes.runAsSingleNode(second, "c");
         Path copy = directory.resolve("copy");
@@ -137,7 +137,7 @@ final class RaftGroupOfOneIT {
     }
 
     @Test
-    void start_whenOnlyItsNameChanged_keepsItsRulesUnderTheNewOne() throws Exception {
+    void renamedSingleNodeKeepsItsRules() throws Exception {
         nodes.runAsSingleNode(first, "a");
         nodes.runAsSingleNode(first, "b");
 
@@ -155,7 +155,7 @@ final class RaftGroupOfOneIT {
 
     /** Its new group begins with a snapshot and not with a log, so that is what another node has to get. */
     @Test
-    void start_whenItsNameChangedAndAnotherNodeIsAdded_thatHasItsRules() throws Exception {
+    void nodeAddedToARenamedSingleNodeReceivesItsRules() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
         RaftGroup alone = nodes.start(first, List.of(first));
         eventually("it leads", alone::isLeader);
@@ -169,7 +169,7 @@ final class RaftGroupOfOneIT {
 
     /** Ended after each step in which the node gets its new name. */
     @Test
-    void start_whenItsNewNameWasInterrupted_hasAllRules() throws Exception {
+    void interruptedRenameLosesNoRule() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
         Path group = group(first);
         Path renamed = nodes.dataDirectory(first).resolve("renamed");
@@ -203,7 +203,7 @@ final class RaftGroupOfOneIT {
 
     /** A group that was just electing a leader counted for none, and the node led on alone beside it. */
     @Test
-    void start_whenItHadItsNameBeforeAndTheOthersAreElecting_joinsThem() throws Exception {
+    void formerSingleNodeJoinsAGroupThatIsElectingALeader() throws Exception {
         var _ = nodes.start(first, List.of(first));
         nodes.throttleApp("a");
         nodes.stop(first);
@@ -221,7 +221,7 @@ final class RaftGroupOfOneIT {
 
     /** The two had an empty part of the group, which does not vote, so no node ever led. */
     @Test
-    void start_whenTheGroupThatItWaitedForHasLostItsData_beginsANewOne() throws Exception {
+    void waitingNodesFormANewGroupWhenTheAwaitedGroupLostItsData() throws Exception {
         startAlone(first);
         startWaiting(second);
         startWaiting(third);
@@ -238,7 +238,7 @@ final class RaftGroupOfOneIT {
 
     /** Its empty part of the group stayed, so it never led, and its rules were gone. */
     @Test
-    void start_whenItWaitedToBeAddedAndIsToBeAloneAgain_leadsWithItsRules() throws Exception {
+    void nodeThatWaitedToJoinLeadsWithItsRulesWhenRunAloneAgain() throws Exception {
         startAlone(first);
         nodes.runAsSingleNode(second, "a");
         startWaiting(second);
@@ -265,7 +265,7 @@ final class RaftGroupOfOneIT {
 
     /** There it may be the only one left of a group, whose configuration nobody has changed. */
     @Test
-    void start_whenItHadItsNameBeforeAndNobodyElseIsThere_leadsOn() throws Exception {
+    void formerSingleNodeKeepsLeadingWhileTheOtherNodesAreAbsent() throws Exception {
         var _ = nodes.start(first, List.of(first));
         nodes.throttleApp("a");
         nodes.stop(first);

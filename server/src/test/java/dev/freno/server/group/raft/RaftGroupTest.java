@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RaftGroupTest {
     /** After a change of leader in a group on one machine, a node passed requests to itself until it heard where the new leader is. */
     @Test
-    void usualHttp_onTheMachineOfTheLeader_isNotThisNode() {
+    void guessedLeaderAddressIsNeverTheNodesOwnAddress() {
         InstanceKey own = new InstanceKey("127.0.0.1", 9002);
         assertThat(RaftGroup.guessLeaderHttpAddress("127.0.0.1:10001", own)).isNull();
         assertThat(RaftGroup.guessLeaderHttpAddress("freno1:10001", own)).isEqualTo(new InstanceKey("freno1", 9002));

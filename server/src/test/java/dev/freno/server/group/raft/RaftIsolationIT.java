@@ -64,7 +64,7 @@ final class RaftIsolationIT {
     }
 
     @Test
-    void isLeading_whenTheLeaderIsCutOffAgainAndAgain_isNeverTrueOnTwo() throws Exception {
+    void repeatedPartitionsOfTheLeaderNeverCreateTwoLeaders() throws Exception {
         List<Long> millis = new ArrayList<>();
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
                 RaftNetworkPartition isolation = new RaftNetworkPartition();
@@ -96,7 +96,7 @@ final class RaftIsolationIT {
 
     /** In a group to which nothing is written, Ratis 3.3.0 answers a read without asking the others. */
     @Test
-    void isLeading_whenAQuietLeaderIsCutOff_endsBeforeAnotherLeads() throws Exception {
+    void partitionedIdleLeaderStepsDownBeforeAnotherNodeLeads() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);
                 RaftNetworkPartition isolation = new RaftNetworkPartition();
                 Watch watch = new Watch(List.of(nodes.runningNode(0), nodes.runningNode(1), nodes.runningNode(2)))) {

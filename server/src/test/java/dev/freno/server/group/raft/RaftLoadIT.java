@@ -31,7 +31,7 @@ final class RaftLoadIT {
     }
 
     @Test
-    void submit_whenTooManyAreUnderWay_refusesAndRecovers() throws Exception {
+    void commandsBeyondTheInFlightLimitAreRejectedAndLaterOnesCommit() throws Exception {
         RaftTuning tuning = new RaftTuning(
                 Duration.ofMillis(20),
                 SingleNodeRaftFixture.COMMAND_TIMEOUT,
@@ -68,7 +68,7 @@ final class RaftLoadIT {
 
     /** The listener's code runs apart from the group: while it is stuck, rules go on changing. */
     @Test
-    void submit_whenTheListenerIsStuck_isInForceAllTheSame() throws Exception {
+    void commandTakesEffectWhileTheListenerIsBlocked() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         BlockingGroupListener stuck = new BlockingGroupListener(release);
         SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory);

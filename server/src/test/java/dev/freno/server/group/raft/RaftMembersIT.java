@@ -47,7 +47,7 @@ final class RaftMembersIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void members_onAllNodes_haveTheHttpOfEach(boolean secret) throws Exception {
+    void everyNodeListsTheHttpAddressOfEveryMember(boolean secret) throws Exception {
         if (secret) {
             for (int node = 0; node < 3; node++) {
                 nodes.configureSecurity(node, new GroupSecret(new byte[GroupSecret.LENGTH]));
@@ -78,7 +78,7 @@ final class RaftMembersIT {
     }
 
     @Test
-    void members_whileOneIsDown_sayHowFarItIsBehindAndSinceWhenItIsSilent() throws Exception {
+    void leaderReportsLogLagAndDowntimeOfAStoppedMember() throws Exception {
         nodes.openAll();
         int leader = nodes.awaitLeader();
         int down = nodes.findFollower();

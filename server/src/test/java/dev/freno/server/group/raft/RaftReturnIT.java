@@ -65,7 +65,7 @@ final class RaftReturnIT {
 
     /** A connection to a machine that was gone without a word was kept for minutes, also when the node was back. */
     @Test
-    void open_whenTheLeaderHasADeadConnectionToTheNode_itFollows() throws Exception {
+    void restartedNodeCatchesUpDespiteTheLeadersDeadConnectionToIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
             int away = nodes.findFollower();
             nodes.close(away);
@@ -88,7 +88,7 @@ final class RaftReturnIT {
      * the group in order to be added again, stayed outside for as long as that connection lasted.
      */
     @Test
-    void open_whenTheLeaderHasADeadConnectionToANodeThatMustBeAddedAgain_itFollows() throws Exception {
+    void removedNodeRejoinsDespiteTheLeadersDeadConnectionToIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
             nodes.commitThrottles("before", 1);
             int away = nodes.findFollower();

@@ -50,7 +50,7 @@ final class RaftSecretIT {
 
     /** Those that have the secret go on; who has another or none learns nothing, changes nothing and never leads. */
     @Test
-    void open_whenOneHasAnotherSecretOrNone_itGetsNowhere() throws Exception {
+    void nodeWithAWrongOrMissingSecretCannotJoinOrChangeTheGroup() throws Exception {
         protectAll(OURS);
         nodes.open(0);
         nodes.open(1);
@@ -80,7 +80,7 @@ final class RaftSecretIT {
     }
 
     @Test
-    void open_whenTheSecretIsChangedNodeByNode_theGroupGoesOn() throws Exception {
+    void groupKeepsWorkingDuringARollingSecretChange() throws Exception {
         protectAll(OURS);
         nodes.openAll();
         nodes.commitThrottles("old", 1);
@@ -93,7 +93,7 @@ final class RaftSecretIT {
     }
 
     @Test
-    void open_whenASecretIsGivenToAGroupInTheClear_theGroupGoesOn() throws Exception {
+    void groupKeepsWorkingWhileASecretIsIntroducedNodeByNode() throws Exception {
         nodes.openAll();
         nodes.commitThrottles("clear", 1);
 
@@ -112,7 +112,7 @@ final class RaftSecretIT {
 
     /** A man in the middle could have let one follower stand for all, if any member would do. */
     @Test
-    void ask_whenTheConnectionIsLedToAnotherMember_isRefused() throws Exception {
+    void connectionRedirectedToAnotherMemberIsRejected() throws Exception {
         protectAll(OURS);
         nodes.openAll();
         InstanceKey real = InstanceKey.parse(nodes.raftAddressOf(0), 1);

@@ -41,7 +41,7 @@ final class RaftStartIT {
 
     /** The original hung before it listened, without a word. */
     @Test
-    void open_whenAnotherProcessHoldsTheDirectory_isRefusedAtOnce() throws Exception {
+    void startFailsWhenAnotherProcessHoldsTheDataDirectory() throws Exception {
         SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         Process other = CrashTestWriterProcess.start(
                 fixture.directory, fixture.bind, 0, directory.resolve("errors").toFile());
@@ -60,7 +60,7 @@ final class RaftStartIT {
     }
 
     @Test
-    void open_whenTheAddressIsTaken_isRefusedAndNothingIsLeftOpen() throws Exception {
+    void startFailsWhenTheRaftAddressIsInUseAndCanBeRetried() throws Exception {
         SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         int port = Integer.parseInt(fixture.bind.substring(fixture.bind.indexOf(':') + 1));
         try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
@@ -72,7 +72,7 @@ final class RaftStartIT {
     }
 
     @Test
-    void open_whenTheStoredGroupLeavesThisNodeOut_isRefused() throws Exception {
+    void startFailsWhenTheStoredMembershipExcludesThisNode() throws Exception {
         SingleNodeRaftFixture before = new SingleNodeRaftFixture(directory.resolve("data"));
         before.openAndAwaitLeadership().close();
         String other = "127.0.0.1:" + FreePorts.allocate();
@@ -99,7 +99,7 @@ final class RaftStartIT {
     }
 
     @Test
-    void open_whenUncaughtExceptionsHadAHandler_keepsIt() throws Exception {
+    void startKeepsTheDefaultUncaughtExceptionHandler() throws Exception {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
 
         new SingleNodeRaftFixture(directory.resolve("data"))
@@ -110,7 +110,7 @@ final class RaftStartIT {
     }
 
     @Test
-    void close_leavesNoThreadBehind() throws Exception {
+    void closeLeaksNoThreads() throws Exception {
         Set<String> before = threads();
 
         new SingleNodeRaftFixture(directory.resolve("data"))
@@ -121,7 +121,7 @@ final class RaftStartIT {
     }
 
     @Test
-    void open_whenRefused_leavesNoThreadBehind() throws Exception {
+    void failedStartLeaksNoThreads() throws Exception {
         SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
         fixture.openAndAwaitLeadership().close();
         Set<String> before = threads();

@@ -55,7 +55,7 @@ final class RaftStopIT {
     }
 
     @Test
-    void close_ofTheLeaderWhenAFollowerHangs_endsSoonWithAllFilesClosed() throws Exception {
+    void leaderStopsPromptlyAndReleasesItsFilesWhileAFollowerHangs() throws Exception {
         nodes.commitThrottles("a", 1);
         int leader = nodes.awaitLeader();
         try (ServerSocket hanging = hang((leader + 1) % 3);
@@ -70,7 +70,7 @@ final class RaftStopIT {
     }
 
     @Test
-    void close_ofACandidateWhenTheOthersHang_endsSoonWithAllFilesClosed() throws Exception {
+    void candidateStopsPromptlyAndReleasesItsFilesWhileTheOtherNodesHang() throws Exception {
         int leader = nodes.awaitLeader();
         int left = (leader + 1) % 3;
         try (ServerSocket first = hang(leader);

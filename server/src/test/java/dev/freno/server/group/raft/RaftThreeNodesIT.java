@@ -42,7 +42,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void submit_whenToTheLeader_isInForceOnAll() throws Exception {
+    void commandToTheLeaderReachesAllNodesAndFollowersRejectCommands() throws Exception {
         nodes.commitThrottles("a", 1);
 
         nodes.awaitEqualRules();
@@ -60,7 +60,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void expiredRules_areDroppedOnAll() throws Exception {
+    void expiredRulesAreRemovedOnAllNodes() throws Exception {
         Expiry soon = Expiry.afterMinutes(moments.now().epochMillis(), 60);
         nodes.commitThrottles("never", 1);
         assertThat(nodes.runningNode(nodes.awaitLeader())
@@ -84,7 +84,7 @@ final class RaftThreeNodesIT {
 
     /** A lease holds for less than the time between two steps here, so a step alone never sees one. */
     @Test
-    void leadershipChanged_whenAClaimIsConfirmedBetweenSteps_isToldThen() throws Exception {
+    void listenerIsNotifiedOfALeaseGainedBetweenTwoPeriodicSteps() throws Exception {
         RaftTuning slow = new RaftTuning(
                 Duration.ofMillis(500),
                 SingleNodeRaftFixture.FAST.commandTimeout(),
@@ -108,7 +108,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void close_whenOfTheLeader_letsAnotherTakeOverWithAllRulesAndAllKnowItsHttp() throws Exception {
+    void newLeaderHasAllRulesAndAnnouncesItsHttpAddress() throws Exception {
         nodes.commitThrottles("a", 1);
         int first = nodes.awaitLeader();
         awaitHttp(first);
@@ -134,7 +134,7 @@ final class RaftThreeNodesIT {
 
     /** Nothing tells a leader that the others are gone but the clock. */
     @Test
-    void isLeading_whenTheQuorumIsGone_endsByItself() throws Exception {
+    void leaderStepsDownWhenItLosesTheQuorum() throws Exception {
         int leader = nodes.awaitLeader();
         nodes.throttleApp(leader, "a");
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
@@ -145,7 +145,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void handOver_letsAnotherLeadAtOnceAndThisOneNeverAgain() throws Exception {
+    void handoverElectsAnotherLeaderAndLosesNoRule() throws Exception {
         nodes.commitThrottles("a", 1);
         int first = nodes.awaitLeader();
 
@@ -162,7 +162,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void handOver_whenNobodyCanTakeOver_returnsInTime() throws Exception {
+    void handoverReturnsEvenWithoutASuccessor() throws Exception {
         int leader = nodes.awaitLeader();
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
 
@@ -172,7 +172,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void transferAsked_forANamedNode_makesThatOneLead() throws Exception {
+    void transferRequestMakesTheNamedNodeLeader() throws Exception {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();
 
@@ -189,7 +189,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
-    void transferAsked_whenTheTargetCannot_goesOnLeading() throws Exception {
+    void groupKeepsWorkingAfterATransferToAnUnreachableNode() throws Exception {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();
         try (RaftNetworkPartition isolation = new RaftNetworkPartition()) {

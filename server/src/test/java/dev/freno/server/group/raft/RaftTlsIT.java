@@ -34,7 +34,7 @@ final class RaftTlsIT {
     }
 
     @Test
-    void open_whenAllTrustEachOther_theyFormAGroup() throws Exception {
+    void nodesWithTrustedCertificatesFormAGroup() throws Exception {
         for (boolean mutual : new boolean[] {false, true}) {
             RaftTls ours = files("ours-" + mutual, mutual);
             try (RaftNodes nodes =
@@ -53,7 +53,7 @@ final class RaftTlsIT {
 
     /** Nodes read their certificates only at their start: when they had expired, nobody was elected any more. */
     @Test
-    void files_thatAreRenewed_countWithoutARestart() throws Exception {
+    void renewedCertificatesAreUsedWithoutARestart() throws Exception {
         RaftTls ours = files("ours", true);
         RaftTls renewed = files("renewed", true);
         try (RaftNodes nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST)) {
@@ -75,7 +75,7 @@ final class RaftTlsIT {
     }
 
     @Test
-    void open_whenOneHasNoOrAForeignCertificate_itIsLeftOutAndTheOthersGoOn() throws Exception {
+    void nodeWithAMissingOrUntrustedCertificateIsExcludedFromTheGroup() throws Exception {
         RaftTls ours = files("ours", true);
         RaftTls foreign = files("foreign", true);
         try (RaftNodes nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST)) {
@@ -107,7 +107,7 @@ final class RaftTlsIT {
     }
 
     @Test
-    void open_whenAFileCannotBeUsed_saysWhichAndLeavesNothingOpen() throws Exception {
+    void unusableCertificateFileFailsStartupAndIsNamedInTheError() throws Exception {
         RaftTls ours = files("ours", true);
         Path garbage = Files.writeString(directory.resolve("garbage.pem"), "garbage");
         try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
@@ -124,7 +124,7 @@ final class RaftTlsIT {
 
     /** Else any node with a certificate of the same authority could stand for another. */
     @Test
-    void ask_whenTheCertificateIsForAnotherName_isRefused() throws Exception {
+    void certificateForAnotherHostNameIsRejected() throws Exception {
         RaftTls ours = files("ours", true);
         try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
             nodes.configureSecurity(0, ours);

@@ -10,7 +10,7 @@ final class RatisLogFilterTest {
 
     /** A node that was down cost the others' logs several lines a second. */
     @Test
-    void isNoise_whenRatisLogsEachMessage_isTrue() {
+    void repetitiveRatisMessagesAreSuppressed() {
         assertThat(RatisLogFilter.shouldSuppress(
                         "io.grpc.internal.ManagedChannelImpl", false, "[{}] Failed to resolve name"))
                 .isTrue();
@@ -21,7 +21,7 @@ final class RatisLogFilterTest {
     }
 
     @Test
-    void isNoise_whenItMayMatter_isFalse() {
+    void potentiallyImportantMessagesAreNotSuppressed() {
         assertThat(RatisLogFilter.shouldSuppress(APPENDER, true, "bug")).isFalse();
         assertThat(RatisLogFilter.shouldSuppress(DIVISION, true, "{}: Failed to write"))
                 .isFalse();

@@ -132,7 +132,7 @@ final class StoredDataIT {
     }
 
     @Test
-    void open_withTheDataOfAGroup_hasAllRulesAndGoesOn() throws Exception {
+    void groupStartsWithAllRulesFromTheDataDirectoryOfARelease() throws Exception {
         for (int node = 0; node < NODES.size(); node++) {
             copy(GOLDEN, directory.resolve("data" + node));
         }
@@ -148,7 +148,7 @@ final class StoredDataIT {
 
     /** Every rule was lost to an upgrade from the first release: the node refused to start, for it could not read them. */
     @Test
-    void open_withTheDataOfCommandsWithoutOrigins_hasAllRulesAndGoesOn() throws Exception {
+    void nodeStartsWithAllRulesFromDataWithVersionOneCommands() throws Exception {
         copy(FIRST, directory);
         SingleNodeRaftFixture first = new SingleNodeRaftFixture(directory, NODES.getFirst());
         TimeSource thatDay = () -> new Moment(System.nanoTime(), 1_797_761_600_000L);

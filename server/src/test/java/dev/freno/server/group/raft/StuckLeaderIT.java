@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StuckLeaderIT {
     /** A leader whose disk hung without an error kept leading, and every command failed. */
     @Test
-    void submit_whenTheDiskOfTheLeaderHangs_isCommittedByAnotherLeader(@TempDir Path directory) throws Exception {
+    void anotherNodeBecomesLeaderWhenTheLeadersDiskHangs(@TempDir Path directory) throws Exception {
         RaftTuning tuning = new RaftTuning(
                 Duration.ofMillis(20),
                 Duration.ofSeconds(1),
@@ -88,8 +88,7 @@ class StuckLeaderIT {
      * one that had lost its data stayed outside until somebody else led.
      */
     @Test
-    void start_whereTheLeaderStillSendsToARemovedNode_getsAVoteFromAnotherLeader(@TempDir Path directory)
-            throws Exception {
+    void leaderStuckReplicatingToARemovedNodeIsReplacedSoTheNodeCanRejoin(@TempDir Path directory) throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int leader = nodes.awaitLeader();
             int lost = nodes.findFollower();

@@ -28,7 +28,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_ofAPlainCheck_understandsIt() {
+    void fastPathParsesASimpleCheck() {
         FastPathCheckRequest plain = plain(CHECK + "more");
 
         assertThat(plain.isHead).isTrue();
@@ -38,7 +38,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_ofUsualHeaders_takesTheFirstOrigin() {
+    void fastPathAcceptsCommonHeadersAndUsesTheFirstForwardedFor() {
         String headers = String.join(
                 "\r\n",
                 "host:",
@@ -53,7 +53,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void begins_withTheSameBytes_only() {
+    void cachedRequestMatchesOnlyIdenticalBytes() {
         FastPathCheckRequest plain = plain(CHECK);
 
         assertThat(plain.isPrefixOfReceivedBytes(bytes(CHECK + CHECK), 2 * CHECK.length()))
@@ -65,7 +65,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_behindOneWithTheSameHeaders_isTheSameAsAlone() {
+    void reusingTheHeadersOfThePreviousRequestGivesTheSameResult() {
         String other = CHECK.replace("HEAD /check/app", "GET /check/another");
         FastPathCheckRequest before = plain(CHECK);
         FastPathCheckRequest after = FastPathCheckRequest.parseRequest(bytes(other), other.length(), before);
@@ -78,7 +78,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_ofAPart_isNone() {
+    void fastPathDeclinesAnIncompleteRequest() {
         for (int length = 0; length < CHECK.length(); length++) {
             assertThat(FastPathCheckRequest.parseRequest(bytes(CHECK), length, null))
                     .isNull();
@@ -86,7 +86,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_ofAnythingThatCouldMeanMore_isNone() {
+    void fastPathDeclinesUnusualHeaders() {
         for (String header : List.of(
                 "Host: two",
                 "Content-Length: 0",
@@ -113,7 +113,7 @@ class PlainCheckTest {
     }
 
     @Test
-    void read_ofAnyOtherRequest_isNone() {
+    void fastPathDeclinesUnusualRequestLines() {
         for (String line : List.of(
                 "HEAD /check/app/mysql/main HTTP/1.0",
                 "HEAD /check/app/mysql/main HTTP/2.0",

@@ -23,12 +23,12 @@ class ForwardedRequestTest {
     }
 
     @Test
-    void toString_ofARequestWithALogin_doesNotShowIt() {
+    void toStringOmitsTheAuthorizationHeader() {
         assertThat(get("/check/a/mysql/main1", "Bearer freno_x")).hasToString("GET /check/a/mysql/main1");
     }
 
     @Test
-    void isTooLong_whenItsTargetGrowsByBeingEscaped_countsThat() {
+    void sizeLimitAppliesToThePercentEncodedTarget() {
         assertThat(get("x".repeat(ForwardedRequest.MAX_TARGET), "").exceedsSizeLimits())
                 .isFalse();
         assertThat(get("x".repeat(ForwardedRequest.MAX_TARGET + 1), "").exceedsSizeLimits())

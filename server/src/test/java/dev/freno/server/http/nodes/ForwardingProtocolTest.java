@@ -13,7 +13,7 @@ class ForwardingProtocolTest {
     }
 
     @Test
-    void text_ofTheFirstRelease_isReadAndWrittenTheSame() {
+    void callerHeaderOfTheFirstReleaseRoundTripsUnchanged() {
         String text = "OPERATE j%C3%BCrg+b";
         assertThat(ForwardingProtocol.readOriginalCaller(text)).isEqualTo(caller(AccessLevel.OPERATE));
         assertThat(ForwardingProtocol.toHeaderValue(caller(AccessLevel.OPERATE), AccessLevel.OPERATE))
@@ -22,7 +22,7 @@ class ForwardingProtocolTest {
 
     /** It failed the request, without a word why. */
     @Test
-    void parse_whenTheLevelIsNotKnown_permitsNothing() {
+    void unknownAccessLevelGrantsNoRights() {
         assertThat(ForwardingProtocol.readOriginalCaller("OVERSEE j%C3%BCrg+b")).isEqualTo(caller(AccessLevel.OPEN));
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LeaderForwarderTest {
     /** A check that is passed on to a store that has to wake waits there, at worst for twice the limit. */
     @Test
-    void limit_ofAPassedCheck_leavesTheLeaderTimeToWakeAStore() {
+    void forwardingTimeoutLeavesTheLeaderTimeToWakeADormantStore() {
         assertThat(LeaderForwarder.RESPONSE_TIMEOUT).isGreaterThan(IdleStoreSettings.WAKE_LIMIT.multipliedBy(2));
     }
 }

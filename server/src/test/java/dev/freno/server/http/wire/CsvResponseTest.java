@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class CsvResponseTest {
     @Test
-    void cells_ofEachKind_areWhatASpreadsheetReads() {
+    void cellsAreFormattedAndQuotedForSpreadsheets() {
         CsvResponse csv = new CsvResponse(List.of("App", "Checks"));
         csv.addRow(Arrays.asList(null, 5, 0.25, 3.0, Double.NaN));
         csv.addRow(List.of("a \"b\", c", "line\nbreak", "-"));
@@ -18,7 +18,7 @@ class CsvResponseTest {
     }
 
     @Test
-    void add_aTextThatLooksLikeAFormula_disarmsIt() {
+    void textThatLooksLikeAFormulaIsEscaped() {
         CsvResponse csv = new CsvResponse(List.of("=1+1", "+1", "-1", "@sum"));
 
         assertThat(csv.toHttpAnswer().body()).hasToString("'=1+1,'+1,'-1,'@sum\r\n");

@@ -10,7 +10,7 @@ class ResponseMemoryBudgetTest {
     private final ResponseMemoryBudget unsent = new ResponseMemoryBudget();
 
     @Test
-    void tryTake_whenLargeBodiesWait_refusesFurtherOnesUntilTheyAreSent() {
+    void exhaustedBudgetRefusesLargeBodiesUntilMemoryIsReleased() {
         int taken = 0;
         while (unsent.tryReserve(MEGABYTE)) {
             taken++;
@@ -24,7 +24,7 @@ class ResponseMemoryBudgetTest {
     }
 
     @Test
-    void tryTake_whenNothingWaits_takesABodyOfAnySize() {
+    void emptyBudgetAdmitsOneBodyOfAnySize() {
         assertThat(unsent.tryReserve(100 * MEGABYTE)).isTrue();
         assertThat(unsent.tryReserve(MEGABYTE)).isFalse();
     }

@@ -24,27 +24,27 @@ class TimeRangeTest {
         "-2h, 2026-01-02T06:00:00Z",
         "-1d, 2026-01-01T08:00:00Z"
     })
-    void from_inEachForm_isAnInstant(String text, Instant expected) throws RequestRejectedException {
+    void fromParameterIsParsedInEachSupportedFormat(String text, Instant expected) throws RequestRejectedException {
         assertThat(RequestParameters.parseTimeRange(text, null, NOW))
                 .isEqualTo(new TimeRange(expected.toEpochMilli(), NOW));
     }
 
     @Test
-    void of_nothing_isTheLastHour() throws RequestRejectedException {
+    void defaultTimeRangeIsTheLastHour() throws RequestRejectedException {
         assertThat(RequestParameters.parseTimeRange(null, "", NOW)).isEqualTo(new TimeRange(NOW - 3_600_000, NOW));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"yesterday", "2026-01-02", "07:00", "-5", "+5m", "2026-01-02T07:00", "99999999999999999999"})
-    void from_thatIsNoTime_isBadInputThatNamesIt(String text) {
+    void invalidTimeIsRejectedAndQuoted(String text) {
         assertThatThrownBy(() -> RequestParameters.parseTimeRange(text, null, NOW))
                 .isInstanceOf(RequestRejectedException.class)
                 .hasMessageContaining("'" + text + "' is not a time");
     }
 
     @Test
-    void of_anEndBeforeTheBeginning_isBadInput() {
+    void rangeThatEndsBeforeItBeginsIsRejected() {
         assertThatThrownBy(() -> RequestParameters.parseTimeRange("-1h", "-2h", NOW))
                 .isInstanceOf(RequestRejectedException.class)
                 .hasMessage("from '-1h' is not before to '-2h'");

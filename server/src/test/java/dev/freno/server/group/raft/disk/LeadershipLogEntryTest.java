@@ -19,13 +19,13 @@ final class LeadershipLogEntryTest {
             "released", new LeadershipLogEntry.LeaseRelease("n2.example:10008"));
 
     @Test
-    void encode_whenEachKind_givesTheBytesOfVersionTwo() {
+    void eachEntryKindEncodesToTheVersionTwoGoldenBytes() {
         GOLDEN.forEach((name, note) ->
                 GoldenBinaryFiles.assertMatchesGoldenFile("raft/note-v2-" + name, LeadershipLogEntry.encode(note)));
     }
 
     @Test
-    void decode_whenBytesOfVersionOneOrTwo_givesEachKind() throws RaftDecodingException {
+    void eachEntryKindDecodesFromVersionOneAndTwo() throws RaftDecodingException {
         for (Map.Entry<String, LeadershipLogEntry> golden : GOLDEN.entrySet()) {
             for (String version : List.of("v1", "v2")) {
                 byte[] bytes = GoldenBinaryFiles.read("raft/note-" + version + "-" + golden.getKey());
@@ -37,7 +37,7 @@ final class LeadershipLogEntryTest {
     }
 
     @Test
-    void decode_whenCutAnywhereOrLonger_isRefused() {
+    void truncatedOrOverlongEntryIsRejected() {
         for (LeadershipLogEntry note : GOLDEN.values()) {
             byte[] bytes = LeadershipLogEntry.encode(note);
             for (int length = 2; length < bytes.length + 2; length++) {
@@ -51,7 +51,7 @@ final class LeadershipLogEntryTest {
     }
 
     @Test
-    void isNote_whenACommandOrNothing_isFalse() {
+    void ruleCommandOrMalformedBytesAreNotALeadershipEntry() {
         assertThat(LeadershipLogEntry.isLeadershipEntry(RuleCommandCodec.encode(new DropExpired(1))))
                 .isFalse();
         assertThat(LeadershipLogEntry.isLeadershipEntry(new byte[0])).isFalse();

@@ -21,7 +21,7 @@ final class RaftDataDirectoryTest {
     private Path parent;
 
     @Test
-    void open_whenMissing_createsIt() throws GroupStartException {
+    void missingDataDirectoryIsCreated() throws GroupStartException {
         try (RaftDataDirectory directory = RaftDataDirectory.open(parent.resolve("a/b"))) {
             assertThat(directory.storageDirectory()).isDirectory().hasParent(parent.resolve("a/b"));
         }
@@ -29,7 +29,7 @@ final class RaftDataDirectoryTest {
 
     /** The last error of a node whose disk was broken or read-only did not name the directory. */
     @Test
-    void failure_namesTheDirectory() throws GroupStartException {
+    void failureMessageNamesTheDataDirectory() throws GroupStartException {
         try (RaftDataDirectory directory = RaftDataDirectory.open(parent)) {
             assertThat(directory.describeFailure("the log cannot be written: Input/output error"))
                     .contains("Input/output error", parent.toString());
@@ -38,7 +38,7 @@ final class RaftDataDirectoryTest {
 
     /** The defect: files made under a usual umask could be read by everybody, where the directory was not made by freno. */
     @Test
-    void open_whenOthersCanReadTheFiles_endsThat() throws IOException, GroupStartException {
+    void openingTheDirectoryRestrictsFilePermissionsToTheOwner() throws IOException, GroupStartException {
         Path log = Files.createDirectories(parent.resolve("raft/group/current")).resolve("log_inprogress_0");
         Files.createFile(log, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
         RaftDataDirectory.open(parent).close();
@@ -48,7 +48,7 @@ final class RaftDataDirectoryTest {
     }
 
     @Test
-    void open_whenHeld_isRefusedUntilClosed() throws GroupStartException {
+    void lockedDirectoryCannotBeOpenedUntilItIsClosed() throws GroupStartException {
         RaftDataDirectory first = RaftDataDirectory.open(parent);
         assertThatThrownBy(() -> RaftDataDirectory.open(parent))
                 .isInstanceOf(GroupStartException.class)
@@ -63,7 +63,7 @@ final class RaftDataDirectoryTest {
 
     /** A node began there without the rules that the original had. */
     @Test
-    void open_whenOfTheOriginal_isRefusedAndLeftAlone() throws IOException {
+    void dataDirectoryOfTheOriginalFrenoIsRefusedAndLeftUntouched() throws IOException {
         Files.write(parent.resolve("freno-raft.db"), new byte[1]);
 
         assertThatThrownBy(() -> RaftDataDirectory.open(parent))
@@ -74,7 +74,7 @@ final class RaftDataDirectoryTest {
     }
 
     @Test
-    void open_whenItCannotBeCreated_isRefused() throws IOException {
+    void uncreatableDataDirectoryFailsStartup() throws IOException {
         Path file = Files.createFile(parent.resolve("file"));
 
         assertThatThrownBy(() -> RaftDataDirectory.open(file.resolve("data")))

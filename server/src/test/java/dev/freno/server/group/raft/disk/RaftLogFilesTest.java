@@ -26,7 +26,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void examine_whenEmpty_coversNothing() throws IOException {
+    void emptyLogContainsNoEntries() throws IOException {
         RaftLogFiles log = RaftLogFiles.validateAndRepair(directory);
 
         assertThat(log.isEmpty()).isTrue();
@@ -36,7 +36,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void examine_whenClosedAndOpenWithPadding_coversAllEntries() throws IOException {
+    void logRangeSpansClosedAndPaddedOpenSegments() throws IOException {
         write("log_5-9", TestLogSegments.buildSegment(5, 9));
         write("log_inprogress_10", concat(TestLogSegments.buildSegment(10, 12), new byte[1000]));
 
@@ -50,7 +50,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void examine_whenTheLastWriteWasTorn_cutsItOff() throws IOException {
+    void tornLastWriteIsTruncated() throws IOException {
         byte[] whole = TestLogSegments.buildSegment(0, 3);
         byte[] next = TestLogSegments.encodeEntry(1, 4, new byte[50]);
         for (int written = 1; written < next.length; written++) {
@@ -65,7 +65,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void examine_whenOnlyAPartOfTheHeaderWasWritten_hasNoEntries() throws IOException {
+    void segmentWithAPartialHeaderHasNoEntries() throws IOException {
         write("log_inprogress_7", concat(Arrays.copyOf(LogSegmentParser.HEADER, 3), new byte[60]));
 
         assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(6);
@@ -73,7 +73,7 @@ final class RaftLogFilesTest {
 
     /** Ratis takes a length that leads beyond the file for a write that never finished, and drops all that follows. */
     @Test
-    void examine_whenAnyBitBeforeTheLastEntryIsFlipped_refuses() throws IOException {
+    void anyBitFlipBeforeTheLastEntryIsDetected() throws IOException {
         byte[] bytes = TestLogSegments.buildSegment(0, 5);
         int lastEntry = TestLogSegments.buildSegment(0, 4).length;
         for (int bit = 0; bit < lastEntry * 8; bit++) {
@@ -89,7 +89,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void examine_whenAClosedSegmentIsCutOrDamaged_refuses() throws IOException {
+    void truncatedOrDamagedClosedSegmentIsRejected() throws IOException {
         byte[] bytes = TestLogSegments.buildSegment(0, 5);
         for (int length = 1; length < bytes.length; length++) {
             write("log_0-5", Arrays.copyOf(bytes, length));
@@ -104,7 +104,7 @@ final class RaftLogFilesTest {
     }
 
     @Test
-    void deleteBeforeHole_whenAPurgeWasInterrupted_deletesWhatItLeft() throws IOException {
+    void segmentsLeftByAnInterruptedPurgeAreDeleted() throws IOException {
         write("log_0-4", TestLogSegments.buildSegment(0, 4));
         write("log_10-12", TestLogSegments.buildSegment(10, 12));
         write("log_inprogress_13", TestLogSegments.buildSegment(13, 13));

@@ -53,13 +53,13 @@ final class RuleCommandCodecTest {
             "unexempt", new UnexemptApp("archiver", "main1", ORIGIN));
 
     @Test
-    void encode_whenEachKind_givesTheBytesOfVersionTwo() {
+    void eachCommandKindEncodesToTheVersionTwoGoldenBytes() {
         GOLDEN.forEach((name, command) ->
                 GoldenBinaryFiles.assertMatchesGoldenFile("raft/command-v2-" + name, RuleCommandCodec.encode(command)));
     }
 
     @Test
-    void decode_whenBytesOfVersionTwo_givesEachKind() {
+    void eachCommandKindDecodesFromVersionTwo() {
         GOLDEN.forEach((name, command) -> assertThat(decoded(GoldenBinaryFiles.read("raft/command-v2-" + name)))
                 .as(name)
                 .isEqualTo(command));
@@ -67,7 +67,7 @@ final class RuleCommandCodecTest {
 
     /** A version of their own, so that a group with older members goes on for as long as nobody is exempt. */
     @Test
-    void exemptions_haveTheBytesOfVersionThree() {
+    void exemptionCommandsUseFormatVersionThree() {
         EXEMPTIONS.forEach((name, command) -> {
             GoldenBinaryFiles.assertMatchesGoldenFile("raft/command-v3-" + name, RuleCommandCodec.encode(command));
             assertThat(decoded(GoldenBinaryFiles.read("raft/command-v3-" + name)))
@@ -78,7 +78,7 @@ final class RuleCommandCodecTest {
 
     /** The log of the first release was refused, by its version. It knew no origins yet. */
     @Test
-    void decode_whenBytesOfVersionOne_givesEachKind() {
+    void eachCommandKindDecodesFromVersionOne() {
         Map<String, RuleCommand> golden = Map.of(
                 "throttle-all-parts",
                 new ThrottleApp(
@@ -108,7 +108,7 @@ final class RuleCommandCodecTest {
 
     /** The first release kept no places free, so replaying its log must not: a rule it granted would be lost. */
     @Test
-    void apply_whenOnlyKeptPlacesAreLeft_doesWhatTheVersionThatWroteTheCommandDid() throws Exception {
+    void replayedCommandObeysTheRuleLimitOfItsFormatVersion() throws Exception {
         Rules full = Rules.of(IntStream.range(0, Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES)
                 .mapToObj(app -> new Throttle("app" + app, "main1", 1, Expiry.NEVER, RuleOrigin.UNKNOWN))
                 .toList());
@@ -122,7 +122,7 @@ final class RuleCommandCodecTest {
     }
 
     @Test
-    void decode_afterEncode_givesTheSame() {
+    void randomCommandsRoundTrip() {
         for (long seed = 0; seed < 2000; seed++) {
             RuleCommand command = RandomRules.randomCommand(new Random(seed));
 
@@ -133,7 +133,7 @@ final class RuleCommandCodecTest {
     }
 
     @Test
-    void decode_whenCutAnywhereOrLonger_isRefused() {
+    void truncatedOrOverlongCommandIsRejected() {
         for (RuleCommand command : GOLDEN.values()) {
             byte[] bytes = RuleCommandCodec.encode(command);
             for (int length = 0; length < bytes.length; length++) {
@@ -147,7 +147,7 @@ final class RuleCommandCodecTest {
 
     /** An older node must not go on without what it does not understand. */
     @Test
-    void decode_whenOfAnotherVersionOrKind_saysSo() {
+    void unknownVersionOrCommandKindIsReportedAsUnsupported() {
         assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {4, 1, 0}))
                 .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("version 4")
@@ -158,7 +158,7 @@ final class RuleCommandCodecTest {
     }
 
     @Test
-    void encode_whenNameIsAtTheBound_isFineAndBeyondRefused() {
+    void nameIsEncodedUpToTheLengthLimitAndRejectedBeyondIt() {
         String longest = "x".repeat(RuleCommandCodec.MAX_NAME);
 
         assertThat(decoded(RuleCommandCodec.encode(new RecoverHost(longest, RuleOrigin.ofTimestampOnly(0)))))
@@ -169,7 +169,7 @@ final class RuleCommandCodecTest {
 
     /** Lists name a rule {@code app/store}, and with it two rules could take one name. */
     @Test
-    void encode_whenAppHasASlash_isRefused() {
+    void appNameWithASlashIsRejected() {
         assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.ofTimestampOnly(0))))
                 .hasMessageContaining("no '/'");
     }

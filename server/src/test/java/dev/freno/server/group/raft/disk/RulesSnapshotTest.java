@@ -40,19 +40,19 @@ public final class RulesSnapshotTest {
             new LeadershipLogEntry.LeaderAnnouncement("n2.example:10008", new InstanceKey("n2.example", 9777)));
 
     @Test
-    void encode_givesTheBytesOfVersionThree() {
+    void snapshotEncodesToTheVersionThreeGoldenBytes() {
         GoldenBinaryFiles.assertMatchesGoldenFile("raft/snapshot-v3", GOLDEN.encode());
     }
 
     @Test
-    void decode_whenBytesOfVersionThree_givesAll() throws RaftDecodingException {
+    void snapshotDecodesFromVersionThree() throws RaftDecodingException {
         assertThat(RulesSnapshot.decode(GoldenBinaryFiles.read("raft/snapshot-v3")))
                 .isEqualTo(GOLDEN);
     }
 
     /** Without exemptions it stays as older nodes read it: the test above. */
     @Test
-    void encode_withExemptions_givesTheBytesOfVersionFour() throws RaftDecodingException {
+    void snapshotWithExemptionsUsesFormatVersionFour() throws RaftDecodingException {
         List<Rule> rules = new ArrayList<>(GOLDEN.rules().allRules());
         rules.add(new Exemption("archiver", "main1", new Expiry(1_700_000_060_000L), ORIGIN));
         rules.add(new Exemption("größe", null, new Expiry(1_700_000_060_000L), RuleOrigin.ofTimestampOnly(0)));
@@ -65,7 +65,7 @@ public final class RulesSnapshotTest {
 
     /** Both were refused with "run the freno that wrote it": 2 is what the first release wrote, and 1 what it read. */
     @Test
-    void decode_whenBytesOfVersionTwoOrOne_givesAllThatTheyHold() throws RaftDecodingException {
+    void snapshotDecodesFromVersionOneAndTwo() throws RaftDecodingException {
         Rules rules = Rules.of(List.of(
                 new Throttle("batch:archive", null, 1.0, Expiry.NEVER, RuleOrigin.UNKNOWN),
                 new Throttle("batch:archive", "main1", 0.25, new Expiry(1_700_000_060_000L), RuleOrigin.UNKNOWN),
@@ -80,7 +80,7 @@ public final class RulesSnapshotTest {
     }
 
     @Test
-    void decode_afterEncode_givesTheSame() throws RaftDecodingException {
+    void randomSnapshotsRoundTrip() throws RaftDecodingException {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             RulesSnapshot snapshot =
@@ -93,7 +93,7 @@ public final class RulesSnapshotTest {
     }
 
     @Test
-    void decode_whenAnyBitIsFlipped_isUnreadableAndNotTakenForNewer() {
+    void anyBitFlipIsReportedAsDamageAndNotAsANewerVersion() {
         byte[] bytes = GOLDEN.encode();
         for (int bit = 0; bit < bytes.length * 8; bit++) {
             byte[] damaged = bytes.clone();
@@ -104,7 +104,7 @@ public final class RulesSnapshotTest {
     }
 
     @Test
-    void decode_whenCutAnywhere_isUnreadable() {
+    void truncatedSnapshotIsRejected() {
         byte[] bytes = GOLDEN.encode();
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -114,7 +114,7 @@ public final class RulesSnapshotTest {
     }
 
     @Test
-    void decode_whenOfAOtherVersion_saysSo() {
+    void snapshotOfANewerVersionIsReportedAsUnsupported() {
         assertThatThrownBy(() -> RulesSnapshot.decode(ofVersion(5)))
                 .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("version 5");

@@ -42,14 +42,14 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenThereIsNone_needsAWholeLog() throws IOException {
+    void recoveryNeedsNoSnapshotWhenTheLogIsComplete() throws IOException {
         assertThat(store.recoverSnapshot(RaftLogFiles.validateAndRepair(logDirectory)))
                 .isNull();
         assertThat(store.recoverSnapshot(log(0, 9))).isNull();
     }
 
     @Test
-    void restore_whenThereAreTwo_givesTheNewerAndClearsUp() throws IOException {
+    void recoveryUsesTheNewestSnapshotAndDeletesTemporaryFiles() throws IOException {
         store.write(OLDER);
         store.write(NEWER);
         Files.write(directory.resolve("snapshot.3_300.tmp"), new byte[10]);
@@ -61,7 +61,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenTheNewerIsDamagedAndTheLogReachesBack_givesTheOlder() throws IOException {
+    void recoveryFallsBackToTheOlderSnapshotIfTheLogCoversTheGap() throws IOException {
         store.write(OLDER);
         damage(store.write(NEWER));
 
@@ -73,7 +73,7 @@ final class SnapshotStoreTest {
 
     /** And it is refused the next time too: nothing is moved away that would hide the loss. */
     @Test
-    void restore_whenTheNewerIsDamagedAndTheLogDoesNotReachBack_isRefusedEachTime() throws IOException {
+    void damagedSnapshotFailsEveryRecoveryIfTheLogDoesNotCoverTheGap() throws IOException {
         store.write(OLDER);
         damage(store.write(NEWER));
         RaftLogFiles log = log(102, 250);
@@ -88,7 +88,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenTheNewerIsDamagedAndTheLogEndsBeforeIt_isRefused() throws IOException {
+    void recoveryFailsIfTheLogEndsBeforeTheDamagedSnapshot() throws IOException {
         store.write(OLDER);
         damage(store.write(NEWER));
 
@@ -96,7 +96,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenTheOnlyOneIsDamagedAndTheLogIsEmpty_isRefused() throws IOException {
+    void recoveryFailsIfTheOnlySnapshotIsDamagedAndTheLogIsEmpty() throws IOException {
         damage(store.write(NEWER));
 
         assertThatThrownBy(() -> store.recoverSnapshot(RaftLogFiles.validateAndRepair(logDirectory)))
@@ -105,14 +105,14 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenSnapshotsAreMissingBeforeThePurgedLog_isRefused() throws IOException {
+    void recoveryFailsIfAPurgedLogHasNoSnapshot() throws IOException {
         assertThatThrownBy(() -> store.recoverSnapshot(log(5, 9)))
                 .isInstanceOf(UnusableRaftDataException.class)
                 .hasMessageContaining("there is no snapshot");
     }
 
     @Test
-    void restore_whenTheNewestIsOfANewerVersion_isRefusedThoughAnOlderOneIsIntact() throws IOException {
+    void snapshotOfANewerVersionFailsRecoveryDespiteAnIntactOlderOne() throws IOException {
         store.write(OLDER);
         Files.write(directory.resolve("snapshot.2_200"), RulesSnapshotTest.ofVersion(RulesSnapshot.VERSION + 1));
 
@@ -123,7 +123,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void restore_whenAFileBearsAnotherName_isDamaged() throws IOException {
+    void snapshotWhoseFileNameDoesNotMatchItsContentIsRejected() throws IOException {
         Files.move(store.write(OLDER), directory.resolve("snapshot.1_300"));
 
         assertThatThrownBy(() -> store.recoverSnapshot(log(101, 250))).isInstanceOf(UnusableRaftDataException.class);

@@ -44,7 +44,7 @@ final class RaftAddressCheckTest {
 
     /** A pod's own name was unknown for its first seconds, and each start failed at once. */
     @Test
-    void await_whenTheNameComesLater_waitsForIt() {
+    void startupWaitsUntilTheNodesOwnHostNameResolves() {
         changesAfter = Duration.ofSeconds(9);
 
         assertThatCode(() -> address("freno-0.freno", FreePorts.allocate()).awaitBindable())
@@ -54,7 +54,7 @@ final class RaftAddressCheckTest {
     }
 
     @Test
-    void await_whenTheNameStandsForThePredecessorAtFirst_waitsForItsOwn() {
+    void startupWaitsWhileTheHostNameStillResolvesToAnOldAddress() {
         meaning = FOREIGN;
         changesAfter = Duration.ofSeconds(3);
 
@@ -65,7 +65,7 @@ final class RaftAddressCheckTest {
     }
 
     @Test
-    void await_whenTheNameStaysUnknown_isRefusedInTheEnd() {
+    void startupFailsAfterATimeoutIfTheHostNameNeverResolves() {
         assertThatThrownBy(() -> address("freno-0.freno", FreePorts.allocate()).awaitBindable())
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("freno-0.freno")
@@ -75,7 +75,7 @@ final class RaftAddressCheckTest {
     }
 
     @Test
-    void await_whenTheNameStandsForAnotherMachine_isRefusedInTheEnd() {
+    void startupFailsAfterATimeoutIfTheHostNameResolvesToAnotherMachine() {
         meaning = FOREIGN;
 
         assertThatThrownBy(() -> address("freno-0.freno", FreePorts.allocate()).awaitBindable())
@@ -87,7 +87,7 @@ final class RaftAddressCheckTest {
     }
 
     @Test
-    void await_whenTheWrittenAddressIsOfAnotherMachine_isRefusedAtOnce() {
+    void startupFailsImmediatelyForAnIpAddressOfAnotherMachine() {
         meaning = FOREIGN;
 
         assertThatThrownBy(() -> address("192.0.2.1", FreePorts.allocate()).awaitBindable())
@@ -97,7 +97,7 @@ final class RaftAddressCheckTest {
     }
 
     @Test
-    void await_whenAnotherListens_isRefusedAtOnce() throws Exception {
+    void startupFailsImmediatelyIfThePortIsInUse() throws Exception {
         meaning = LOOPBACK;
         try (ServerSocket other = new ServerSocket(0, 1, LOOPBACK)) {
             assertThatThrownBy(

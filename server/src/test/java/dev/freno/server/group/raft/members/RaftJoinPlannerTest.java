@@ -36,7 +36,7 @@ final class RaftJoinPlannerTest {
 
     /** Two that began at once had a leader before the third had seen them empty, so it was removed and added again. */
     @Test
-    void next_whenAllOthersAreEmpty_letsThemSeeThatBeforeItBegins() {
+    void nodeWaitsAFewRoundsBeforeBootstrappingWithEmptyPeers() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_TO_BE_SEEN; round++) {
             assertThat(next(EMPTY, EMPTY)).isInstanceOf(JoinStep.PollAgain.class);
         }
@@ -44,7 +44,7 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenTheOnlyOtherIsEmpty_beginsAtOnce() {
+    void nodeBootstrapsImmediatelyWhenItsOnlyPeerIsEmpty() {
         RaftJoinPlanner ofTwo = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B)));
 
         assertThat(ofTwo.nextStep(report(Map.of(B, EMPTY)))).isInstanceOf(JoinStep.Bootstrap.class);
@@ -52,7 +52,7 @@ final class RaftJoinPlannerTest {
 
     /** It has forgotten nothing, so it need not be replaced. */
     @Test
-    void next_whenAllWereEmptyAtSomeTime_beginsThoughTheyHaveEntriesByNow() {
+    void nodeBootstrapsIfEachPeerWasSeenEmptyOnce() {
         assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
 
         assertThat(next(member(true, 1, A, B, C), EMPTY)).isInstanceOf(JoinStep.Bootstrap.class);
@@ -60,7 +60,7 @@ final class RaftJoinPlannerTest {
 
     /** Two that do not trust each other's certificates said of each other that they had not started. */
     @Test
-    void next_whenOthersAreOutOfReach_saysWhy() {
+    void waitingNodeReportsWhyItsPeersAreUnreachable() {
         assertThat(next(new RaftPeerState.Unreachable("the certificate is not trusted"), SILENT))
                 .isInstanceOfSatisfying(
                         JoinStep.PollAgain.class,
@@ -70,7 +70,7 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenAMajorityIsEmptyAndTheRestSilent_waitsBeforeItBegins() {
+    void emptyMajorityWaitsForAnUnreachablePeerBeforeBootstrapping() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
             assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
         }
@@ -78,7 +78,7 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenTheMajorityWasBrokenMeanwhile_waitsAnew() {
+    void bootstrapWaitRestartsWhenTheEmptyMajorityIsInterrupted() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
             next(EMPTY, SILENT);
         }
@@ -88,7 +88,7 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenNobodyAnswers_neverBegins() {
+    void nodeNeverBootstrapsWhileAllPeersAreUnreachable() {
         for (int round = 0; round < 3 * RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
             assertThat(next(SILENT, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
         }
@@ -96,7 +96,7 @@ final class RaftJoinPlannerTest {
 
     /** With the data of two of three lost, they waited for a leader that cannot be, and nobody was told what to do. */
     @Test
-    void next_whenOneHasEntriesAndNobodyLeads_neverBeginsAndSaysHowToGoOn() {
+    void nodeAsksForManualInterventionWhenAPeerHasDataButNoLeader() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
             assertThat(next(EMPTY, member(false, 3, A, B, C))).isInstanceOf(JoinStep.PollAgain.class);
         }
@@ -107,27 +107,27 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenTheGroupCountsThisNode_leavesFirst() {
+    void emptyNodeThatIsStillAMemberRemovesItselfFirst() {
         assertThat(next(member(true, 3, A, B, C), member(false, 3, A, B, C)))
                 .isEqualTo(new JoinStep.RemoveSelf(
                         new RaftGroupReport.Leader(B, (RaftPeerState.Member) member(true, 3, A, B, C))));
     }
 
     @Test
-    void next_whenTwoClaimToLead_believesTheNewerTerm() {
+    void leaderWithTheHigherTermIsChosenWhenTwoClaimLeadership() {
         assertThat(next(member(true, 3, A, B, C), member(true, 4, B, C)))
                 .isEqualTo(
                         new JoinStep.Join(new RaftGroupReport.Leader(C, (RaftPeerState.Member) member(true, 4, B, C))));
     }
 
     @Test
-    void next_whenTheGroupDoesNotCountThisNode_joins() {
+    void emptyNodeThatIsNotAMemberJoins() {
         assertThat(next(member(true, 3, B, C), SILENT)).isInstanceOf(JoinStep.Join.class);
     }
 
     /** Else the group would shrink by each disk that is lost. */
     @Test
-    void next_whenAnotherIsMissingFromTheGroup_doesNotLeave() {
+    void emptyNodeDoesNotRemoveItselfWhileAnotherMemberIsMissing() {
         RaftJoinPlanner of4 = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B, C, D)));
 
         JoinStep step =
@@ -138,12 +138,12 @@ final class RaftJoinPlannerTest {
     }
 
     @Test
-    void next_whenTheGroupHasTwoMembers_doesNotLeave() {
+    void emptyNodeDoesNotRemoveItselfFromAGroupOfTwo() {
         assertThat(next(member(true, 3, A, B), SILENT)).isInstanceOf(JoinStep.NeedsManualIntervention.class);
     }
 
     @Test
-    void next_whileTheMembershipIsChanging_waits() {
+    void nodeWaitsWhileAMembershipChangeIsInProgress() {
         RaftPeerState.Member changing = new RaftPeerState.Member("leader", 3, 5, 5, Set.of(B, C), false, null);
 
         assertThat(next(changing, SILENT)).isInstanceOf(JoinStep.PollAgain.class);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RaftNodeStarterTest {
     /** A node that ended when it had all data, but had not heard yet that it was a member, was refused at its next start. */
     @Test
-    void compare_whenTheStoredGroupLacksThisNode_isFineOnlyWhileItJoins(@TempDir Path data) throws Exception {
+    void storedMembershipMayExcludeThisNodeOnlyWhileItIsJoining(@TempDir Path data) throws Exception {
         InstanceKey self = new InstanceKey("n1", 1);
         Set<InstanceKey> others = Set.of(new InstanceKey("n2", 1), new InstanceKey("n3", 1));
         ConfiguredMembers configured = new ConfiguredMembers(

@@ -16,14 +16,14 @@ final class ConfiguredMembersTest {
     }
 
     @Test
-    void of_whenNoneOrOnlyItself_isAGroupOfOne() throws GroupStartException {
+    void emptyNodeListOrOnlyTheOwnAddressMeansASingleNode() throws GroupStartException {
         assertThat(of("127.0.0.1:10008").isSingleNode()).isTrue();
         assertThat(of("127.0.0.1:10008", "127.0.0.1:10008").isSingleNode()).isTrue();
         assertThat(of("127.0.0.1:10008", "127.0.0.1").isSingleNode()).isTrue();
     }
 
     @Test
-    void of_whenSeveral_hasEachOnceOnAllNodesAlike() throws GroupStartException {
+    void memberListIsDeduplicatedAndIdenticalOnAllNodes() throws GroupStartException {
         ConfiguredMembers one = of("n1:10008", "n3:10008", "n1:10008", "n2:10008", "n2:10008");
         ConfiguredMembers other = of("n2:10008", "n1:10008", "n2:10008", "n3:10008");
 
@@ -32,19 +32,19 @@ final class ConfiguredMembersTest {
     }
 
     @Test
-    void of_whenIpv6_isNamedWithBrackets() throws GroupStartException {
+    void ipv6MemberNameHasBrackets() throws GroupStartException {
         assertThat(of("[::1]:10008").ownName()).isEqualTo("[::1]:10008");
     }
 
     @Test
-    void of_whenItIsNotAmongThem_isRefused() {
+    void nodeListWithoutTheOwnAddressIsRejected() {
         assertThatThrownBy(() -> of("n1:10008", "n2:10008"))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("n1:10008 is not among");
     }
 
     @Test
-    void of_whenAnAddressIsWrong_isRefused() {
+    void malformedMemberAddressIsRejected() {
         assertThatThrownBy(() -> of("n1:x"))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContaining("n1:x");
@@ -52,7 +52,7 @@ final class ConfiguredMembersTest {
 
     /** Others could reach the port of a group that nothing protects. */
     @Test
-    void listen_whenAloneAndNothingProtectsIt_isOnlyForThisMachine() throws GroupStartException {
+    void singleNodeWithoutASecretListensOnLoopback() throws GroupStartException {
         assertThat(of("n1:10008", "n1:10008").listen()).hasToString("127.0.0.1:10008");
         assertThat(of("0.0.0.0:10008", "0.0.0.0:10008").listen()).hasToString("127.0.0.1:10008");
         for (String local : List.of("127.0.0.1:7", "127.7.0.1:7", "localhost:7", "[::1]:7")) {

@@ -42,7 +42,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void answered_whenOneOfThreeAnswersAfterTheQuestion_isAProofAsOfTheQuestion() {
+    void replyFromOneOfTwoFollowersRenewsTheLeaseFromTheRequestTime() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         var _ = joined("b");
@@ -56,7 +56,7 @@ final class QuorumTrackerTest {
 
     /** A message made before the question says nothing of whom that node follows after it. */
     @Test
-    void answered_toAMessageFromBeforeTheQuestion_doesNotCount() {
+    void replyToAMessageSentBeforeTheRenewalRequestDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         long before = followers.simulateSend(a);
@@ -70,7 +70,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void answered_withoutAQuestionOrTwice_isNoProof() {
+    void unrequestedOrDuplicateReplyDoesNotRenewTheLease() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         answer(a, followers.simulateSend(a));
@@ -85,7 +85,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void answered_byWhoDoesNotFollow_doesNotCount() {
+    void unsuccessfulReplyOrOneFromAnotherTermDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
@@ -100,7 +100,7 @@ final class QuorumTrackerTest {
 
     /** One of five is no majority, and counts once however often it answers. */
     @Test
-    void answered_inAGroupOfFive_needsTwoOthers() {
+    void groupOfFiveNeedsRepliesFromTwoDifferentFollowers() {
         followers.setMembers(SELF, "a", "b", "c", "d");
         LogAppender a = joined("a");
         LogAppender b = joined("b");
@@ -116,7 +116,7 @@ final class QuorumTrackerTest {
 
     /** A node that catches up before it is added answers, but has no vote. */
     @Test
-    void answered_byOneWithoutAVote_doesNotCountUntilItHasOne() {
+    void replyFromANonVotingNodeDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
         LogAppender added = joined("added");
 
@@ -131,7 +131,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void answered_whileTheMembershipChanges_needsAMajorityOfBoth() {
+    void membershipChangeNeedsAMajorityOfTheOldAndTheNewMembers() {
         followers.setJointMembers(List.of(SELF, "a", "b"), List.of(SELF, "c", "d"));
         LogAppender a = joined("a");
         LogAppender c = joined("c");
@@ -148,7 +148,7 @@ final class QuorumTrackerTest {
 
     /** It may be on its way out of the group, and then is no part of the new majority. */
     @Test
-    void answered_whenThisNodeIsNoMemberAnyMore_doesNotCountItself() {
+    void leaderThatIsNoLongerAMemberDoesNotCountItself() {
         followers.setMembers("a", "b", "c");
         LogAppender a = joined("a");
         LogAppender b = joined("b");
@@ -163,7 +163,7 @@ final class QuorumTrackerTest {
 
     /** A leader whose messages took an eighth of a second lost its lease, which lasts for twice as long. */
     @Test
-    void answered_lateAndAfterMoreQuestions_countsAsOfItsOwnQuestion() {
+    void lateReplyRenewsTheLeaseFromTheTimeOfItsOwnRequest() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
@@ -178,7 +178,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void answered_whenTheLeaseFromItsQuestionIsOver_saysNothing() {
+    void replyAfterTheRequestedLeaseWouldHaveExpiredIsIgnored() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
@@ -192,7 +192,7 @@ final class QuorumTrackerTest {
 
     /** The sender of a term before may still be told of an answer. */
     @Test
-    void answered_toASenderThatWasReplaced_doesNotCount() {
+    void replyToAReplacedLogAppenderDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
         LogAppender before = joined("a");
         var _ = joined("a");
@@ -205,7 +205,7 @@ final class QuorumTrackerTest {
 
     /** The log held lines about a node that was down for as long as it was down. */
     @Test
-    void changes_whileAFollowerIsSilent_tellItOnceAndItsReturnOnce() {
+    void unreachableFollowerAndItsReturnAreEachReportedOnce() {
         followers.setMembers(SELF, "a", "b");
         var _ = joined("a");
         var _ = joined("b");
@@ -225,7 +225,7 @@ final class QuorumTrackerTest {
 
     /** The proof of a leader can run out for a moment, without an election. */
     @Test
-    void changes_afterForgetChanges_tellAgainWhoIsSilent() {
+    void unreachableFollowerIsReportedAgainAfterAReset() {
         var _ = joined("a");
         var _ = joined("b");
         followers.setTimeSinceReply("b", Duration.ofDays(1));
@@ -236,7 +236,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void changes_whenAllGoSilentAtOnce_tellEachInTheirOrder() {
+    void severalUnreachableFollowersAreReportedInNameOrder() {
         for (String name : List.of("c", "a", "b")) {
             var _ = joined(name);
             followers.setTimeSinceReply(name, Duration.ofDays(1));
@@ -245,7 +245,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void isAheadOfLeader_isTrueOnlyIfTheOthersAreAMajorityWithoutTheLeader() {
+    void followersCountAsAheadOnlyIfTheyFormAMajorityWithoutTheLeader() {
         followers.setMembers(SELF, "a");
         var _ = joined("a");
         followers.setMatchIndex("a", 1);
@@ -261,7 +261,7 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void joined_tellsSo() {
+    void registeringAFollowerNotifiesTheListener() {
         followers.setMembers(SELF, "a", "b");
 
         quorum.registerFollower(followers.fakeLogAppender("b"));

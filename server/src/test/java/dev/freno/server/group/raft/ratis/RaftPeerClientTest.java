@@ -10,7 +10,7 @@ final class RaftPeerClientTest {
     private static final Duration DEADLINE = Duration.ofSeconds(1);
 
     @Test
-    void reason_whenTheDeadlineHasPassed_saysSoInOneLine() {
+    void exceededDeadlineIsDescribedAsATimeout() {
         assertThat(RaftPeerClient.describeFailure(
                         new IOException("DEADLINE_EXCEEDED: CallOptions deadline exceeded after 0.49s. [closed=[]]"),
                         DEADLINE))
@@ -18,7 +18,7 @@ final class RaftPeerClientTest {
     }
 
     @Test
-    void reason_whenAnotherServerAnsweredWithAPage_isOneShortLine() {
+    void failureDescriptionIsLimitedToOneShortLine() {
         assertThat(RaftPeerClient.describeFailure(
                         new IOException("UNIMPLEMENTED: HTTP status code 404\ninvalid"), DEADLINE))
                 .isEqualTo("UNIMPLEMENTED: HTTP status code 404");
@@ -29,7 +29,7 @@ final class RaftPeerClientTest {
 
     /** A certificate that was not trusted was "io exception", and the log said that the others had not started. */
     @Test
-    void reason_whenSomethingElseIsAtTheBottomOfIt_namesThat() {
+    void failureDescriptionIncludesTheRootCause() {
         IOException cause = new IOException("wrapped", new IOException("unable to find valid certification path"));
         assertThat(RaftPeerClient.describeFailure(
                         new IOException("UNAVAILABLE: io exception\nChannel Pipeline: []", cause), DEADLINE))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class RatisSettingsTest {
     /** Debian gives a machine's own name the address 127.0.1.1. The port was open there only, and three nodes never found each other. */
     @Test
-    void isNamedAsLocal_whereTheMachineNamesItselfSoAndOthersAreElsewhere_isTrue() {
+    void nodeListensOnAllAddressesIfOnlyItsOwnNameResolvesToLoopback() {
         InstanceKey self = new InstanceKey("n1", 10008);
         InstanceKey other = new InstanceKey("n2", 10008);
         ConfiguredMembers named = new ConfiguredMembers(self, List.of(self, other));
@@ -33,7 +33,7 @@ final class RatisSettingsTest {
 
     /** A node that had been away for a while was tried once in five seconds, so that it was as late when it was back. */
     @Test
-    void of_aNodeThatHasBeenAwayForDays_isStillTriedSeveralTimesASecond() throws Exception {
+    void longUnreachableFollowerIsStillRetriedSeveralTimesASecond() throws Exception {
         InstanceKey self = new InstanceKey("n1", 10008);
         ConfiguredMembers members = new ConfiguredMembers(self, List.of(self));
         String policy = RaftServerConfigKeys.Log.Appender.retryPolicy(

@@ -40,7 +40,7 @@ final class UnacknowledgedEntryResenderTest {
     }
 
     @Test
-    void answered_whileTheLastEntryIsNotAcknowledged_hasItSentAgain() {
+    void unacknowledgedLastEntryIsResentAfterATimeout() {
         answersFor(UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos() * 9 / 10, AppendResult.SUCCESS);
         assertThat(next).isEqualTo(LAST + 1);
         answersFor(UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos() / 5, AppendResult.SUCCESS);
@@ -48,7 +48,7 @@ final class UnacknowledgedEntryResenderTest {
     }
 
     @Test
-    void answered_whereNothingIsMissing_changesNothing() {
+    void nothingIsResentToAFollowerThatIsUpToDateOrCatchingUp() {
         match = LAST;
         answersFor(3 * UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos(), AppendResult.SUCCESS);
         match = -1;

@@ -64,6 +64,11 @@ record JobTestCase(
         return command.arguments().contains("--children-first");
     }
 
+    /** Returns whether the command is a script whose first job deletes items, and whose second job deletes orders. */
+    boolean deletesItemsInEarlierJob() {
+        return action == JobAction.DELETE_WITH_ITEMS && command.arguments().size() == 1;
+    }
+
     boolean copiesOrders() {
         return action == JobAction.MOVE || action == JobAction.COPY;
     }

@@ -222,9 +222,11 @@ final class JobTestCaseRunner implements TestCaseRun {
             story.add("  changed the orders "
                     + (job.hasLongKeys() ? changes.orders().size() : changes.orders()));
         }
+        // If orders have a job of their own, items that go with them are deleted by the cascade, which no server
+        // counts.
+        int countedItems = job.deletesItemsInEarlierJob() && !changes.orders().isEmpty() ? 0 : changes.items();
         for (String table : tablesWithRowCounts()) {
-            long count =
-                    table.equals("items") ? changes.items() : changes.orders().size();
+            long count = table.equals("items") ? countedItems : changes.orders().size();
             run.ownCounts.merge(table, count, Long::sum);
             tenantTotals.merge(table, count, Long::sum);
         }

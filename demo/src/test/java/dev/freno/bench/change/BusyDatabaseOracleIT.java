@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The quick part of {@code freno bench change-oracle}. A failure names its seed, which that command repeats with
+ * Some of the disturbed jobs of {@code freno bench change-oracle}. A failure names its seed, which that command repeats with
  * {@code --jobs 1 --seed N}.
  */
 @Tag("slow")
@@ -19,6 +19,9 @@ class BusyDatabaseOracleIT {
 
     /** With this seed, MariaDB returned NULL as the number of parents, and the job ended with an exception. */
     private static final long SEED_OF_A_FALSE_CONDITION = 1053;
+
+    /** With this seed, a cascade deletes a child row that the script's first job has missed. */
+    private static final long SEED_OF_A_LATE_CASCADE = 750;
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
@@ -30,7 +33,9 @@ class BusyDatabaseOracleIT {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(kind, Path.of(System.getProperty("mysql.root", "/")), _ -> {})) {
             JobTally tally = oracle.runGeneratedJobs(
                     TestJobKind.DISTURBED,
-                    LongStream.concat(LongStream.rangeClosed(1, jobs), LongStream.of(SEED_OF_A_FALSE_CONDITION)));
+                    LongStream.concat(
+                            LongStream.rangeClosed(1, jobs),
+                            LongStream.of(SEED_OF_A_FALSE_CONDITION, SEED_OF_A_LATE_CASCADE)));
             assertThat(tally.violationLogs()).isEmpty();
             assertThat(tally.haveEnoughJobsFinished(TestJobKind.DISTURBED))
                     .as(tally.summary())

@@ -89,7 +89,8 @@ final class TwinDatabases implements AutoCloseable {
         return new TwinDatabases(kind, server, end);
     }
 
-    private Connection connect(String database) throws SQLException {
+    /** Opens a new connection to the database {@code job} or {@code plain}. */
+    Connection connect(String database) throws SQLException {
         return DriverManager.getConnection(
                 (kind == ServerProduct.POSTGRESQL ? "jdbc:postgresql://" : "jdbc:mariadb://") + server.address() + "/"
                         + database + (kind == ServerProduct.POSTGRESQL ? "" : "?allowPublicKeyRetrieval=true"),

@@ -1,20 +1,12 @@
--- freno 1.1.0 was stopped with SIGTERM in each job of StoppedJobsIT, on PostgreSQL 15.
--- First the changes that it had committed until then:
-UPDATE updated SET n = 1 WHERE a = 0 AND id <= 100;
-DELETE FROM purged WHERE a = 1 AND id < 101;
--- Then its own table, with the rows as it wrote them:
-CREATE TABLE freno_jobs (
-  name VARCHAR(128) NOT NULL PRIMARY KEY,
-  work TEXT NOT NULL,
-  done_to TEXT NULL,
-  ends_at TEXT NOT NULL,
-  about BIGINT NOT NULL,
-  chunks BIGINT NOT NULL,
-  seen BIGINT NOT NULL,
-  changed BIGINT NOT NULL,
-  finished BOOLEAN NOT NULL,
-  started_at TIMESTAMPTZ NOT NULL DEFAULT CURRENT_TIMESTAMP,
-  updated_at TIMESTAMPTZ NOT NULL DEFAULT CURRENT_TIMESTAMP
-);
-INSERT INTO freno_jobs VALUES ('freno change 16fa8e9a225d', 'UPDATE updated SET n = n + 1 WHERE a = 0 AND {chunk}', '100', '300', 0, 1, 100, 50, FALSE, '2026-12-25 20:57:24.416277+00', '2026-12-25 20:57:24.416277+00');
-INSERT INTO freno_jobs VALUES ('freno change d0acfdfd1400', 'DELETE FROM purged WHERE (a = 1) AND {chunk}', '100', '300', 0, 1, 100, 50, FALSE, '2026-12-25 20:57:29.573603+00', '2026-12-25 20:57:29.573603+00');
+-- Written by StoppedJobsRecorder, after freno 1.1.0 was stopped with SIGTERM in each job.
+DELETE FROM own_move WHERE id IN (2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,58,60,62,64,66,68,70,72,74,76,78,80,82,84,86,88,90,92,94,96,98,100);
+INSERT INTO own_move_copy SELECT * FROM flags WHERE id IN (2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,58,60,62,64,66,68,70,72,74,76,78,80,82,84,86,88,90,92,94,96,98,100);
+UPDATE own_not_in SET n = 1 WHERE id IN (2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,58,60,62,64,66,68,70,72,74,76,78,80,82,84,86,88,90,92,94,96,98,100);
+DELETE FROM purged WHERE id IN (1,3,5,7,9,11,13,15,17,19,21,23,25,27,29,31,33,35,37,39,41,43,45,47,49,51,53,55,57,59,61,63,65,67,69,71,73,75,77,79,81,83,85,87,89,91,93,95,97,99);
+UPDATE updated SET n = 1 WHERE id IN (2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,58,60,62,64,66,68,70,72,74,76,78,80,82,84,86,88,90,92,94,96,98,100);
+CREATE TABLE freno_jobs (name character varying(128) NOT NULL, work text NOT NULL, done_to text, ends_at text NOT NULL, about bigint NOT NULL, chunks bigint NOT NULL, seen bigint NOT NULL, changed bigint NOT NULL, finished boolean NOT NULL, started_at timestamp with time zone NOT NULL DEFAULT CURRENT_TIMESTAMP, updated_at timestamp with time zone NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY (name));
+INSERT INTO freno_jobs (name, work, done_to, ends_at, about, chunks, seen, changed, finished) VALUES ('freno change 16fa8e9a225d', 'UPDATE updated SET n = n + 1 WHERE a = 0 AND {chunk}', '100', '300', '0', '1', '100', '50', 'false');
+INSERT INTO freno_jobs (name, work, done_to, ends_at, about, chunks, seen, changed, finished) VALUES ('freno change 305cb574b6df', 'INSERT INTO own_move_copy SELECT * FROM own_move WHERE a = 0 AND {chunk};
+DELETE FROM own_move WHERE a = 0 AND {chunk}', '100', '300', '0', '1', '100', '50', 'false');
+INSERT INTO freno_jobs (name, work, done_to, ends_at, about, chunks, seen, changed, finished) VALUES ('freno change 42cd48a3dbd0', 'UPDATE own_not_in SET n = n + 1 WHERE id NOT IN (SELECT id FROM flags WHERE a = 1) AND {chunk}', '100', '300', '0', '1', '100', '50', 'false');
+INSERT INTO freno_jobs (name, work, done_to, ends_at, about, chunks, seen, changed, finished) VALUES ('freno change d0acfdfd1400', 'DELETE FROM purged WHERE (a = 1) AND {chunk}', '100', '300', '0', '1', '100', '50', 'false')

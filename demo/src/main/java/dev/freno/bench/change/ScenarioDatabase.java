@@ -112,6 +112,9 @@ final class ScenarioDatabase implements AutoCloseable {
         } finally {
             connection.rollback();
             connection.setAutoCommit(true);
+            if (!isPostgres()) {
+                execute(List.of("set sql_mode = default")); // On MySQL, a rollback does not undo a script's SET.
+            }
         }
     }
 

@@ -17,7 +17,8 @@
  * <p>Before step 2, order 12 matched in neither database, so that step violates {@link BulkJobGuarantee#STILL_MATCHING}.
  *
  * <p>{@link JobTestCaseGenerator} generates a test case, {@link JobTestCaseRunner} executes the case, and {@link BulkJobVerifier} verifies
- * each step. Only {@link StepwiseJobRunner} imports the implementation of {@code freno change}.
+ * each step. The other {@link TestJobKind kinds of jobs} are each a {@link Scenario} with tables of its own, which
+ * {@link ScenarioRun} compares with the plain statement at the job's end. Only {@link StepwiseJobRunner} imports the implementation of {@code freno change}.
  */
 @NullMarked
 package dev.freno.bench.change;

@@ -1,0 +1,38 @@
+package dev.freno.bench.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A few jobs of each kind of {@code freno bench change-oracle}. A failure names its kind and seed, which that command
+ * repeats with {@code --kind NAME --jobs 1 --seed N}.
+ */
+class QuickChangeOracleIT {
+    private static final int JOBS_PER_KIND = 8;
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "POSTGRESQL"})
+    void generatedJobsOfEachKind_breakNoGuarantee(DatabaseProduct product) throws SQLException {
+        try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
+            runEachKind(oracle);
+        }
+    }
+
+    static void runEachKind(BulkJobFuzzer oracle) throws SQLException {
+        List<JobTally> tallies = new ArrayList<>();
+        for (TestJobKind kind : TestJobKind.values()) {
+            tallies.add(oracle.runGeneratedJobs(kind, LongStream.rangeClosed(1, JOBS_PER_KIND)));
+        }
+        assertThat(tallies).flatMap(JobTally::violationLogs).isEmpty();
+        assertThat(tallies)
+                .allSatisfy(tally ->
+                        assertThat(tally.finishedJobCount()).as(tally.summary()).isPositive());
+    }
+}

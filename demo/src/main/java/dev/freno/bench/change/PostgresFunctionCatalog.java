@@ -48,7 +48,7 @@ final class PostgresFunctionCatalog implements FunctionCatalog {
     PostgresFunctionCatalog(ScenarioDatabase database) throws SQLException {
         this.database = database;
         for (String type : database.queryColumn("select oid::regtype::text from pg_type where typtype <> 'p'"
-                + " and typname !~ '^(_?reg|_?pg_(node|ndis|dep|mcv|brin)|_?aclitem)'"
+                + " and typname !~ '^(_?reg|_?pg_(node|ndis|dep|mcv|brin)|_?aclitem|_cstring)'"
                 + " and oid in (select unnest(proargtypes::oid[])" + BUILT_IN + ") order by 1")) {
             for (String text : TEXTS) {
                 String value = "(" + text + ")::" + type;

@@ -92,7 +92,7 @@ class AccessControlTest {
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(WRONG);
     }
 
-    /** A job that goes on with an old password would keep everybody out who shares its address. */
+    /** Otherwise a job that keeps sending an old password would lock out every client that shares its address. */
     @Test
     void repeatedWrongPasswordCountsAsOneFailedLogin() {
         for (int i = 0; i < 2 * FailedLoginLimiter.PER_ADDRESS; i++) {
@@ -101,7 +101,7 @@ class AccessControlTest {
         assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Authenticated.class);
     }
 
-    /** Strangers with many addresses can guess little, and cannot keep a user out who has not logged in yet. */
+    /** An attacker with many addresses gets few guesses, and cannot lock out a user who has not logged in yet. */
     @Test
     void userNameGuessedFromManyAddressesStillAllowsEachAddressAFewAttempts() {
         for (int i = 0; i < FailedLoginLimiter.PER_NAME / FailedLoginLimiter.PER_ADDRESS; i++) {

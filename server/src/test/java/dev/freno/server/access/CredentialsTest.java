@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class CredentialsTest {
-    /** As the examples of Prometheus have it, made by {@code htpasswd -B}. */
+    /** A bcrypt hash from the examples of Prometheus, created with {@code htpasswd -B}. */
     private static final String OF_PROMETHEUS = "$2y$12$1DpfPeqF9HzHJt.EWswy1exHluGfbhnn3yXhR7Xes6m3WJqFg0Wby";
 
     @Test

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** D39: apps and stores are named by clients, and each name used to cost a dozen counters for ever. */
+/**
+ * Tests the limits on check counters. Clients choose app and store names, and the original freno kept a dozen counters
+ * for each name indefinitely (D39 in compatibility.md).
+ */
 class CheckCountersTest {
     private static final CheckVerdict ALLOWED =
             new CheckVerdict.MetricsVerdict(CheckReason.OK, finding(CheckReason.OK), List.of(finding(CheckReason.OK)));
@@ -167,7 +170,10 @@ class CheckCountersTest {
                 .doesNotContain("app-8");
     }
 
-    /** An app that came while the pairs were full never left: after 200 of them all later ones were {@code other} for good. */
+    /**
+     * Regression: apps first seen while the limit of app and store pairs was reached were never evicted. After 200 of
+     * them, all later apps were counted as {@code other}.
+     */
     @Test
     void idleAppsAddedWhileThePairLimitWasReachedAreEvictedToo() {
         CheckCounters counters = counters(CheckCounters.MAX_PAIRS);
@@ -186,7 +192,10 @@ class CheckCountersTest {
         assertThat(vars(counters)).containsEntry("check.late.total", 1L).containsEntry("check.busy.mysql.s0.total", 2L);
     }
 
-    /** Checks that count under {@code other} waited for {@code /metrics}, and an event loop with them. */
+    /**
+     * Regression: checks counted as {@code other} waited for a lock that {@code /metrics} held, and blocked their event
+     * loop.
+     */
     @Test
     void countingChecksBeyondTheLimitsTakesNoLock() {
         CheckCounters counters = counters(CheckCounters.MAX_PAIRS);
@@ -231,7 +240,9 @@ class CheckCountersTest {
         assertThat(verdicts(counters, CheckReason.OK)).isEqualTo((double) all);
     }
 
-    /** They moved to the unknown ones, where people look for misspelt names. */
+    /**
+     * Regression: these checks were moved to the counter of unknown stores, where operators look for misspelled names.
+     */
     @Test
     void checksOfARemovedStoreAreNotMovedToTheUnknownStoreCounter() {
         List<LiveStore> stores = stores(2);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node finds out about itself as time passes. */
+/** Tests the time-based metrics of a node: seconds since a store was healthy, and time without a leader. */
 class NodeCountersTest {
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);
 
@@ -43,7 +43,7 @@ class NodeCountersTest {
         counters.close();
     }
 
-    /** Follows, so that the stores' own readings decide. */
+    /** A group in which this node is a follower, so that store health depends only on the node's own probes. */
     private static final class Follower implements Group {
         private @Nullable String leader = "other";
 
@@ -92,7 +92,7 @@ class NodeCountersTest {
         return live;
     }
 
-    /** For how long each store has not been found healthy, by its name. */
+    /** Returns the seconds since each store was last healthy, by store name. */
     private Map<String, Long> secondsSinceHealthy() {
         Map<String, Long> seconds = new TreeMap<>();
         counters.healthMonitor()

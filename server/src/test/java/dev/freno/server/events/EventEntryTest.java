@@ -8,7 +8,7 @@ import dev.freno.server.events.Event.EventTopic;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** What 1.0 writes to disk and tells other nodes, for every later 1.x to read. */
+/** Tests the event format that version 1.0 writes to disk and sends to other nodes. Every later 1.x must read it. */
 class EventEntryTest {
     private static final EventEntry ENTRY = new EventEntry(
             "mjx2-7",
@@ -35,7 +35,7 @@ class EventEntryTest {
         assertThat(ENTRY.toJson()).isEqualTo(LINE);
     }
 
-    /** "al is throttled, set from 10.4.0.17: late (late)" was listed. */
+    /** Regression: the reason was listed twice, as in "al is throttled, set from 10.4.0.17: late (late)". */
     @Test
     void textOfAFailedCommandDoesNotRepeatItsSenderAndReason() {
         RuleOrigin origin = new RuleOrigin("ann", "203.0.113.9", 0, "late");
@@ -52,7 +52,7 @@ class EventEntryTest {
         assertThat(entry.reason()).isEqualTo("late");
     }
 
-    /** A file that a later 1.x has written, or a node of it tells. */
+    /** A later 1.x version may add fields and event types, in files and in responses to other nodes. */
     @Test
     void parserIgnoresUnknownFieldsAndSkipsUnknownEventTypes() {
         assertThat(EventEntry.parse(LINE.replace("{", "{\"New\":{\"a\":[1]},"))).isEqualTo(ENTRY);

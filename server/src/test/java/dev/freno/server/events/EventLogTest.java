@@ -54,7 +54,7 @@ class EventLogTest {
         }
     }
 
-    /** A key in the body of a command could hold a line that looked like the log's own. */
+    /** Regression: a JSON key with a line break in the body of a command could forge a log line. */
     @Test
     void eventWithLineBreaksIsLoggedAsOneLine() {
         try (CapturedLog lines = new CapturedLog(EventLog.class)) {

@@ -44,7 +44,7 @@ class EventTest {
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 is at 1.81 s, the threshold of lag is 1 s");
     }
 
-    /** It said: is at 0.50 s, the threshold is 0.50 s. */
+    /** Regression: rounding produced the text "is at 0.50 s, the threshold is 0.50 s". */
     @Test
     void barelyExceededThresholdIsDescribedAsJustAbove() {
         Event refuses = new Event.StoreRefusesWrites(MAIN, finding(CheckReason.THRESHOLD_EXCEEDED, 1.003, null), "s");
@@ -62,7 +62,10 @@ class EventTest {
                 .isEqualTo("mysql/main1 refuses writes: r1:3306 has no value of lag: no answer in time");
     }
 
-    /** The defect: a replica without a free connection had "access denied", so people looked for a password. */
+    /**
+     * Regression: a replica at its connection limit was reported as "access denied", so operators suspected the
+     * password.
+     */
     @Test
     void probeFailureTextForJournalAndWebhooksIncludesTheKnownCause() {
         ReadingExplanation why =

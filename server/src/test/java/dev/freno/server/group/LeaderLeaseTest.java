@@ -51,7 +51,7 @@ final class LeaderLeaseTest {
         assertThat(lease.isValidAt(0)).isFalse();
     }
 
-    /** Ratis goes on naming a node the leader for a while after its log has failed. */
+    /** Ratis still reports a node as the leader for a while after its log has failed. */
     @Test
     void renewalOfAPermanentlyEndedLeaseIsIgnored() {
         lease.endPermanently();
@@ -60,7 +60,6 @@ final class LeaderLeaseTest {
         assertThat(lease.isValidAt(0)).isFalse();
     }
 
-    /** A proof of the leader before may still hold. */
     @Test
     void leaseIsInvalidUntilThePreviousLeadersLeaseHasExpired() {
         lease.begin(50);
@@ -79,7 +78,7 @@ final class LeaderLeaseTest {
         assertThat(lease.acceptsRenewals()).isFalse();
     }
 
-    /** A group of one claims for long; from the moment at which another may become a voter that is too long. */
+    /** A single node has a long lease, which becomes unsafe as soon as another node may become a voter. */
     @Test
     void shorteningTheLeaseAlsoInvalidatesRenewalsInFlight() {
         int before = lease.epoch();

@@ -44,7 +44,6 @@ class NodeMessageSignerTest {
         }
     }
 
-    /** The signature of a request must not do for an answer. */
     @Test
     void requestSignatureIsNotAcceptedAsAResponseSignature() {
         String proof = node.signRequest(REQUEST, 17);
@@ -54,7 +53,10 @@ class NodeMessageSignerTest {
                 .isFalse();
     }
 
-    /** Computed by another program. A node of another 1.x signs the same way, or nodes of both could not pass anything on. */
+    /**
+     * The expected signatures were computed by another program. All 1.x versions must sign alike, or forwarding between
+     * them would fail.
+     */
     @Test
     void signaturesAreCompatibleWithTheFirstRelease() {
         String proof = "17:run.0 S3A4CnwsPRa2wxguS-mKn0zYAN-Yj0XEE3B15nvvihU";

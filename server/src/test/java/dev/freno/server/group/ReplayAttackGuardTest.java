@@ -26,13 +26,16 @@ class ReplayAttackGuardTest {
         assertThat(use(START, "c", START + 10_001)).isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 
-    /** A node that was started again does not know what was done before. */
+    /** A restarted node has lost the nonces that it accepted before the restart. */
     @Test
     void requestSignedBeforeTheNodeStartedIsRefused() {
         assertThat(use(START - 1, "a", START)).isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 
-    /** If the clock was hours ahead at the start and then set right, the commands of other nodes were refused for hours. */
+    /**
+     * Regression: if the clock was hours ahead at startup and then corrected, commands from other nodes were refused
+     * for hours.
+     */
     @Test
     void requestIsAcceptedAfterTheClockWasSetBackSinceStartup() {
         long right = START - 500_000;
@@ -43,7 +46,10 @@ class ReplayAttackGuardTest {
                 .isEqualTo(ReplayCheckResult.OTHER_TIME);
     }
 
-    /** Clocks differ: what was signed ahead of this node's clock stays good, and known, for the longest. */
+    /**
+     * With clock skew, a timestamp ahead of this node's clock stays valid the longest, so its nonce must be kept the
+     * longest.
+     */
     @Test
     void nonceIsRememberedAsLongAsItsTimestampIsValid() {
         assertThat(use(START + 10_000, "a", START)).isEqualTo(ReplayCheckResult.TAKEN);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The checks of the contract, over the wire: statuses, bodies, and the order in which the steps are taken. */
+/** Tests the check routes over HTTP: statuses, bodies, and the order in which conditions are evaluated. */
 class CheckContractTest {
     private TestNode node;
 
@@ -46,7 +46,10 @@ class CheckContractTest {
         return node.get(target).status();
     }
 
-    /** The Ruby client of the original reads Value as seconds of lag, and got the number of threads. */
+    /**
+     * Regression: the Ruby client of the original freno reads Value as seconds of lag, but received the number of
+     * threads.
+     */
     @Test
     void allowedCheckOfSeveralMetricsReturnsTheLagAsItsValue() throws Exception {
         var now = node.moments.now();
@@ -121,7 +124,7 @@ class CheckContractTest {
         assertThat(status("/check-if-exists/app/mysql/ok")).isEqualTo(500);
     }
 
-    /** The manual is a golden file, too: its examples have the headers and keys of real answers, in their order. */
+    /** The examples must have the headers and JSON keys of real responses, with the keys in the same order. */
     @Test
     void checkExamplesInTheManualHaveTheKeysAndHeadersOfRealResponses() throws Exception {
         Path project = Path.of("..");
@@ -138,7 +141,7 @@ class CheckContractTest {
         assertThat(shown[0]).endsWith("\ncontent-length: " + (shown[1].length() + 1));
     }
 
-    /** Those of the first check in a text. */
+    /** Returns the JSON keys of the first check response in a text. */
     private static List<String> keys(String text) {
         String body = text.substring(text.indexOf("{\"StatusCode\""))
                 .lines()
@@ -151,7 +154,7 @@ class CheckContractTest {
                 .toList();
     }
 
-    /** A queue whose jobs come back later had to guess when; a cache in between could tell a yes again for two minutes. */
+    /** Regression: job queues had to guess when to retry, and an HTTP cache could repeat a 200 for two minutes. */
     @Test
     void refusedCheckHasRetryAfterAndNoCheckIsCacheable() throws Exception {
         node.moments.advance(Duration.ofSeconds(7));

@@ -13,12 +13,15 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a check costs, by what can be measured on any machine: the memory that the node takes to answer it. */
+/**
+ * Measures the cost of a check by the memory that the node allocates for it, which does not depend on the machine's
+ * speed.
+ */
 @Tag("slow")
 class CheckCostTest {
     private static final int CHECKS = 5_000;
 
-    /** Twice what it takes. */
+    /** Twice the measured allocation of one check. */
     private static final int MAX_BYTES = 700;
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Answers to commands that change nothing, or less than expected. */
+/** Tests the responses to commands that have no effect, or less effect than the operator expects. */
 class CommandEffectTest {
     private TestNode node;
 
@@ -40,7 +40,10 @@ class CommandEffectTest {
         return answer;
     }
 
-    /** "replica2 is skipped", "archiver is throttled on man1": neither was there, and nothing changed. */
+    /**
+     * Regression: the responses "replica2 is skipped" and "archiver is throttled on man1" hid that neither name
+     * existed.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             /throttle-app/a?store_name=ok             | ""
@@ -63,7 +66,10 @@ class CommandEffectTest {
                 .isEqualTo(warning);
     }
 
-    /** A rule for postgresql/ok was in force on mysql/ok, too, and nobody said so: an exempt app wrote to both. */
+    /**
+     * Regression: a rule meant for postgresql/ok also applied to mysql/ok without a warning, so an exempt app wrote to
+     * both.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"throttle", "exempt"})
     void commandWarnsWhenItsStoreNameMatchesTwoStores(String verb) throws IOException {
@@ -76,7 +82,10 @@ class CommandEffectTest {
         assertThat(post("/" + verb + "-app/a?store_name=over").has("Warning")).isFalse();
     }
 
-    /** Apps may be throttled before they ask for the first time; a slip is another matter. */
+    /**
+     * Throttling an app before its first check is legitimate, so only a name that resembles a known app causes a
+     * warning.
+     */
     @Test
     void throttlingAnUnseenAppWarnsOnlyAboutALikelyTypo() throws IOException {
         node.get("/check/archiver:users/mysql/ok");
@@ -87,7 +96,10 @@ class CommandEffectTest {
         }
     }
 
-    /** "No longer throttled" was said of whatever was named, and of an app that a rule for all went on to refuse. */
+    /**
+     * Regression: the response was "no longer throttled" for any name, even for an app that a rule for all apps still
+     * refused.
+     */
     @Test
     void unthrottleResponseStatesWhenTheAppWasNotThrottledOrStillIs() throws IOException {
         post("/throttle-app/archiver");
@@ -108,7 +120,7 @@ class CommandEffectTest {
                 .isEqualTo("all is no longer throttled on ok.");
     }
 
-    /** "50 % of its checks are refused", and all were. */
+    /** Regression: the response was "50 % of its checks are refused", although all were refused. */
     @Test
     void throttleResponseMentionsAStricterRuleForTheSameApp() throws IOException {
         post("/throttle-app/archiver");
@@ -121,7 +133,7 @@ class CommandEffectTest {
                 .isEqualTo("archiver is throttled, 20 % of its checks are refused, until 2026-01-02T04:04:05Z.");
     }
 
-    /** An operator stopped all apps, and one with a throttle of its own went on writing. */
+    /** Regression: an operator throttled all apps and was not warned that an app with its own throttle kept writing. */
     @Test
     void throttlingAllAppsListsAppsWithAMoreLenientRule() throws IOException {
         post("/throttle-app/archiver?ratio=0.5");

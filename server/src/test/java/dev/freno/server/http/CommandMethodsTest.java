@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands by POST and DELETE, with a body of JSON. The node's clock stands at 2026-01-02T03:04:05Z. */
+/** Tests commands sent by POST and DELETE with a JSON body. The node's clock is fixed at 2026-01-02T03:04:05Z. */
 class CommandMethodsTest {
     private static final String ALL = "{\"ttlMinutes\":5,\"ratio\":0.5,\"store\":\"ok\",\"reason\":\"a & b\"}";
     private static final String ALL_AS_LISTED =
@@ -49,7 +49,7 @@ class CommandMethodsTest {
         assertThat(node.get("/throttle-app/a").body()).isEqualTo("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
     }
 
-    /** "No longer throttled", and the job still waited. */
+    /** Regression: the response was "no longer throttled", although the job was still refused. */
     @Test
     void unthrottleResponseMentionsRemainingThrottlesOfTheApp() throws Exception {
         node.get("/throttle-app/A?store_name=ok");
@@ -61,7 +61,7 @@ class CommandMethodsTest {
                 .contains("\"Done\":\"a is no longer throttled on ok. a is still throttled on all stores.\"");
     }
 
-    /** {@code freno throttle a --for 5m} did not say that it has the whole app wait. */
+    /** Regression: {@code freno throttle a --for 5m} did not report that all checks of the app are refused. */
     @Test
     void throttleResponseDescribesTheResultingRatioAndExpiry() throws Exception {
         assertThat(node.request("POST", "/throttle-app/a?ttlMinutes=5").body())
@@ -85,7 +85,7 @@ class CommandMethodsTest {
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
-    /** {@code ?store=ok} was ignored, so an exemption for one store let the job write to all. */
+    /** Regression: {@code ?store=ok} was ignored, so an exemption for one store let the job write to all stores. */
     @Test
     void storeQueryParameterLimitsTheCommandToThatStore() throws Exception {
         done(node.request("POST", "/exempt-app/a?store=ok"));
@@ -114,7 +114,7 @@ class CommandMethodsTest {
         assertThat(node.get("/skipped-hosts").body()).isEqualTo("{}\n");
     }
 
-    /** Nobody was told that a host is left out of other stores, too. */
+    /** Regression: the response did not mention that the host is also skipped in other stores. */
     @Test
     void skipHostResponseListsTheAffectedStores() throws Exception {
         assertThat(node.request("POST", "/skip-host/replica-1").body())
@@ -161,7 +161,7 @@ class CommandMethodsTest {
         assertThat(node.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
-    /** A form of any web page can be sent here, but not as JSON. */
+    /** A form on any web site can post to a node, but not with the content type of JSON. */
     @Test
     void nonJsonContentTypeReturns415EvenWithAnEmptyBody() throws Exception {
         for (String type :

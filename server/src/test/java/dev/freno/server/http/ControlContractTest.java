@@ -25,9 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Throttling and skipping over the wire. The node's clock stands at 2026-01-02T03:04:05Z. */
+/** Tests the throttle and skip commands over HTTP. The node's clock is fixed at 2026-01-02T03:04:05Z. */
 class ControlContractTest {
-    /** Further keys may follow, such as a warning. */
+    /** The start of a successful response. Further keys may follow, such as a warning. */
     private static final String OK = "{\"StatusCode\":200,\"Message\":\"OK\"";
 
     private TestNode node;
@@ -106,7 +106,10 @@ class ControlContractTest {
                                 + " (permanent) to 5256000 (10 years)");
     }
 
-    /** {@code Billing} and {@code billing } slipped past a throttle of {@code billing}. */
+    /**
+     * Regression: the apps {@code Billing} and {@code billing} with a trailing blank bypassed a throttle of {@code
+     * billing}.
+     */
     @Test
     void throttleIgnoresCaseBlanksAndInvisibleCharactersInTheAppName() throws Exception {
         done("/throttle-app/Billing%20");
@@ -123,7 +126,10 @@ class ControlContractTest {
         assertThat(node.get("/throttle-app/Freno").status()).isEqualTo(400);
     }
 
-    /** What had changed the rule of one spelling, and not that of another, was said to have changed nothing. */
+    /**
+     * Regression: a command that removed the rule of one spelling, but failed for the other, reported that nothing had
+     * changed.
+     */
     @Test
     void unthrottleThatSucceedsForOnlyOneOfTwoSpellingsReportsAnUnknownOutcome() throws Exception {
         RuleOrigin origin = new RuleOrigin(null, null, 0, null);
@@ -138,14 +144,14 @@ class ControlContractTest {
         assertThat(node.get("/unthrottle-app/billing").body()).contains("Outcome unknown");
     }
 
-    /** Rules for the apps a0, a1 and so on, that never expire. */
+    /** Returns permanent throttles for the apps a0, a1 and so on. */
     private static List<Throttle> throttles(int count, double ratio) {
         return IntStream.range(0, count)
                 .mapToObj(i -> new Throttle("a" + i, null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
                 .toList();
     }
 
-    /** One client filled all places for rules within seconds, and nobody could stop a job any more. */
+    /** Regression: one client reached the rule limit within seconds, after which no job could be throttled. */
     @Test
     void clientThatAddsTooManyRulesIsRateLimited() throws Exception {
         node.group.setRules(throttles(990, 1.0)); // the next ten are not counted yet
@@ -167,7 +173,10 @@ class ControlContractTest {
         assertThat(node.get("/throttle-app/c").status()).isEqualTo(503);
     }
 
-    /** Who only said to be a node could add four times as many as others. */
+    /**
+     * Regression: a client that merely sent the forwarding header of a node could add four times as many rules as other
+     * clients.
+     */
     @Test
     void clientPosingAsANodeGetsNoHigherRuleRateLimit() throws Exception {
         try (TestNode proving = TestNode.withSecrets(GroupSecret.random());
@@ -181,7 +190,7 @@ class ControlContractTest {
         }
     }
 
-    /** Rules for anything filled all places, and an operator could not stop a job any more. */
+    /** Regression: once partial throttles had reached the rule limit, an operator could no longer stop a job. */
     @Test
     void lastRuleSlotsAreReservedForFullThrottles() throws Exception {
         node.group.setRules(throttles(Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES, 0.5));
@@ -194,7 +203,7 @@ class ControlContractTest {
                 .contains("the last 1000 places are reserved for throttles that stop" + " an app completely");
     }
 
-    /** The 101st command waited until another had ended, without a limit. */
+    /** Regression: the 101st command waited for another one to finish, without a timeout. */
     @Test
     void commandReturns503WhileTooManyCommandsAreInFlight() throws Exception {
         CompletableFuture<CommandResult> result = new CompletableFuture<>();
@@ -218,7 +227,7 @@ class ControlContractTest {
         assertThat(node.request("POST", "/throttle-app/a").status()).isEqualTo(200);
     }
 
-    /** A command that was carried out was answered "too many answers wait to be read", as if nothing had happened. */
+    /** Regression: an executed command got the error "too many answers wait to be read", as if it had failed. */
     @Test
     void commandIsAnsweredEvenWhenTheResponseMemoryIsExhausted() throws Exception {
         while (node.api.responseMemoryBudget().tryReserve(1 << 10)) {
@@ -326,7 +335,10 @@ class ControlContractTest {
         assertThat(node.get("/skipped-hosts").body()).isEqualTo("{}\n");
     }
 
-    /** The button of the page failed for a long name: the page adds the port and the store. */
+    /**
+     * Regression: the skip button of the web page failed for a long host name, because the page appends the port and
+     * the store.
+     */
     @Test
     void skipHostAcceptsALongHostNameWithPortAndStore() throws Exception {
         String host = "orders-replica-0.".repeat(7) + "svc.cluster.local:5432@orders-production";
@@ -336,8 +348,8 @@ class ControlContractTest {
     }
 
     /**
-     * A permanent rule was found a year later, and nobody knew why it was there. Later, any client could have another address named
-     * there.
+     * An operator who finds a permanent rule a year later needs its origin. A client must not be able to forge the
+     * recorded address.
      */
     @Test
     void rulesListWhenFromWhereAndWhyTheyWereSet() throws Exception {
@@ -360,7 +372,7 @@ class ControlContractTest {
                 .endsWith("\"Rule\":\"a/ok\",\"RuleReason\":\"index build, ask ops\"}\n");
     }
 
-    /** One of them could not be told from what an operator had said. */
+    /** Regression: the rule of an alert could not be distinguished from the rule of an operator. */
     @Tag("all-features")
     @Test
     void alertRuleIsListedWithAMarkBesideTheOperatorsRule() throws Exception {
@@ -380,7 +392,10 @@ class ControlContractTest {
         done("/skip-host/h/ttl/5256000");
     }
 
-    /** Blanks around a host's name made it {@code name:1}: answered with 200, and nothing was skipped. */
+    /**
+     * Regression: blanks around a host name turned it into {@code name:1}, so the command returned 200 but skipped
+     * nothing.
+     */
     @Test
     void skipHostTrimsBlanksAroundTheName() throws Exception {
         done("/skip-host/%20replica-2%20");

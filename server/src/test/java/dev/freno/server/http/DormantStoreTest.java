@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks of a store that nobody has asked about for long, over the wire: they wait for a reading of now. */
+/**
+ * Tests checks over HTTP of a dormant store, which no client has checked for a long time. Such checks wait for a new
+ * probe.
+ */
 class DormantStoreTest {
     private static final String CHECK = "/check/app/mysql/ok";
 
@@ -38,7 +41,9 @@ class DormantStoreTest {
         node.close();
     }
 
-    /** A minute and a bit passes, with a reading at the end of it that is still fresh. */
+    /**
+     * Makes the store dormant: advances the clock by more than a minute, and records a last value that is still fresh.
+     */
     private static void sleep(TestNode slept) {
         slept.moments.advance(Duration.ofSeconds(61));
         read(slept, 0.3);
@@ -131,7 +136,7 @@ class DormantStoreTest {
         assertThat(node.metricValue("check.app.mysql.ok.total")).isEqualTo(200);
     }
 
-    /** Requests that were sent ahead on one connection are answered in their order, none before the one that waits. */
+    /** No later response may overtake the check that waits for the probe. */
     @Test
     void pipelinedChecksAreAnsweredInOrder() throws Exception {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
@@ -179,7 +184,10 @@ class DormantStoreTest {
         assertThat(answer.join().body()).contains("NO_LEADER");
     }
 
-    /** It was on its way to a leader, and this node came to lead: it waits here as any other check. */
+    /**
+     * The check was waiting to be forwarded when this node became the leader, and must then wait for a probe like any
+     * other check.
+     */
     @Test
     void forwardedCheckWaitsForAProbeWhenItsNodeBecomesLeader() {
         try (TestNode follower = TestNode.createFollower()) {
@@ -213,7 +221,7 @@ class DormantStoreTest {
         assertThat(alarms).hasValue(1);
     }
 
-    /** The rule draws once: a check that waits has not drawn yet. */
+    /** The random decision of a partial throttle is made only once per check, after the wait. */
     @Test
     void partialThrottleIsAppliedAfterTheWait() throws IOException {
         assertThat(node.get("/throttle-app/app/ratio/0.9").status()).isEqualTo(200);
@@ -234,7 +242,7 @@ class DormantStoreTest {
         assertThat(alarms).hasValue(0);
     }
 
-    /** "must wait", though a check would have been answered with 200. */
+    /** Regression: the explanation was "must wait", although a check would have returned 200. */
     @Test
     void explainUsesTheLastValueOfADormantStore() throws IOException {
         node.moments.advance(Duration.ofSeconds(5));
@@ -249,7 +257,7 @@ class DormantStoreTest {
         assertThat(node.get("/explain/app/mysql/ok").body()).doesNotContain("a check first waits");
     }
 
-    /** freno's own check of it finds old values, which says nothing; it is not counted as an error. */
+    /** The internal check finds stale values in a dormant store, which is expected and must not count as an error. */
     @Test
     void internalHealthCheckOfADormantStoreIsNotCounted() {
         node.moments.advance(Duration.ofSeconds(5));

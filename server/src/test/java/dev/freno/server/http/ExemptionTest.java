@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One app goes on although the store is behind, over the wire. The node's clock stands at 2026-01-02T03:04:05Z. */
+/**
+ * Tests exemptions over HTTP, which let one app write although the store lags. The node's clock is fixed at
+ * 2026-01-02T03:04:05Z.
+ */
 class ExemptionTest {
     private TestNode node;
 
@@ -121,7 +124,7 @@ class ExemptionTest {
         assertThat(waiting.join().body()).contains("\"Reason\":\"EXEMPT\"");
     }
 
-    /** Others that are refused would hold it back for as long as the store is behind, which it need not mind. */
+    /** Otherwise the refusals of other apps would block a low-priority exempt app for as long as the store lags. */
     @Test
     void exemptAppIgnoresLowPriorityAndStillBlocksOtherLowPriorityApps() throws Exception {
         assertThat(status("/check/other/mysql/over")).isEqualTo(429);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code /explain}, over the wire: what a check would be answered, in words. */
+/** Tests {@code /explain} over HTTP, which describes in words how a check would be answered. */
 class ExplainTest {
     private static final String LEADER = "leader.example:10008";
     private final TestNode node = new TestNode();

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node that answers checks ahead of Vert.x and one that does not, the same otherwise, answer whatever they are sent with the
- * same bytes, and count the same: the ordinary way is the oracle of the fast one.
+ * Compares two otherwise identical nodes: one answers checks in the fast path ahead of Vert.x, and the other uses only
+ * Vert.x. For any input, both must send the same bytes and have the same counters.
  */
 class FastCheckHandlerTest {
-    /** Another one is given like that of all mutations. */
+    /** The random seed, which the same system property overrides as in all fuzz tests. */
     private static final long SEED = Long.getLong(InputFuzzer.SEED, 1);
 
     private static final String END = "GET /status HTTP/1.1\r\nHost: freno\r\nConnection: close\r\n\r\n";
@@ -128,7 +128,10 @@ class FastCheckHandlerTest {
         plain.close();
     }
 
-    /** A client that asked on over one connection was counted under "unknown" after its store had been configured. */
+    /**
+     * Regression: checks on a connection that stayed open were counted under "unknown" even after their store was
+     * configured.
+     */
     @Test
     void openConnectionCountsChecksForAStoreThatIsConfiguredLater() throws IOException {
         List<LiveStore> stores = fast.served.allStores();
@@ -167,7 +170,9 @@ class FastCheckHandlerTest {
         }
     }
 
-    /** Waits four times, since a machine that stands still lets one of them pass at once. */
+    /**
+     * Reads one byte, and tolerates three timeouts, because a stall of the machine can make a timeout expire at once.
+     */
     private static int next(InputStream in) throws IOException {
         for (int silences = 1; ; silences++) {
             try {
@@ -201,8 +206,8 @@ class FastCheckHandlerTest {
     }
 
     /**
-     * The same, for a conversation with something in it that ends the connection: of what was answered before, the
-     * network, and Vert.x, may lose the last.
+     * Like {@link #assertSame}, for requests that make the server close the connection. The network or Vert.x may then
+     * lose the last responses, so only the common prefix is compared.
      */
     private void assertAlike(String what, List<String> parts) throws IOException {
         String ours = transcript(fast, parts, SHORT_READ_MILLIS);
@@ -286,7 +291,7 @@ class FastCheckHandlerTest {
         }
     }
 
-    /** Some requests, of which one in so many is odd, 0 for none. */
+    /** Generates a sequence of requests, of which one in {@code oneOddIn} is unusual; 0 for none. */
     private static String conversation(Random random, int oneOddIn) {
         StringBuilder text = new StringBuilder();
         int requests = 1 + random.nextInt(8);
@@ -340,7 +345,7 @@ class FastCheckHandlerTest {
         assertThat(counts(fast)).isEqualTo(counts(plain));
     }
 
-    /** The counts that requests change. */
+    /** Returns the counters that requests affect. */
     private static Map<String, Number> counts(TestNode node) {
         Map<String, Number> counts = new TreeMap<>(node.metricValues());
         counts.keySet()
@@ -348,7 +353,7 @@ class FastCheckHandlerTest {
         return counts;
     }
 
-    /** An answer that is kept for the next same check must not outlive what it says. */
+    /** A response that is cached for the next identical check must not be reused once it is outdated. */
     @Test
     void cachedResponseMatchesTheRegularHandlerAsTimeAndStoresChange() throws Exception {
         Random random = new Random(SEED);
@@ -366,7 +371,7 @@ class FastCheckHandlerTest {
         }
     }
 
-    /** By some milliseconds, or up to two seconds; then the stores may be read anew. */
+    /** Advances the clocks by a few milliseconds or by up to two seconds, and sometimes records new values. */
     private void moveOn(Random random) {
         Duration time = Duration.ofNanos(random.nextLong(random.nextInt(8) == 0 ? 2_000_000_000 : 5_000_000));
         boolean isRead = random.nextInt(4) == 0;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Many clients that mean no good, at once. The node goes on answering, and what they take is bounded. */
+/** Tests that a node keeps answering, with bounded resources, while many clients misbehave at once. */
 @Isolated("connections of other tests break, too, and are told in the same line")
 class FloodTest {
     private static final int STREAMS = 25_000;
@@ -33,7 +33,10 @@ class FloodTest {
                 60);
     }
 
-    /** Four connections with 25,000 open requests each, whose clients acknowledged no settings, took all the memory of a node. */
+    /**
+     * Regression: four connections with 25,000 open requests each, whose clients never acknowledged the settings,
+     * exhausted the node's heap.
+     */
     @Test
     void unfinishedHttp2RequestsAreLimitedPerConnection() throws Exception {
         try (TestNode node = new TestNode()) {
@@ -62,7 +65,7 @@ class FloodTest {
         }
     }
 
-    /** A hundred requests on each of a thousand connections, whose answers nobody reads, had no bound together. */
+    /** Regression: there was no total limit for a thousand connections with a hundred unread responses each. */
     @Test
     void unfinishedHttp2RequestsAreLimitedPerNode() throws Exception {
         try (TestNode node = small(8 * FEW);
@@ -83,7 +86,10 @@ class FloodTest {
         client.flush();
     }
 
-    /** Six thousand clients with half a request each kept load balancers waiting, and nothing bounded them but the system. */
+    /**
+     * Regression: six thousand clients with incomplete requests blocked load balancers, and only the operating system
+     * limited their number.
+     */
     @Test
     void stalledConnectionsAreClosedToMakeRoomForNewOnes() throws Exception {
         List<RawHttpClient> silent = new ArrayList<>();
@@ -101,7 +107,10 @@ class FloodTest {
         }
     }
 
-    /** As many connections as a node takes, each with all but the end of a large request, would take more memory than it has. */
+    /**
+     * Without a total limit, a large incomplete request on each of the maximum number of connections would exhaust the
+     * heap.
+     */
     @Test
     void totalMemoryOfUnfinishedRequestsIsLimited() throws Exception {
         List<RawHttpClient> clients = new ArrayList<>();
@@ -118,7 +127,7 @@ class FloodTest {
         }
     }
 
-    /** Three thousand connection resets wrote 4,580 lines to the log. */
+    /** Regression: three thousand connection resets wrote 4,580 lines to the log. */
     @Test
     void manyConnectionResetsAreLoggedAsOneLine() throws Exception {
         try (TestNode node = new TestNode();

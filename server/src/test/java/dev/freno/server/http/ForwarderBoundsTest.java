@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What passes to the leader is bounded: in number, in connections, and when the node stops. */
+/** Tests the limits on requests and connections for forwarding to the leader, and forwarding during shutdown. */
 class ForwarderBoundsTest {
     private final Vertx vertx = Vertx.vertx();
     private final Context loop = vertx.getOrCreateContext();
@@ -102,7 +102,7 @@ class ForwarderBoundsTest {
         assertThat(checks.subList(0, 4)).noneMatch(Future::isComplete);
     }
 
-    /** A node that had just started refused at once what a load balancer sent it. */
+    /** Regression: a node that had just started immediately refused the requests that a load balancer sent to it. */
     @Test
     void newlyStartedNodeWaitsForItsFirstLeaderBeforeForwarding() {
         group.leader = null;

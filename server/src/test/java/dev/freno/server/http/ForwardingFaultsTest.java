@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The leader fails while it is asked, or changes: no 200 that it did not give, no command sent twice, and an end in time.
- * The follower's clock stands unless a test moves it.
+ * Tests forwarding while the leader fails or changes. The follower must never invent a 200, never send a command twice,
+ * and always respond in time. Only the test advances the follower's clock.
  */
 class ForwardingFaultsTest {
     private static final Duration CHECK_LIMIT = Duration.ofMillis(1700);
@@ -45,7 +45,7 @@ class ForwardingFaultsTest {
         follower.close();
     }
 
-    /** What the leader says that the follower knows of. */
+    /** Builds a response from the leader that the follower expects. */
     private static String leading(int status, String body) {
         return ScriptedLeader.leaderResponse("old", status, body);
     }
@@ -68,7 +68,10 @@ class ForwardingFaultsTest {
         assertThat(answer.body()).contains("Outcome unknown, the command may or may not have been applied");
     }
 
-    /** Asks, lets the follower's time pass once the leader has the request, and returns the answer. */
+    /**
+     * Sends a request, advances the follower's clock once the leader has received the request, and returns the
+     * response.
+     */
     private Response askedFor(String target, Duration passing) {
         CompletableFuture<Response> answer = follower.requestAsync("GET", target);
         leader.awaitRequests(1);
@@ -120,7 +123,10 @@ class ForwardingFaultsTest {
         }
     }
 
-    /** "What answered at old:8087 is not the leader old:8087", and nothing about where to send commands. */
+    /**
+     * Regression: the error was "What answered at old:8087 is not the leader old:8087", with no hint where to send
+     * commands.
+     */
     @Test
     void commandExplainsWhereToSendItWhileTheOriginalFrenoLeads() throws Exception {
         leader.setScript(line -> ScriptedLeader.rawResponse(404, "", "{}"));
@@ -174,7 +180,10 @@ class ForwardingFaultsTest {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
     }
 
-    /** One failure was believed until the next answer: a follower that nobody asked refused at once when a leader died. */
+    /**
+     * Regression: one failure was remembered until the next response, so an idle follower refused requests at once when
+     * the leader crashed.
+     */
     @Test
     void idleFollowerWaitsForANewLeaderDespiteAnEarlierFailure() throws Exception {
         leader.setScript(line -> NOT_LEADING);
@@ -208,7 +217,10 @@ class ForwardingFaultsTest {
         }
     }
 
-    /** One check that fails for so long. Each loop knows its own leader, and a connection stays on one. */
+    /**
+     * Sends one check that fails for the given time. Each event loop tracks the leader separately, so the test reuses
+     * one connection.
+     */
     private void failFor(RawHttpClient client, Duration passing) throws IOException {
         client.send(request(CHECK));
         leader.awaitRequests(2);
@@ -241,7 +253,10 @@ class ForwardingFaultsTest {
         }
     }
 
-    /** When the loop notices the change is its own affair; from then on it waits for a fifth of a second. */
+    /**
+     * Advances the clock until the response arrives. The event loop notices the leader change at an unknown time, and
+     * then waits 200 ms.
+     */
     private void followUntilDone(CompletableFuture<Response> answer) {
         Eventually.eventually(
                 "done",
@@ -300,7 +315,10 @@ class ForwardingFaultsTest {
         assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
     }
 
-    /** A check that came just after the leader's death was refused after a second, and an election takes up to 1.1 s. */
+    /**
+     * Regression: a check that arrived just after the leader crashed was refused after one second, but an election
+     * takes up to 1.1 s.
+     */
     @Test
     void requestsWaitForTheNextLeaderDuringASlowElection() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);
@@ -315,7 +333,10 @@ class ForwardingFaultsTest {
         assertThat(command.join().status()).isEqualTo(200);
     }
 
-    /** gh-ost gives up after a second. With --ignore-http-errors it then writes on by the answer before. */
+    /**
+     * gh-ost times out after one second. With {@code --ignore-http-errors} it then keeps writing, based on the previous
+     * response.
+     */
     @Test
     void headCheckWithoutALeaderIsAnsweredBeforeGhOstTimesOut() throws Exception {
         assertThat(follower.get(CHECK).status()).isEqualTo(200);

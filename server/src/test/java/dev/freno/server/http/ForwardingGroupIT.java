@@ -44,7 +44,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with a secret that lead by raft: whichever is asked, the leader answers, and goes on answering when another one leads. */
+/**
+ * Tests forwarding in a raft group of three nodes with a secret: every node returns the leader's response, also after a
+ * leader change.
+ */
 @Tag("slow")
 class ForwardingGroupIT {
     private static final TimeSource CLOCK = () -> new Moment(System.nanoTime(), System.currentTimeMillis());
@@ -189,7 +192,7 @@ class ForwardingGroupIT {
         }
     }
 
-    /** What a leader answers: on a busy machine there may be none for a moment. */
+    /** Returns the response of a leader, and retries, because on a busy machine the group may briefly have none. */
     private static Response answer(RaftNode node, String target) {
         return eventually(
                 "an answer to " + target,
@@ -202,7 +205,7 @@ class ForwardingGroupIT {
         return answer(node, target).status();
     }
 
-    /** {@code Billing} slipped past a throttle of {@code billing}. */
+    /** Regression: the app {@code Billing} bypassed a throttle of {@code billing}. */
     @Test
     void throttleSentToAnyNodeAppliesImmediatelyOnAllNodesRegardlessOfCase() {
         awaitAnswers();
@@ -265,7 +268,7 @@ class ForwardingGroupIT {
         }
     }
 
-    /** The leader of a message that says who leads; empty where nobody does. */
+    /** Reads the event stream until it names a leader different from {@code other}, and returns that leader. */
     private static String nextLeader(ServerSentEventClient client, String other) throws IOException {
         String leader = other;
         while (leader.equals(other) || leader.isEmpty()) {

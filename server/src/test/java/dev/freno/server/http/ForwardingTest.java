@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node that does not lead is asked, and the leader answers. */
+/** Tests that a follower forwards requests to the leader. */
 class ForwardingTest {
     private static final String LEADER = "leader.example:10008";
     private TestNode leader;
@@ -161,7 +161,7 @@ class ForwardingTest {
         assertThat(follower.get("/recent-apps").body()).isEqualTo("{}\n");
     }
 
-    /** A node that did not lead said that no app had asked: checks are remembered by the node that answers them. */
+    /** Regression: a follower listed no recent apps, because only the node that answers a check records it. */
     @Test
     void recentAppsOfAFollowerCombineAllNodes() throws Exception {
         follower.group.members = List.of(new MemberStatus(LEADER, leader.address(), false, true, true, null, null));
@@ -206,7 +206,10 @@ class ForwardingTest {
         }
     }
 
-    /** The leader could not say who it is, and so all checks of the node waited, or were answered NO_LEADER. */
+    /**
+     * Regression: the leader's error for an oversized request did not identify it as the leader, so all checks on the
+     * follower waited or returned NO_LEADER.
+     */
     @Test
     void followerRejectsARequestThatWouldExceedTheLeadersSizeLimits() throws Exception {
         String escapedByNodes = "?x=" + "\u00e9".repeat(8_000);

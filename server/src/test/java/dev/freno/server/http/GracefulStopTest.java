@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Stopping: nothing new, what is in flight is finished, and all of it within a bounded time. */
+/** Tests shutdown: the node accepts no new requests, finishes those in flight, and stops within a time limit. */
 class GracefulStopTest {
     private static HttpLimits draining(Duration drain) {
         return new HttpLimits(Duration.ofSeconds(10), Duration.ofSeconds(75), 8192, 16_384, 65_536, 1_000, drain);

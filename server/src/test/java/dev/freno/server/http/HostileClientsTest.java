@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * D50: the original had no limits against clients that send garbage, too much, too slowly, or do not read. After each
- * test the node still answers.
+ * Tests clients that send garbage, send too much, send too slowly, or do not read. The node must still answer after
+ * each test. The original freno had no such limits (D50 in compatibility.md).
  */
 @Tag("slow")
 @Order(1) // takes longest, so it begins first
@@ -37,7 +37,7 @@ class HostileClientsTest {
             Duration.ofMinutes(2), Duration.ofMinutes(10), 8192, 16_384, 65_536, 10_000, Duration.ofSeconds(2));
     private static TestNode node;
 
-    /** One whose clients have all the time that a busy machine takes from them. */
+    /** A node with timeouts long enough for the clients of a busy machine. */
     private static TestNode patient;
 
     @BeforeAll
@@ -84,7 +84,7 @@ class HostileClientsTest {
     }
 
     private interface Attempt {
-        /** Fails where the node is wrong, and is false where the machine was too slow to tell. */
+        /** Throws if the node misbehaves, and returns false if the machine was too slow for a conclusive result. */
         boolean tells() throws Exception;
     }
 
@@ -94,7 +94,10 @@ class HostileClientsTest {
         }
     }
 
-    /** Whether the node answers; one that was cut was silent for too long if the machine was so slow. */
+    /**
+     * Returns whether the node answers. Returns false if the node closed the connection after this thread had stalled
+     * for too long.
+     */
     private static boolean isAnswered(RawHttpClient client, String method, long silentSinceNanos) throws IOException {
         return isRequestAnswered(
                 client, method + " /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n", silentSinceNanos);
@@ -114,7 +117,10 @@ class HostileClientsTest {
         }
     }
 
-    /** As when the machine stood still: a periodic timer then makes up at once for what it has missed. */
+    /**
+     * After a stall of the machine, a periodic timer fires all its missed ticks at once, which must not count as client
+     * idle time.
+     */
     @Test
     void stallOfTheNodeDoesNotDisconnectAnIdleClient() throws Exception {
         untilItTells(() -> {
@@ -163,7 +169,9 @@ class HostileClientsTest {
         }
     }
 
-    /** A token from a file with Windows line ends was "not an HTTP request", which helped nobody. */
+    /**
+     * Regression: a token read from a file with Windows line endings caused the unhelpful error "not an HTTP request".
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -291,7 +299,10 @@ class HostileClientsTest {
         }
     }
 
-    /** Sends a byte every 50 ms; whether the server closed before the text, or ten seconds, were over. */
+    /**
+     * Sends one byte every 50 ms, and returns whether the server closed the connection before the text ended or ten
+     * seconds passed.
+     */
     private static boolean isCutWhileDribbling(RawHttpClient client, String text) throws Exception {
         client.socket().setSoTimeout(50);
         for (int i = 0; i < Math.min(text.length(), 200); i++) {
@@ -378,7 +389,10 @@ class HostileClientsTest {
                 .isLessThan(100_000);
     }
 
-    /** A report of megabytes for each of a hundred clients that do not read took all the memory and ended the process. */
+    /**
+     * Regression: a report of several megabytes for each of a hundred clients that did not read exhausted the heap and
+     * ended the process.
+     */
     @Test
     void memoryForUnreadReportsIsLimited() throws Exception {
         List<RawHttpClient> idle = new ArrayList<>();

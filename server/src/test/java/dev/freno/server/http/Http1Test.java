@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What RFC 9112 demands of a request of HTTP/1.1. One that is refused has done nothing. */
+/** Tests the requirements of RFC 9112 for HTTP/1.1 requests. A rejected request must have no effect. */
 class Http1Test {
     private static TestNode node;
 
@@ -90,7 +90,7 @@ class Http1Test {
         }
     }
 
-    /** A client that waits to be told to send its body waited for ever. */
+    /** Regression: a client that waited for {@code 100 Continue} before sending its body waited indefinitely. */
     @Test
     void expect100ContinueIsAnsweredAndTheBodyIsRead() throws Exception {
         String body = "{\"ttlMinutes\":0}";
@@ -111,7 +111,7 @@ class Http1Test {
         }
     }
 
-    /** A node listened on all interfaces, whatever it was told. */
+    /** Regression: a node listened on all interfaces, regardless of its configuration. */
     @Test
     void nodeListensOnlyOnTheConfiguredHost() throws Exception {
         try (TestNode node = TestNode.withWebSettings(new WebSettings("127.0.0.2", null));

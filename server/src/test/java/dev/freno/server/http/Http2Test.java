@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/2 without TLS, begun by an upgrade or by prior knowledge. */
+/** Tests HTTP/2 without TLS, started by an upgrade or with prior knowledge. */
 @Tag("slow")
 class Http2Test {
     private TestNode node;
@@ -37,7 +37,10 @@ class Http2Test {
 
     private record Answered(HttpVersion version, int status, String body) {}
 
-    /** On a thread of the client's: on another one the body may have come, and is lost, before anybody asks for it. */
+    /**
+     * Sends a request from the client's event loop. From another thread, the body could arrive and be lost before a
+     * handler is set.
+     */
     private Answered ask(HttpClient client, HttpMethod method, String target) {
         Promise<Answered> promise = Promise.promise();
         node.vertx.runOnContext(go -> client.request(method, node.port, "127.0.0.1", target)

@@ -41,7 +41,10 @@ class HttpFailureLogTest {
         assertThat(log.tryAcquireLogPermit("one more")).isFalse();
     }
 
-    /** A token that was sent with a line end behind it was in the node's log; what is no TLS was there in hexadecimal digits. */
+    /**
+     * Regression: a token followed by a line break appeared in the node's log, and plaintext sent to a TLS port was
+     * logged as a hex dump.
+     */
     @ParameterizedTest
     @MethodSource("failures")
     void logOfABrokenConnectionDoesNotQuoteClientData(Throwable failure, String why) {

@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The limits in {@code docs/http.md} are those of the code. */
+/** Tests that the limits in {@code docs/http.md} match the code. */
 class LimitsPageTest {
     private static final Path PAGE = Path.of("..", "docs", "http.md");
     private static final String BEGIN = "<!-- begin: limits, rendered by LimitsPageTest -->\n";
 
-    /** A constant: its class, its name, and a part of it if it is a record. */
+    /** Matches a placeholder for a constant: its class, its name, and optionally a record component. */
     private static final Pattern CONSTANT = Pattern.compile("\\{([\\w.$]+)#(\\w+)(?:\\.(\\w+))?}( B)?");
 
     private static final String TABLE = """

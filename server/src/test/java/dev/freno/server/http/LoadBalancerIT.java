@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code packaging/haproxy.cfg} before nodes that do not do everything for everybody. */
+/** Tests {@code packaging/haproxy.cfg} in front of nodes that restrict anonymous access. */
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
 class LoadBalancerIT {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
@@ -49,7 +49,7 @@ class LoadBalancerIT {
         return ChildProcess.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
     }
 
-    /** As the file itself says. */
+    /** Enables TLS in the HAProxy configuration, as the comment in that file describes. */
     private static String withTls(String text, Path authority) {
         String line = text.lines()
                 .filter(comment -> comment.startsWith("#   ssl "))
@@ -108,7 +108,10 @@ class LoadBalancerIT {
         serves(new WebSettings("", tls), files.authority());
     }
 
-    /** Whoever named an address itself was believed, and had as many tries for a password as they had addresses. */
+    /**
+     * Regression: freno trusted the address that a client put in X-Forwarded-For, so each forged address got its own
+     * password attempts.
+     */
     @Test
     void haproxyAppendsTheRealAddressToAForgedForwardedForHeader() throws IOException {
         try (ScriptedLeader node = new ScriptedLeader(line -> ScriptedLeader.rawResponse(200, "", ""));

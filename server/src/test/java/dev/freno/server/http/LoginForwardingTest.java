@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two nodes that do nothing for people who have not logged in: a login at either counts at both. */
+/**
+ * Tests logins with a leader and a follower that both refuse anonymous clients. A login at either node must be valid at
+ * both.
+ */
 class LoginForwardingTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final String TOKEN = Credentials.newToken(new Random(1));
@@ -59,7 +62,7 @@ class LoginForwardingTest {
         }
     }
 
-    /** The login is the leader's to judge where nodes prove nothing, and its refusal the client's to read. */
+    /** Without a group secret, the leader verifies the forwarded login itself. */
     @Test
     void leadersRejectionOfALoginReachesTheClient() throws Exception {
         try (TestNode leader = new TestNode();
@@ -73,8 +76,8 @@ class LoginForwardingTest {
     }
 
     /**
-     * The token that root has on the node's own machine was passed on to the leader, which reported a wrong login; and {@code freno
-     * status} said that the group had no leader.
+     * Regression: the token of the local CLI was forwarded to the leader, which logged a wrong login, and {@code freno
+     * status} reported that the group had no leader.
      */
     @Test
     void localCliTokenOfAFollowerIsNotForwardedToTheLeader() throws Exception {
@@ -99,7 +102,9 @@ class LoginForwardingTest {
         }
     }
 
-    /** While root looked at the page of a follower, everybody else there saw only what that node knows. */
+    /**
+     * Regression: while the local CLI was watching a follower, all other viewers of that node saw only its local data.
+     */
     @Test
     void localCliSeesTheLeadersDataWhileAnotherViewerIsLoggedIn() throws Exception {
         try (TestNode leader = new TestNode();

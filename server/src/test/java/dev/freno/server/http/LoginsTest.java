@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what, asked of a node. */
+/** Tests authentication and access levels over HTTP. */
 class LoginsTest {
     private static final int CHEAP = 4;
     private static final String TOKEN = Credentials.newToken(new Random(1));
@@ -90,7 +90,7 @@ class LoginsTest {
         assertThat(status("/leader-check")).isEqualTo(200);
     }
 
-    /** At three in the morning, a root of the node's machine was asked for a login. */
+    /** Regression: root on the node's own machine needed a login to see the node's status. */
     @Test
     void localCliTokenGrantsReadOnlyAccess() throws IOException {
         String local = "Authorization: Bearer " + node.access.tokenForLocalCli();
@@ -106,7 +106,7 @@ class LoginsTest {
         }
     }
 
-    /** A name with a line break wrote lines of its own into the log. */
+    /** Regression: a user name with a line break could forge log lines. */
     @Test
     void refusedLoginEventContainsNoTokenOrLineBreak() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
@@ -132,7 +132,10 @@ class LoginsTest {
                         "GET /throttle-app/x by alice from 127.0.0.1 is refused: 'alice' may not operate");
     }
 
-    /** The audit did not say whose token it was, and named whom a client with a certificate said to be. */
+    /**
+     * Regression: the audit log omitted the owner of a token, and recorded the unverified user name that a client with
+     * a certificate sent.
+     */
     @Test
     void refusedCommandEventNamesOnlyAnAuthenticatedCaller() throws IOException {
         node.access.applySettings(settings(AccessLevel.ASK, AccessLevel.OBSERVE, AccessLevel.ASK));
@@ -224,7 +227,7 @@ class LoginsTest {
         assertThat(status("/rules", BEARER)).isEqualTo(200);
     }
 
-    /** The fast way of checks keeps what it found out; another configuration must end that on the same connection. */
+    /** The fast path caches the access decision for each connection, and new settings must invalidate that cache. */
     @Test
     void changedAccessSettingsApplyToTheNextCheckOfAnOpenConnection() throws IOException {
         String ask = "HEAD " + CHECK + " HTTP/1.1\r\nHost: freno\r\n" + BEARER + "\r\n\r\n";
@@ -240,7 +243,7 @@ class LoginsTest {
         }
     }
 
-    /** Whoever guesses gets no answer any more; a user who has logged in before does not notice. */
+    /** A guessing client gets 429, while a user whose password was verified earlier is unaffected. */
     @Test
     void passwordGuessingIsRateLimitedWithoutLockingOutTheUser() throws IOException {
         node.access.applySettings(settings(AccessLevel.OPEN, AccessLevel.OPERATE, AccessLevel.ASK));

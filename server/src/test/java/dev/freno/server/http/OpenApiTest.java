@@ -25,7 +25,7 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code docs/openapi.yaml} and the node say the same. */
+/** Tests that {@code docs/openapi.yaml} matches the node. */
 @Tag("all-features")
 class OpenApiTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "freno", "server");
@@ -108,7 +108,10 @@ class OpenApiTest {
                                 .toList()));
     }
 
-    /** Those that take a number, one of several words or a pattern; a route that does not know one would ignore it. */
+    /**
+     * Covers parameters that are numbers, enums or patterns. A route that does not implement a parameter would ignore
+     * an invalid value.
+     */
     @Test
     void everyDocumentedTypedQueryParameterIsValidatedByItsRoute() throws IOException {
         int tried = 0;
@@ -145,7 +148,7 @@ class OpenApiTest {
         assertThat(asked).hasSizeGreaterThan(12).isSubsetOf(described);
     }
 
-    /** One was missing, so a client made from the description could not read the answer. */
+    /** Regression: one enum value was missing, so a client generated from the document could not parse the response. */
     @Test
     void everyReasonForExcludingAHostIsDocumented() throws IOException {
         JsonNode described = JsonMapper.shared()
@@ -158,7 +161,7 @@ class OpenApiTest {
                         .toList());
     }
 
-    /** An unquoted comma in a line of YAML makes a key of what follows it. */
+    /** An unquoted comma in a YAML flow mapping turns the text after it into a key. */
     @Test
     void openApiDocumentHasNoKeyWithoutAValue() throws IOException {
         assertThat(node.get(OpenApiDocument.PATH).body()).doesNotContain(":null");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One node asks all others of its group. */
+/** Tests queries that one node sends to all other nodes of its group. */
 class OtherNodesTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final PeerQueryLimits SMALL = new PeerQueryLimits(1000, 1500, 3);
@@ -77,7 +77,7 @@ class OtherNodesTest {
         return node;
     }
 
-    /** Something else than a node that listens where one should. */
+    /** Adds a member at whose address a scripted server listens instead of a node. */
     private ScriptedLeader other(String name, String answer) throws Exception {
         ScriptedLeader other = new ScriptedLeader(line -> answer);
         running.add(other);
@@ -160,7 +160,7 @@ class OtherNodesTest {
         isTold(answers.getLast(), well.get("/group").body());
     }
 
-    /** Each look at the history took a second for as long as a machine was gone. */
+    /** Regression: each history query took a second for as long as one machine was down. */
     @Test
     void memberKnownToBeDownIsNotQueried() throws Exception {
         ScriptedLeader hangs = other("down:1", ScriptedLeader.SILENCE);
@@ -178,7 +178,7 @@ class OtherNodesTest {
         isSilent(ask().getFirst(), "status 401");
     }
 
-    /** Two nodes that tell the same address would have counted twice, or for each other. */
+    /** Otherwise, if two nodes announced the same address, one node's reply would count twice or for the wrong node. */
     @Test
     void replyFromTheWrongNodeIsRejected() throws Exception {
         TestNode node = node("a:1", false, SECRET);

@@ -10,7 +10,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Any web page that an operator had open could throttle apps, and lift throttles, through the operator's browser. */
+/**
+ * Tests the protection against cross-site requests. Without it, any web page open in an operator's browser could set
+ * and remove throttles.
+ */
 class OtherSitesTest {
     @Test
     void crossSiteCommandIsRefused() throws Exception {
@@ -51,7 +54,9 @@ class OtherSitesTest {
         }
     }
 
-    /** A page whose name points to this node is one site with it, to the browser. */
+    /**
+     * Prevents DNS rebinding: a browser treats a page whose host name resolves to this node as having the same origin.
+     */
     @Tag("all-features")
     @Test
     void unknownHostHeaderIsRefusedWhenAllowedNamesAreConfigured() throws Exception {
@@ -70,7 +75,10 @@ class OtherSitesTest {
         }
     }
 
-    /** Only the leader's name was known, so that the others' reports were refused to whoever asked each node by its own. */
+    /**
+     * Regression: only the leader's host name was accepted, so requests to the other nodes under their own names were
+     * refused.
+     */
     @Tag("all-features")
     @Test
     void hostNamesOfGroupMembersAreAcceptedInTheHostHeader() throws Exception {

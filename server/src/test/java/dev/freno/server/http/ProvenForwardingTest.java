@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes with a secret believe no answer that their leader did not give, whoever stands between them. */
+/** Tests that nodes with a group secret accept only responses signed by their leader, even with a man in the middle. */
 class ProvenForwardingTest {
     private static final String LEADER = "leader.example:10008";
     private static final String CHECK = "/check/app/mysql/ok";
@@ -62,7 +62,10 @@ class ProvenForwardingTest {
         assertThat(answer.body()).contains("NO_LEADER");
     }
 
-    /** What listens at the leader's address and hands all on to the leader, but for what it changes. */
+    /**
+     * Starts a man in the middle at the leader's address, which modifies requests and responses with the given
+     * functions.
+     */
     private ScriptedLeader between(UnaryOperator<List<String>> request, UnaryOperator<Response> answer)
             throws IOException {
         ScriptedLeader[] between = new ScriptedLeader[1];
@@ -123,7 +126,7 @@ class ProvenForwardingTest {
                 .isEqualTo(200);
     }
 
-    /** Whatever listened at the address of a leader, and named it, made a 200. */
+    /** Regression: any server at the leader's address could produce a 200 by sending the leader's name. */
     @Test
     void impostorAtTheLeadersAddressCannotProduceA200() throws Exception {
         try (ScriptedLeader liar = new ScriptedLeader(line -> ScriptedLeader.leaderResponse(LEADER, 200, "{}"))) {
@@ -181,7 +184,7 @@ class ProvenForwardingTest {
         }
     }
 
-    /** A command as it was passed on, seen by somebody on the way. */
+    /** Returns a forwarded command as an eavesdropper would capture it. */
     private List<String> seenCommand(String target) throws Exception {
         try (ScriptedLeader between = between(head -> head, answer -> answer)) {
             assertThat(follower.get(target).status()).isEqualTo(200);
@@ -195,7 +198,7 @@ class ProvenForwardingTest {
         return changed;
     }
 
-    /** Where commands need a login, the word of whoever said to be a node was enough to be one. */
+    /** Regression: a client could bypass the login for commands by merely claiming to be a node. */
     @Test
     void onlyASignedFreshForwardedCommandBypassesTheLeadersLogin() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
@@ -209,7 +212,7 @@ class ProvenForwardingTest {
         assertThat(send(seen).status()).describedAs("sent again").isEqualTo(401);
     }
 
-    /** A client that names somebody else would have had another one blamed. */
+    /** Otherwise a client could attribute its command to another address through X-Forwarded-For. */
     @Test
     void forwardedCommandIsAttributedToTheAddressThatTheFollowerSaw() throws Exception {
         follower.get("/throttle-app/a", "X-Forwarded-For: 1.1.1.1");
@@ -239,7 +242,7 @@ class ProvenForwardingTest {
         assertThat(leader.get("/throttled-apps").body()).isEqualTo("{}\n");
     }
 
-    /** The answer was that of a missing login, and only the leader's log told of the clocks. */
+    /** Regression: the client got the error for a missing login, and only the leader's log mentioned the clock skew. */
     @Test
     void forwardedCommandWithClockSkewIsRefusedWithAnExplanation() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reports over the wire. */
+/** Tests the report routes over HTTP. */
 class ReportsTest {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private TestNode node;
@@ -75,7 +75,7 @@ class ReportsTest {
                 .containsEntry("check.mysql.over.seconds_since_healthy", 3);
     }
 
-    /** Else a node that begins to lead would call stores unhealthy that were well all the time. */
+    /** Otherwise a new leader would report stores as unhealthy that had been healthy all the time. */
     @Tag("all-features")
     @Test
     void metricsHealthOfAFollowerUsesItsOwnProbes() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What holds for every route: methods, unknown paths, liveness and leadership. */
+/** Tests behaviour common to all routes, such as methods and unknown paths, and the liveness and leadership routes. */
 class RoutesTest {
     private static final List<String> EVERY_ROUTE = List.of(
             "/lb-check",

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Required clusters, recovery and the fallback, over the wire. */
+/** Tests required clusters, the recovery period and the fallback store over HTTP. */
 class SafetyCheckTest {
     private static final long FRESHNESS = 60_000_000_000L;
 
@@ -78,7 +78,9 @@ class SafetyCheckTest {
         return response.status() + " " + response.body();
     }
 
-    /** Clients of the original read the first keys; the names are those that it has since 2026. */
+    /**
+     * Clients of the original freno read the first keys. The key names are those that the original has used since 2026.
+     */
     @Test
     void checksOfAStoreWithRequiredStoresMatchTheGoldenFile() throws Exception {
         StringBuilder transcript = new StringBuilder();
@@ -116,7 +118,7 @@ class SafetyCheckTest {
         assertThat(ask("/check/app/mysql/orders")).startsWith("200 ");
     }
 
-    /** In the original any name that a client invents gets counters of its own. */
+    /** The original freno creates counters for every store name that a client invents. */
     @Tag("all-features")
     @Test
     void checkOfAnUnconfiguredStoreIsCountedForTheFallbackStore() throws Exception {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The reports of stores, host by host, over the wire. */
+/** Tests the per-host store reports of {@code /stores} over HTTP. */
 class StoreReportsTest {
     private static final InstanceKey SECOND = new InstanceKey("replica-2", 3307);
 
@@ -121,7 +121,7 @@ class StoreReportsTest {
         assertThat(stores.get("mysql/over")).isEqualTo(report("/stores/mysql/over"));
     }
 
-    /** A bug in making a report looked like a store that is busy, and left no trace. */
+    /** Regression: an exception while building a report looked like a busy store, and was not logged. */
     @Test
     void exceptionWhileBuildingAStoreReportReturns500() throws Exception {
         node.stores.bug = new IllegalStateException("a bug");

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes whose ListenPort speaks TLS reach each other by it. */
+/** Tests forwarding between nodes whose ListenPort uses TLS. */
 class TlsForwardingTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final String HOST = "127.0.0.1";
 
-    /** The leader's machine has it, and its certificate has not. */
+    /** An address of the leader's machine that its certificate does not list. */
     private static final String OTHER_NAME = "127.0.0.2";
 
     private static final int ALLOWED = 200;
@@ -57,8 +57,8 @@ class TlsForwardingTest {
     }
 
     /**
-     * Has a follower asked for a check that its leader allows. Where it is to give up, its time passes as ours does: faster, it would give up before it
-     * has seen the leader's certificate, whatever it makes of that.
+     * Sends a follower a check that its leader allows, and asserts the status. If a refusal is expected, the follower's
+     * clock runs in real time, because a faster clock would time out before the leader's certificate is verified.
      */
     private static void answers(
             int expected, WebSettings leader, String leaderHost, WebSettings follower, GroupSecret... secrets) {

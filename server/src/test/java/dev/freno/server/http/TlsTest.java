@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTP by TLS, with a certificate that changes while the node serves. */
+/** Tests HTTPS, including a certificate that is replaced while the node runs. */
 class TlsTest {
     private static final String CHECK = "GET /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n";
     private static final String HEAD = "HEAD /check/app/mysql/over HTTP/1.1\r\nHost: freno\r\n\r\n";
@@ -180,7 +180,7 @@ class TlsTest {
         }
     }
 
-    /** The certificate that a new client sees, and trusts. */
+    /** Returns the certificate that the node presents to a new client. */
     private Certificate shown(TestNode node) throws Exception {
         try (SSLSocket socket = (SSLSocket) context(false).getSocketFactory().createSocket("127.0.0.1", node.port)) {
             socket.startHandshake();

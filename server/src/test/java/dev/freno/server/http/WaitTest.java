@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that wait until they are allowed, over the wire. */
+/** Tests the {@code wait} parameter over HTTP, which holds a check open until it is allowed. */
 class WaitTest {
     private static final String CHECK = "/check/app/mysql/over?wait=20s";
     private static final String LEADER = "leader.example:10008";
@@ -152,7 +152,7 @@ class WaitTest {
         TestNode.await(client.close());
     }
 
-    /** A silent client is cut, and one that waits looked like one. */
+    /** Regression: a client waiting for its check was mistaken for an idle client and disconnected. */
     @Test
     void waitingCheckIsNotDisconnectedByTheIdleTimeout() {
         HttpLimits limits = new HttpLimits(
@@ -188,7 +188,10 @@ class WaitTest {
         }
     }
 
-    /** One tried whether the leader is back, and all others waited until that one was answered. */
+    /**
+     * Regression: one check tested whether the leader had recovered, and all other checks were held back until that one
+     * was answered.
+     */
     @Test
     void allForwardedChecksWaitOnALeaderThatHasRecovered() {
         node.group.leading = false;

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The default metric in all that databases do to people. The primary is P, its replicas are R1 and R2. After each trial it is looked at
- * whether a check was allowed too much, and whether all stores are allowed writes again.
+ * Tests the default lag metric under replication faults and failovers. P is the primary, and R1 and R2 are its
+ * replicas. After each test, the class verifies that no check was wrongly allowed and that all stores allow writes
+ * again.
  */
 @Tag("slow")
 class DatabasesIT {
@@ -28,7 +29,7 @@ class DatabasesIT {
     private static MariaDbCluster lab;
     private static TrialNode node;
 
-    /** As most people list them. */
+    /** A store that lists only the replicas, as most configurations do. */
     private static Store replicas;
 
     private static Store withPrimary;
@@ -55,7 +56,7 @@ class DatabasesIT {
         node.close();
     }
 
-    /** The status of R2 says 0 seconds all the time. */
+    /** Seconds_Behind_Master on R2 stays 0 throughout. */
     @Test
     void checkIsRefusedOnASlowReplicationLink() {
         lab.primary().execute("create or replace table meta.texts (t text)");
@@ -64,7 +65,7 @@ class DatabasesIT {
         node.awaitLag(lab.replica(1), FAR_BEHIND);
     }
 
-    /** As behind a firewall that forgets a connection: R2 waits for a minute before it looks again. */
+    /** Like a firewall that drops a connection silently: R2 waits for a minute before it reconnects. */
     @Test
     void checkIsRefusedOnADeadReplicationLink() {
         try (FaultProxy link = FaultProxy.startForPort(lab.primary().port())) {
@@ -84,7 +85,7 @@ class DatabasesIT {
         node.awaitLag(lab.replica(1), FAR_BEHIND);
     }
 
-    /** A lag of 1.6 s is 1 in whole seconds. */
+    /** Seconds_Behind_Master has whole seconds, and would report a lag of 1.6 s as 1. */
     @Test
     void delayedReplicaIsRefusedAtAFractionOfASecondAboveTheThreshold() {
         // By how much it is more than the delay depends on the moment at which that begins.
@@ -94,7 +95,7 @@ class DatabasesIT {
         });
     }
 
-    /** Its threads, and then the whole server, begin anew amid the delay, and have nothing to apply yet. */
+    /** The replication threads, and then the whole server, restart during the delay and have nothing to apply yet. */
     @Test
     void delayedReplicaIsStillRefusedAfterARestart() {
         lab.delayReplica(1, Duration.ofSeconds(4));
@@ -107,7 +108,9 @@ class DatabasesIT {
         onlyR2.awaitRefused("THRESHOLD_EXCEEDED");
     }
 
-    /** A replica that starts again says 0 before it has applied anything, which a job that waited took for its permission. */
+    /**
+     * Regression: a restarted replica reports a lag of 0 before it has applied anything, which released a waiting job.
+     */
     @Test
     void restartedReplicationIsRefusedUntilTheReplicaCatchesUp() {
         for (int round = 0; round < 3; round++) {
@@ -118,7 +121,7 @@ class DatabasesIT {
         }
     }
 
-    /** Nobody is behind one that commits nothing. But what a job writes then hangs. */
+    /** No replica lags behind a primary that commits nothing, but the writes of a job would hang. */
     @Test
     void frozenPrimaryRefusesChecksOnceTheThresholdHasElapsed() {
         lab.freezePrimary();
@@ -129,7 +132,7 @@ class DatabasesIT {
         }
     }
 
-    /** What a job writes there fails. */
+    /** The writes of a job would fail on a read-only primary. */
     @Test
     void readOnlyPrimaryRefusesChecks() {
         lab.primary().execute("set global read_only=1");
@@ -139,7 +142,7 @@ class DatabasesIT {
         }
     }
 
-    /** R2 is behind, R1 takes the place of the dead primary, and R2 goes on behind that one. */
+    /** R2 lags, R1 is promoted after the primary crashes, and R2 still lags behind R1. */
     @Test
     void checkIsRefusedAfterAFailoverWhileAReplicaLags() {
         lab.stopReplicaSqlThread(1);
@@ -152,7 +155,7 @@ class DatabasesIT {
         onlyR2.awaitAllowed();
     }
 
-    /** Somebody who does not know yet that R1 is the primary goes on writing to P. */
+    /** A client that has missed the promotion of R1 keeps writing to P. */
     @Test
     void writesToTheOldPrimaryDoNotCountAsLagOfTheNewTopology() {
         lab.promote(0);
@@ -165,7 +168,7 @@ class DatabasesIT {
         withPrimary.awaitAllowed();
     }
 
-    /** Somebody prepared it once, and it has no part in what is replicated today. */
+    /** The channel was configured once, and is not part of the current replication topology. */
     @Test
     void neverStartedReplicationChannelIsIgnored() {
         lab.replica(0)
@@ -182,7 +185,10 @@ class DatabasesIT {
         }
     }
 
-    /** R2 passed for the primary, and so for up to date: many servers have the number 1, which is what MariaDB gives them. */
+    /**
+     * Regression: R2 was mistaken for the primary, and so for up to date. Many servers share server_id 1, which is
+     * MariaDB's default.
+     */
     @Test
     void detachedReplicaWithThePrimarysServerIdIsRefused() {
         long number = lab.replica(1).queryLong("select @@server_id");
@@ -199,7 +205,10 @@ class DatabasesIT {
         }
     }
 
-    /** As with programs that write a heartbeat on every server: R1 passed for up to date by what it wrote itself. */
+    /**
+     * Regression: R1 appeared up to date because of its own writes, as with programs that write a heartbeat on every
+     * server.
+     */
     @Test
     void replicaWithLocalWritesIsRefusedWhileItsApplierIsStopped() {
         lab.stopReplicaSqlThread(0);
@@ -207,7 +216,7 @@ class DatabasesIT {
         node.awaitLag(lab.replica(0), FAR_BEHIND);
     }
 
-    /** What R1 wrote itself reached R2, which passed for up to date, too. */
+    /** Regression: the local writes of R1 reached R2, which then also appeared up to date. */
     @Test
     void chainedReplicaIsRefusedWhenItReceivesOnlyTheRelaysLocalWrites() {
         lab.changeReplicationSource(1, lab.replica(0).port());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The routines on MariaDB, and those that do not depend on the kind of server. */
+/** Runs the host discovery scenarios on MariaDB, and adds those that do not depend on the kind of server. */
 @Tag("slow")
 class DiscoveryMariaDbIT extends DiscoveryScenarios {
     @Override

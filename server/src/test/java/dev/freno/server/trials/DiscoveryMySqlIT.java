@@ -3,7 +3,10 @@ package dev.freno.server.trials;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The routines on MySQL, which identifies replicas by UUID, and lists no address unless {@code report_host} is set. */
+/**
+ * Runs the host discovery scenarios on MySQL, which identifies replicas by UUID and lists no address unless {@code
+ * report_host} is set.
+ */
 @Tag("mysql")
 @Tag("slow")
 class DiscoveryMySqlIT extends DiscoveryScenarios {
@@ -17,7 +20,7 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
         return "replication slave";
     }
 
-    /** {@code SHOW REPLICAS} lists one replica for each server_id, and the other one was not watched. */
+    /** Regression: {@code SHOW REPLICAS} lists only one replica per server_id, so the other replica was not probed. */
     @Test
     void replicasWithTheSameServerIdRefuseChecksUntilTheIdsDiffer() {
         detach(third, first);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Routines of a DBA under a node that finds a PostgreSQL primary from one address. */
+/** Tests routine DBA operations with a node that discovers a PostgreSQL primary from one seed address. */
 @Tag("slow")
 class DiscoveryPostgresIT {
     @TempDir

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Routines of a DBA under a node that finds its servers from one address, on MariaDB and on MySQL. Where the node
- * refuses checks, a test follows the advice and then expects a 200.
+ * Tests routine DBA operations on MariaDB and MySQL, with a node that discovers its servers from one seed address. If
+ * the node refuses checks, the test follows the node's advice and then expects a 200.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class DiscoveryScenarios {
@@ -75,7 +75,7 @@ abstract class DiscoveryScenarios {
         set.setReadOnly(replica, false);
     }
 
-    /** Expects that a replica holds jobs while it applies nothing, and no longer afterwards. */
+    /** Asserts that checks are refused while the replica's applier is stopped, and allowed again afterwards. */
     void expectWatched(SeededNode node, DatabaseServer replica, DatabaseServer primary) {
         node.awaitAllowed();
         replica.execute("stop replica sql_thread");

@@ -20,7 +20,7 @@ abstract class MaintenanceFixture {
 
     ReplicaSet servers;
     DatabaseServer primary;
-    /** The replica that is promoted, becomes a relay, or is worked on. */
+    /** The replica that a scenario promotes, turns into a relay, or takes down for maintenance. */
     DatabaseServer replica;
 
     DatabaseServer otherReplica;
@@ -57,7 +57,7 @@ abstract class MaintenanceFixture {
         return watch(Map.of("replicas", List.of(replica, otherReplica), "all", servers.all()));
     }
 
-    /** For scenarios in which the primary goes away, and nobody skips it. */
+    /** Watches only the replicas, for scenarios in which the primary goes down and is not skipped. */
     WatchingNodes watchReplicas() {
         return watch(Map.of("replicas", List.of(replica, otherReplica)));
     }
@@ -79,7 +79,10 @@ abstract class MaintenanceFixture {
         }
     }
 
-    /** Jobs may write, after a restart of freno too, and are stopped again when a replica falls behind this primary. */
+    /**
+     * Asserts that checks are allowed, also after a restart of freno, and refused again when a replica falls behind
+     * this primary.
+     */
     void assertThrottlesNormally(WatchingNodes nodes, DatabaseServer currentPrimary) {
         nodes.addRestartedNode();
         nodes.awaitLastingPermission();

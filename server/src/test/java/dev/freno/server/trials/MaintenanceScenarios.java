@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * throughout, and another is started in the middle.
  */
 abstract class MaintenanceScenarios extends MaintenanceFixture {
-    /** The relay passed for the primary because it wrote last, and a quarter of the checks were allowed. */
+    /**
+     * Regression: the relay was mistaken for the primary because it had written last, and a quarter of the checks were
+     * allowed.
+     */
     @ParameterizedTest
     @EnumSource
     void checkIsRefusedWhenARelayWithItsOwnHeartbeatLosesItsLink(Workload workload) {
@@ -31,7 +34,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** All jobs were stopped for as long as the passive server was down, and skip-host did not help. */
+    /** Regression: all jobs were stopped for as long as the passive server was down, and skip-host did not help. */
     @ParameterizedTest
     @EnumSource
     void checkIsAllowedWhenASkippedPassivePrimaryIsDown(Workload workload) {
@@ -44,7 +47,10 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** Some operators for Kubernetes never add ALL to RESET REPLICA. The new primary passed for a stopped replica. */
+    /**
+     * Regression: the new primary was mistaken for a stopped replica. Some Kubernetes operators never add ALL to RESET
+     * REPLICA.
+     */
     @ParameterizedTest
     @EnumSource
     void checkIsAllowedWhenTheNewPrimaryKeepsAChannelToTheStoppedOldOne(Workload workload) {
@@ -63,7 +69,10 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** After a restart of the primary, two ANALYZE TABLE on a replica stopped all jobs: "its primary is read-only". */
+    /**
+     * Regression: after a restart of the primary, two ANALYZE TABLE statements on a replica stopped all jobs with "its
+     * primary is read-only".
+     */
     @ParameterizedTest
     @EnumSource
     void checkIsAllowedWhenAReadOnlyReplicaHasErrantTransactions(Workload workload) {
@@ -81,7 +90,10 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** The dead server passed for the successor of the new primary, so that a quiet store was refused indefinitely. */
+    /**
+     * Regression: the dead server was mistaken for the successor of the new primary, so an idle store refused writes
+     * indefinitely.
+     */
     @ParameterizedTest
     @EnumSource
     void checkIsAllowedAfterAPromotionThatLosesATransaction(Workload workload) {
@@ -102,7 +114,10 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** The half-loaded replica passed for a new primary, and the advice was to make the true primary its replica. */
+    /**
+     * Regression: the half-loaded replica was mistaken for a new primary, and freno advised making the true primary its
+     * replica.
+     */
     @ParameterizedTest
     @EnumSource
     void replicaBeingRestoredFromADumpIsReportedAsLaggingAndNotAsAPrimary(Workload workload) {
@@ -127,7 +142,9 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** The position of a replica from before the reset was remembered, and writes were refused until a reload. */
+    /**
+     * Regression: a replica's position from before the reset was remembered, and writes were refused until a reload.
+     */
     @ParameterizedTest
     @EnumSource
     void checkIsAllowedAfterTheBinaryLogsOfAllServersAreReset(Workload workload) {

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Heartbeats that are written on every server, each into a row of its own, as by {@code pt-heartbeat --update} on all of them. */
+/**
+ * Tests heartbeats that every server writes into its own row, as when {@code pt-heartbeat --update} runs on all
+ * servers.
+ */
 @Tag("slow")
 class OwnHeartbeatsIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);

@@ -181,7 +181,7 @@ final class ReplicaSet implements AutoCloseable {
     /** The orders of a server and its GTID position, as in a logical backup. */
     record Dump(List<String> orders, String position) {}
 
-    /** Nobody may write to the server meanwhile. */
+    /** Dumps the server, which must receive no writes meanwhile. */
     Dump dump(DatabaseServer server) {
         return new Dump(
                 column(server, "select id from app.orders", "id"),

@@ -31,18 +31,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A node that watches some stores of the shared lab, two clients for each of them that ask without pause, of which one waits until it
- * may write, and the truth beside them: no check may be allowed while a server of its store is truly further behind than the threshold.
+ * A node that probes stores of the shared test cluster, with two clients per store that check continuously, one of them
+ * with {@code wait}. An independent monitor measures the true lag: no check may be allowed while a server of its store
+ * lags by more than the threshold.
  */
 final class TrialNode implements AutoCloseable {
     static final Duration THRESHOLD = Duration.ofSeconds(1);
 
-    /** Of what is known of the true lag. */
+    /** The precision with which the true lag is measured. */
     private static final Duration PRECISION = Duration.ofMillis(20);
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration WAIT = Duration.ofSeconds(30);
-    /** What was true for so long before an answer, freno could know. */
+    /** freno must have detected any lag that existed for this long before a response. */
     private static final Duration KNOWN = Duration.ofMillis(500);
 
     private static final int SOME = 20;
@@ -53,19 +54,19 @@ final class TrialNode implements AutoCloseable {
     private final List<Store> stores;
     private volatile boolean running = true;
 
-    /** An answer to a check, and the times of {@link System#nanoTime()} around it. */
+    /** A response to a check, with the {@link System#nanoTime()} of its request and of its arrival. */
     record Seen(long sentNanos, long answeredNanos, int status, String body) {
         boolean isAllowed() {
             return status == 200;
         }
     }
 
-    /** A store, and what a client is told of it. */
+    /** A store, and the check responses that its clients have received. */
     static final class Store {
         private final String name;
         private final List<MariaDbTestServer> hosts;
         private final List<Seen> seen = new CopyOnWriteArrayList<>();
-        /** What a job was told that waits until it may write. */
+        /** The responses to the client that checks with {@code wait}. */
         private final List<Seen> waited = new CopyOnWriteArrayList<>();
 
         Store(String name, MariaDbTestServer... hosts) {
@@ -93,12 +94,12 @@ final class TrialNode implements AutoCloseable {
             await("a 200", Seen::isAllowed);
         }
 
-        /** Waits for a check that is refused for this reason: where the machine is busy, another one may hold for a moment. */
+        /** Waits for a check that is refused for this reason. On a busy machine, another reason may apply briefly. */
         void awaitRefused(String reason) {
             await(reason, answer -> answer.body.contains(reason));
         }
 
-        /** Waits until the job that waits has got its answer. */
+        /** Waits until the client that checks with {@code wait} has received its response. */
         private void awaitLetGo() {
             long fromNanos = System.nanoTime();
             Eventually.eventually(
@@ -107,7 +108,10 @@ final class TrialNode implements AutoCloseable {
                     () -> !waited.isEmpty() && waited.getLast().answeredNanos >= fromNanos);
         }
 
-        /** Waits until so many checks that were sent from this instant on are answered, and returns all of those. */
+        /**
+         * Waits until {@code count} checks sent since this instant are answered, and returns the responses to all such
+         * checks.
+         */
         List<Seen> awaitSince(long nanos, int count) {
             return Eventually.eventually(
                     "answers of " + name,
@@ -118,9 +122,8 @@ final class TrialNode implements AutoCloseable {
     }
 
     /**
-     * Starts it; all stores are allowed writes when this returns.
-     *
-     * @param keys further keys of all stores, each with a comma behind it; none is the default configuration
+     * Starts the node, and waits until all stores allow writes. {@code keys} holds further JSON keys for all stores,
+     * each followed by a comma, and is empty for the default configuration.
      */
     TrialNode(String keys, Store... stores) {
         MariaDbCluster lab = SharedTestCluster.cluster();
@@ -178,7 +181,7 @@ final class TrialNode implements AutoCloseable {
         }
     }
 
-    /** Waits until a server is truly so far behind, and all clients have asked some times more. */
+    /** Waits until a server's true lag reaches this value, and all clients have sent several more checks. */
     void awaitLag(MariaDbTestServer server, Duration least) {
         awaitLag(server, least, LIMIT);
     }
@@ -195,7 +198,10 @@ final class TrialNode implements AutoCloseable {
                 "true lag of " + server, LIMIT, () -> truth.currentLag(server), lag -> lag.compareTo(THRESHOLD) < 0);
     }
 
-    /** After the lab is healed: no store refuses for ever, and none was allowed too much. Forgets what was seen. */
+    /**
+     * Call after repairing the cluster. Asserts that all stores allow writes again and that no check was wrongly
+     * allowed, and then clears the recorded responses.
+     */
     void judge() {
         stores.forEach(Store::awaitAllowed);
         stores.forEach(Store::awaitLetGo);

@@ -1,4 +1,7 @@
-/** What people reported of throttlers that let writes through, or refused for ever, each tried on a whole node and real servers. */
+/**
+ * Reproduces, with a real node and real servers, reported cases in which throttlers wrongly allowed writes or refused
+ * them indefinitely.
+ */
 @NullMarked
 package dev.freno.server.trials;
 

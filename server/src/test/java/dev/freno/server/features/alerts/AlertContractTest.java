@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Messages as Alertmanager posts them. The node's clock stands at 2026-01-02T03:04:05Z. */
+/**
+ * Tests {@code /alert} with messages in Alertmanager's webhook format. The node's clock is fixed at
+ * 2026-01-02T03:04:05Z.
+ */
 class AlertContractTest {
     private TestNode node;
 
@@ -94,7 +97,10 @@ class AlertContractTest {
                         "the alert no longer holds archiver on ok, set from 127.0.0.1: alert ReplicaSlow is over");
     }
 
-    /** Under another spelling of the name, the answer had the share and the end of the alert's rule. */
+    /**
+     * Regression: if the app name was spelled differently, the response showed the ratio and expiry of the alert's
+     * rule.
+     */
     @Test
     void throttleResponseDuringAnAlertDescribesBothTheNewRuleAndTheAlert() throws Exception {
         done(node, "/alert/Archiver", firing("ReplicaSlow"));
@@ -119,7 +125,10 @@ class AlertContractTest {
                         "{\"archiver\":{\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"Ratio\":0.4,\"Reason\":\"index\"}}\n");
     }
 
-    /** An older alert whose silence had ended was held by a second rule, and the first one held the app after both were over. */
+    /**
+     * Regression: an older alert whose silence had ended created a second rule, and the first rule still throttled the
+     * app after both alerts were resolved.
+     */
     @Test
     void olderAlertThatJoinsAGroupLaterLeavesNoRuleOnceAllAreResolved() throws Exception {
         String old = alert("A", "firing", "2026-01-02T02:00:00Z");

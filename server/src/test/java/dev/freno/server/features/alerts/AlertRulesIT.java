@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The alerts of {@code packaging}, as Prometheus evaluates them. */
+/** Tests the Prometheus alert rules in {@code packaging} with promtool. */
 class AlertRulesIT {
     @Test
     void packagedAlertRulesPassTheirPromtoolTests(@TempDir Path directory) throws Exception {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A real Alertmanager tells a group of nodes, one of which does not lead. */
+/** A real Alertmanager sends alerts to a follower of a freno group. */
 @Tag("slow")
 class AlertmanagerIT {
     private static final String TOKEN = "a-token-of-some-length";
@@ -39,7 +39,7 @@ class AlertmanagerIT {
 
     private int port;
 
-    /** With the configuration that the documentation shows, in short times. */
+    /** Starts Alertmanager with the configuration from the documentation, but with shorter intervals. */
     private ChildProcess alertmanager(Path program, int freno) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "alerts.md"));
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
@@ -62,7 +62,7 @@ class AlertmanagerIT {
                 directory.resolve("alertmanager.log"));
     }
 
-    /** As Prometheus sends it. */
+    /** Posts an alert to Alertmanager, as Prometheus does. */
     private void tell(Instant since, Instant until) {
         String body = "[{\"labels\":{\"alertname\":\"OrdersSlow\"},\"startsAt\":\"%s\",\"endsAt\":\"%s\"}]"
                 .formatted(since, until);

@@ -35,7 +35,7 @@ class HeldTimeTest {
         assertThat(time.longestMillis()).isEqualTo(5 * STEP);
     }
 
-    /** Waits of one or two seconds were shown as 10 s each. */
+    /** Regression: waits of one or two seconds were shown as 10 s each. */
     @Test
     void shortWaitsAreNotRoundedUpToWholeTimeSteps() {
         ThrottledTimeEstimate time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
@@ -54,7 +54,7 @@ class HeldTimeTest {
         assertThat(time.millis()).isEqualTo(STEP + ThrottledTimeEstimate.GIVE_UP_MILLIS);
     }
 
-    /** Who works for a minute after a short wait is not held in that minute. */
+    /** An app that works for a minute after a short wait is not throttled during that minute. */
     @Test
     void stepWithAllowedAndRefusedChecksDoesNotExtendIntoIdleSteps() {
         assertThat(of(checks(2, 1), SILENT, SILENT, ALLOWED).millis()).isEqualTo(2 * STEP / 3);
@@ -71,7 +71,7 @@ class HeldTimeTest {
         assertThat(time.longestMillis()).isLessThanOrEqualTo(2 * STEP);
     }
 
-    /** Counts lose the order within a step: that may cost a step each time that an answer differs from the one before. */
+    /** Counters lose the order of checks within a time step, so each change of verdict may add an error of one step. */
     @Test
     void throttledTimeEstimateErrsByAtMostOneStepPerVerdictChange() {
         for (long seed = 1; seed <= 500; seed++) {

@@ -28,7 +28,7 @@ class HistoryFilesTest {
 
     private final Random random = new Random(3);
 
-    /** A fleet in a second: every value is another one than before. */
+    /** Returns one second of history for many stores, with values that differ from the previous sample. */
     private HistorySegment sample(long second, int stores, int hosts, int pairs) {
         TimeAxis step = new TimeAxis(second * 1_000, 1_000, 1);
         TimeRanges now = TimeRanges.of(step.fromMillis(), step.endMillis());
@@ -55,7 +55,10 @@ class HistoryFilesTest {
         return new HistoryBlockStore("seconds", 1_000, 60, HistoryRecorder::maxTimeSeriesPerFile, maxBytes, files);
     }
 
-    /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
+    /**
+     * Uses 500 stores with three hosts each, and 200 apps that check 25 stores each, the most that are recorded
+     * separately.
+     */
     @Test
     void twoDaysOf500StoresAnd200AppsFitInTheDiskLimit() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
@@ -81,7 +84,7 @@ class HistoryFilesTest {
         return files.fileSize(name);
     }
 
-    /** All series that there can be at a time, whatever is configured. */
+    /** Uses the maximum number of time series that any configuration can produce. */
     @Test
     void largestPossibleHistoryBlockUsesBoundedMemory() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
@@ -113,7 +116,7 @@ class HistoryFilesTest {
                 .hasSizeBetween(1, 4);
     }
 
-    /** The disk may be full for longer than the memory lasts. */
+    /** The disk may stay full for a long time, so unwritten blocks must not exhaust the heap. */
     @Test
     void onlyALimitedNumberOfUnwrittenBlocksIsKeptInMemory() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
@@ -124,7 +127,7 @@ class HistoryFilesTest {
         assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryBlockStore.MAX_BLOCKS_IN_MEMORY) * 60_000L);
     }
 
-    /** A thread that comes late has one sample for several seconds, which may be those of two blocks. */
+    /** A delayed sampling thread produces one sample for several seconds, which may span two blocks. */
     @Test
     void sampleSpanningSeveralSecondsFillsEachButCountsItsChecksOnce() {
         HistoryBlockStore seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
@@ -188,7 +191,10 @@ class HistoryFilesTest {
         }
     }
 
-    /** While the process had no free file descriptors, files that were whole were set aside, and deleted later. */
+    /**
+     * Regression: while the process had no free file descriptors, intact files were marked as damaged and later
+     * deleted.
+     */
     @Test
     void temporarilyUnreadableFileIsKeptAndReadLater() throws IOException {
         write(2);
@@ -208,7 +214,7 @@ class HistoryFilesTest {
         }
     }
 
-    /** Only three of these files were still there after an upgrade that was taken back and done again. */
+    /** Regression: only three files of the newer version survived a downgrade followed by another upgrade. */
     @Test
     void historyFileOfANewerVersionIsLeftUntouched() throws IOException {
         write(2);
@@ -226,7 +232,7 @@ class HistoryFilesTest {
         }
     }
 
-    /** The head is whole, so that it is noticed only when somebody asks. */
+    /** The file header is intact, so the damage is detected only when the store's data is queried. */
     @Test
     void fileWithDamagedStoreDataIsRenamedWhenItIsRead() throws IOException {
         write(2);

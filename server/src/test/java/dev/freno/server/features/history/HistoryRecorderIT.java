@@ -11,7 +11,7 @@ import dev.freno.server.LocalNode;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Nodes that tell what was, and what would have been. */
+/** Tests history and what-if queries against a raft group of real nodes. */
 class HistoryRecorderIT {
     private static final String STORE = "/history/stores/mysql/behind?from=-5m";
 

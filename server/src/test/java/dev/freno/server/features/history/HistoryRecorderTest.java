@@ -18,7 +18,10 @@ class HistoryRecorderTest {
     @TempDir
     Path directory;
 
-    /** What the history is for: one call says who was held between 07:00 and 07:25, why, and for which host. */
+    /**
+     * The main use of the history: one query shows which apps were throttled between 07:00 and 07:25, why, and because
+     * of which host.
+     */
     @Test
     void historyAcrossALeaderChangeNamesThrottledAppsAndTheLaggingHost() {
         try (SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
@@ -37,7 +40,10 @@ class HistoryRecorderTest {
         }
     }
 
-    /** The same an hour and a half later, when it is known by ten seconds only, from the files of two processes that were killed. */
+    /**
+     * Repeats the previous query 90 minutes later, when only ten-second samples remain, from the files of two killed
+     * processes.
+     */
     @Test
     void historySurvivesAKillAndRestartOfTheNodes() {
         SimulatedHistoryNode first = new SimulatedHistoryNode(directory.resolve("a"), "06:50:00");
@@ -74,7 +80,7 @@ class HistoryRecorderTest {
         }
     }
 
-    /** All of it was deleted. */
+    /** Regression: the whole history was deleted as expired. */
     @Test
     void historyIsKeptWhenTheClockBrieflyJumpsDaysAhead() {
         try (SimulatedHistoryNode node = new SimulatedHistoryNode(directory, "06:00:00")) {
@@ -87,7 +93,10 @@ class HistoryRecorderTest {
         }
     }
 
-    /** With a MySQL backend, the history of the first run was lost, because the directory above it was created a moment later. */
+    /**
+     * Regression: with a MySQL backend, the history of the first run was lost, because the parent directory did not
+     * exist yet.
+     */
     @Test
     void missingHistoryDirectoryIsCreated() {
         Path missing = directory.resolve("state").resolve("history");
@@ -142,7 +151,10 @@ class HistoryRecorderTest {
                         + " archiver for 17 min.");
     }
 
-    /** From 07:03 to 07:20 a replica is behind. The first node leads until 07:12, then the second one does. */
+    /**
+     * Simulates replica lag from 07:03 to 07:20. The first node is the leader until 07:12, and the second one
+     * afterwards.
+     */
     private static void troubles(SimulatedHistoryNode first, SimulatedHistoryNode second) {
         first.leads = true;
         run("07:03:00", first, second);

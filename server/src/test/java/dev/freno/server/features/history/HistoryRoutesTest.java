@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Questions about the past that are wrong, and stores of which nothing is known. */
+/** Tests the history routes with invalid queries, stores without history, and concurrent queries. */
 class HistoryRoutesTest {
     private static final String TWO_DAYS = "/history/apps?from=-48h";
 
@@ -80,7 +80,7 @@ class HistoryRoutesTest {
                 .contains("\"Text\":\"Nothing is known of ok in this time.\"", "\"Apps\":[]");
     }
 
-    /** Steps of more than 24 days were an internal error. */
+    /** Regression: time steps of more than 24 days caused an internal error. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -95,7 +95,10 @@ class HistoryRoutesTest {
         assertThat(node.get(target).status()).isEqualTo(200);
     }
 
-    /** The page of a store with such a name had neither a chart nor events: it asks for both with the type of the store. */
+    /**
+     * Regression: the web page of such a store had neither a chart nor events, because the page prefixes the name with
+     * the store type.
+     */
     @Test
     void historyAndEventQueriesAcceptTheLongestStoreName() throws IOException {
         String store = "mysql/" + "n".repeat(128);
@@ -103,7 +106,7 @@ class HistoryRoutesTest {
         assertThat(node.get("/history/apps/x?store=" + store).status()).isEqualTo(200);
     }
 
-    /** Has the thread that tells of the past wait. */
+    /** Blocks the thread that answers history queries until the latch is released. */
     private static Future<Boolean> occupy(TestNode busy, CountDownLatch goesOn) {
         return occupy(busy, "freno-history", goesOn);
     }
@@ -119,7 +122,9 @@ class HistoryRoutesTest {
                         false);
     }
 
-    /** Two nodes whose threads all waited for the other one waited until the time-out, and called each other silent. */
+    /**
+     * Regression: two nodes whose threads all waited for each other timed out, and reported each other as unreachable.
+     */
     @Tag("all-features")
     @Test
     void queryFromAnotherNodeIsAnsweredWhileAllThreadsWaitForOtherNodes() throws Exception {

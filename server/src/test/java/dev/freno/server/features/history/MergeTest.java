@@ -85,7 +85,10 @@ class MergeTest {
                         new HistoryGap("a", new TimeRange(10_000, 20_000), "has no record of that time"));
     }
 
-    /** After an installation each node was said to have no record of the time before it. */
+    /**
+     * Regression: after an installation, each node was reported as having no record of the time before the
+     * installation.
+     */
     @Test
     void noGapIsReportedBeforeTheGroupFirstStarted() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(

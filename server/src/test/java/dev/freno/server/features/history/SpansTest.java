@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 class SpansTest {
     private static final int LENGTH = 30;
 
-    /** Compares with sets of single instants. */
     @Test
     void unionSubtractionAndIntersectionOfTimeRangesMatchThoseOfBitSets() {
         Random random = new Random(7);

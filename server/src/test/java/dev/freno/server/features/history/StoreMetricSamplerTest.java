@@ -54,7 +54,10 @@ class StoreMetricSamplerTest {
         assertThat(worstFinding(9)).isEqualTo(noValue);
     }
 
-    /** A node that begins knows nothing for a moment, which must not hide what follows. */
+    /**
+     * A node has no value for a moment after startup. That state must not hide the values that follow in the same
+     * sample.
+     */
     @Test
     void firstValueReplacesTheNotCollectedYetStateInASample() {
         trace.onMetricResults(List.of(new MetricCheckResult(

@@ -22,7 +22,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 
-/** What 1.0 keeps on disk and tells other nodes, for every later 1.x to read. */
+/** Tests the history format that version 1.0 writes to disk and sends to other nodes. Every later 1.x must read it. */
 class StoredHistoryTest {
     private static final String STORE = "mysql/main1";
     private static final TimeAxis STEPS = new TimeAxis(1_767_337_200_000L, 1_000, 3);
@@ -85,7 +85,7 @@ class StoredHistoryTest {
         assertThat(unpacked(written)).isEqualTo(unpacked(golden));
     }
 
-    /** What belongs to a server, such as a replication slot, is a host with a name alone. */
+    /** An object on a server, such as a replication slot, is recorded as a host with a name and no port. */
     @Test
     void hostWithoutAPortRoundTripsThroughSerialization() throws IOException {
         InstanceKey slot = new InstanceKey("slot.debezium_orders", InstanceKey.NO_PORT);
@@ -100,7 +100,7 @@ class StoredHistoryTest {
         assertThat(requireNonNull(read.worstMetricState(1)).host()).isEqualTo(slot);
     }
 
-    /** A load was shown as a thousandth more after each time that it was stored. */
+    /** Regression: the load ratio grew by 0.001 each time that it was stored. */
     @Test
     void loadRatioIsUnchangedByStoringAndReadingIt() throws IOException {
         HistorySegment stored = sample(0, true, CheckReason.OK, 0.7);
@@ -117,7 +117,10 @@ class StoredHistoryTest {
         return HistoryFileFormat.read(new ByteArrayInputStream(block), block.length, query, room());
     }
 
-    /** The head, and the only store behind it; without lengths and sums, which depend on how well this Java compresses. */
+    /**
+     * Returns the header of a block and the decompressed data of its only store. Omits lengths and checksums, which
+     * depend on the JDK's compressor.
+     */
     private static byte[] unpacked(byte[] block) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(block));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -147,7 +150,7 @@ class StoredHistoryTest {
         assertIsAll(read.seriesOfStore(STORE));
     }
 
-    /** A node of a later 1.x in the same group may know more reasons. */
+    /** A node of a later 1.x version in the same group may send additional check reasons. */
     @Test
     void unknownCheckReasonIsSkippedAndTheOtherDataIsRead() throws IOException {
         Deflater deflater = new Deflater();

@@ -60,7 +60,7 @@ class SummaryTest {
                 Map.of("slots", "%", "lag", "s")::get);
     }
 
-    /** The moment in which the node began, and its hosts had not answered, was named rather than a lag of minutes. */
+    /** Regression: the summary named the moment without values at startup, rather than a lag of several minutes. */
     @Test
     void summaryNamesTheLagRatherThanMissingValuesAtStartup() {
         silent(0, 1);
@@ -72,7 +72,7 @@ class SummaryTest {
                         + " 08:28: 170, the threshold is 1. No app asked.");
     }
 
-    /** "For 17 s between 02:08 and 02:08". */
+    /** Regression: the summary read "for 17 s between 02:08 and 02:08". */
     @Test
     void summaryOfAShortRefusalNamesASingleMinute() {
         well(0, 6);
@@ -97,7 +97,7 @@ class SummaryTest {
         assertThat(text()).contains("main1-r1:3306 had no value at 08:26. No app asked.");
     }
 
-    /** A store "took writes all the time", though no node had run for minutes. */
+    /** Regression: the summary read "took writes all the time", although no node had run for minutes. */
     @Test
     void summaryMentionsAPeriodWithoutData() {
         well(0, 24);
@@ -108,7 +108,10 @@ class SummaryTest {
                                 + " No app asked.");
     }
 
-    /** A store "took writes all the time", though it requires another one, and jobs were held because that one refused. */
+    /**
+     * Regression: the summary read "took writes all the time", although jobs were throttled because a required store
+     * refused writes.
+     */
     @Test
     void summaryOfAHealthyStoreStillListsThrottledApps() {
         well(0, 60);
@@ -130,7 +133,7 @@ class SummaryTest {
         assertThat(text()).contains(": 60 % of slots, the threshold is 50 %.");
     }
 
-    /** "The worst was replica-2 at 03:31: 4.991, the threshold is 0.5." */
+    /** Regression: the summary had no unit: "The worst was replica-2 at 03:31: 4.991, the threshold is 0.5." */
     @Test
     void summaryShowsLagInSeconds() {
         store.addDataPoint(

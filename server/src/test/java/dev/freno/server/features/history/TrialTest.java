@@ -40,7 +40,10 @@ class TrialTest {
         return held.stream().mapToLong(AppThrottlingStats::millis).sum();
     }
 
-    /** Two nodes see the same lag with thresholds of their own. What was at one is what would have been at the other. */
+    /**
+     * Two nodes record the same lag with different thresholds. Simulating one node's threshold on the other node's
+     * history must reproduce what the first node recorded.
+     */
     @Test
     void simulatedThresholdMatchesWhatANodeWithThatThresholdRecorded() {
         // Of six, these two noticed every error put into Trial that any of them did.
@@ -81,7 +84,10 @@ class TrialTest {
         return node.read(steps).seriesOfStore("mysql/main1");
     }
 
-    /** An hour in which the lag rises and falls, and an app asks now and then; how often an answer can have changed. */
+    /**
+     * Simulates an hour in which the lag rises and falls and an app checks occasionally. Returns how often a verdict
+     * may have changed.
+     */
     private static int run(SimulatedHistoryNode strict, SimulatedHistoryNode mild, Random random) {
         int changes = 0;
         for (int minute = 0; minute < 60; minute += 2) {
@@ -201,7 +207,10 @@ class TrialTest {
                 .isBetween(15L * STEP, 16L * STEP);
     }
 
-    /** "A threshold of 0.5 instead of 1", and "may be too low", of a metric that never refused a write. */
+    /**
+     * Regression: a metric that never refuses writes was described with "A threshold of 0.5 instead of 1" and "may be
+     * too low".
+     */
     @Test
     void simulationOfANonThrottlingMetricHasNoPreviousThreshold() {
         MetricSpec watched =

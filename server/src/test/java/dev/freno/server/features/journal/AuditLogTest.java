@@ -110,7 +110,7 @@ class AuditLogTest {
                     """);
     }
 
-    /** Whoever can be refused as often as they like could push all other lines out of the file. */
+    /** Without a limit, a client could push all other lines out of the audit file by sending wrong logins. */
     @Test
     void refusedLoginsBeyondTheRateLimitAreWrittenAsACount() throws Exception {
         AuditLog log = start(false);
@@ -130,7 +130,7 @@ class AuditLogTest {
         assertThat(log.droppedLines()).isEqualTo(5);
     }
 
-    /** It was lost if the node stopped before it had another line to write. */
+    /** Regression: the count was lost if the node stopped before it wrote another line. */
     @Test
     void closingTheAuditLogWritesTheNumberOfDroppedLines() throws Exception {
         AuditLog log = start(false);
@@ -181,7 +181,10 @@ class AuditLogTest {
         }
     }
 
-    /** Programs that also end a line at U+2028 read more lines than there were, and terminals obeyed U+009B. */
+    /**
+     * Regression: programs that treat U+2028 as a line break saw extra lines, and terminals interpreted U+009B as a
+     * control sequence.
+     */
     @Test
     void invisibleCharactersAreEscapedInAuditLines() throws Exception {
         String name = "a\u2028b\u009bc\u0085d\u202ee\u007ff\udb40\udc41\ud83d\ude00";
@@ -193,7 +196,7 @@ class AuditLogTest {
                         .isEqualTo(name));
     }
 
-    /** Commands had no answer while a disk hung, and took effect minutes later. */
+    /** Regression: while a disk hung, commands got no response and took effect minutes later. */
     @Test
     void mandatoryAuditLineTimesOutWhileTheDiskHangs() {
         AuditLog log = start(true);

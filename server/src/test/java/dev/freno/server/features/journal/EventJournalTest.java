@@ -70,7 +70,7 @@ class EventJournalTest {
         }
     }
 
-    /** The newest of all. */
+    /** Returns a query for the newest events, without a filter. */
     private static EventJournal.EventQuery newest(int limit) {
         return new EventJournal.EventQuery(0, Long.MAX_VALUE, null, null, Set.of(), null, limit);
     }
@@ -111,7 +111,7 @@ class EventJournalTest {
         }
     }
 
-    /** Details of failures can name accounts. */
+    /** Error details can contain account names, so only the log may show them. */
     @Test
     void journalOmitsTheErrorDetailsOfAFailedProbe() {
         try (EventJournal journal = open(null)) {
@@ -173,7 +173,7 @@ class EventJournalTest {
         }
     }
 
-    /** A network that breaks must not take away what people did. */
+    /** The many events of a network outage must not displace the events of operators' commands. */
     @Test
     void eventStormIsRateLimitedAndSummarizedAsACount() {
         try (EventJournal journal = open(null)) {
@@ -209,7 +209,7 @@ class EventJournalTest {
         }
     }
 
-    /** The events of two days were gone after a moment. */
+    /** Regression: a brief jump of the clock deleted the events of two days. */
     @Test
     void eventsSurviveABriefForwardJumpOfTheClock() {
         try (EventJournal journal = open(null)) {
@@ -247,7 +247,10 @@ class EventJournalTest {
         }
     }
 
-    /** Lines as they were stored since 1.0, and two of a later version: never change one, add to them. */
+    /**
+     * The lines have the format stored since 1.0, and two are from a later version. Add new lines, but never change
+     * existing ones.
+     */
     @Test
     void journalReadsLinesStoredByTheFirstRelease() throws IOException {
         Files.writeString(directory.resolve("deeds.jsonl"), """

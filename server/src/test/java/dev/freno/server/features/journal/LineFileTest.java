@@ -43,7 +43,7 @@ class LineFileTest {
         assertThat(Files.getPosixFilePermissions(file())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
-    /** As logrotate does it. */
+    /** Moves the file away as logrotate does. */
     @Test
     void newFileIsStartedAfterExternalLogRotation() throws IOException {
         try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {

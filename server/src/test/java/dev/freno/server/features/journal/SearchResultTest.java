@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What several nodes tell becomes one story. */
+/** Tests merging the events of several nodes into one list. */
 class SearchResultTest {
     private static EventEntry entry(String node, int second, EventKind kind, EventTopic topic, String host) {
         return new EventEntry(
@@ -57,7 +57,7 @@ class SearchResultTest {
         assertThat(EventSearchResult.merge(List.of(a, b), 9).entries()).hasSize(2);
     }
 
-    /** After a data directory was copied to the other nodes, each older event was listed once for each node. */
+    /** Regression: after a data directory was copied to the other nodes, each older event was listed once per node. */
     @Test
     void eventFromACopiedDataDirectoryIsListedOnce() {
         EventEntry old = entry("a", 2, EventKind.GROUP, EventTopic.GROUP, "");
@@ -67,7 +67,7 @@ class SearchResultTest {
                 .containsExactly(old);
     }
 
-    /** Else there would be a hole where one node had no room for more. */
+    /** Otherwise the list would have a gap where the result of one node was truncated. */
     @Test
     void mergedEventsEndWhereTheTruncatedResultOfOneNodeEnds() {
         EventSearchResult a = new EventSearchResult(List.of(fails("a", 900), fails("a", 800)), true);

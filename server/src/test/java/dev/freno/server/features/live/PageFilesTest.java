@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The files of the page, as browsers get them. */
+/** Tests how the static files of the web page are served. */
 class PageFilesTest {
     private static final Path FOLDER =
             Path.of("src", "main", "resources", "dev", "freno", "server", "features", "live", "page");
@@ -101,7 +101,7 @@ class PageFilesTest {
                 .isEmpty();
     }
 
-    /** Without data nothing needs to be hidden; and the page has to be there to ask for the login. */
+    /** The static files contain no data, and the browser needs them to show the login form. */
     @Test
     void pageIsServedWithoutALoginEvenIfAllDataRequiresOne() throws Exception {
         try (TestNode closed = new TestNode()) {
@@ -152,7 +152,7 @@ class PageFilesTest {
                 .isEqualTo(304);
     }
 
-    /** Only names that were listed when the site was made are looked up, so no path leads out of it. */
+    /** Only file names listed at build time are looked up, so no path can escape the documentation directory. */
     @Test
     void unlistedDocsPathsAndPathTraversalReturn404() throws Exception {
         for (String target : List.of(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Names and reasons on the page that are longer than their place, or that cannot be seen. */
+/** Tests the layout of the web page with very long names and reasons, and with invisible characters. */
 @Tag("slow")
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageTextIT {
@@ -23,7 +23,7 @@ class PageTextIT {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** What is outside of the window, of the dialog if there is one, or cannot be seen at all. */
+    /** A script that finds elements that are invisible, or that overflow the window or the open dialog. */
     private static final String MISPLACED = """
         (() => {
           const dialog = document.querySelector('dialog'), frame = dialog ?? document.documentElement
@@ -50,8 +50,9 @@ class PageTextIT {
     }
 
     /**
-     * A long store name pushed the button of "Throttle an app" out of the dialog, a long word in a reason made the page scroll sideways, a mark in a
-     * name turned the sentence after it, and a name without visible characters could not be clicked.
+     * Regression: a long store name pushed the button of "Throttle an app" out of the dialog, a long word in a reason
+     * made the page scroll sideways, a direction mark in a name reversed the text after it, and a name without visible
+     * characters could not be clicked.
      */
     @Test
     void longOrInvisibleNamesAndReasonsDoNotBreakThePageLayout() throws Exception {

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The page in a real browser, before a node that shows its stores once and then nothing new, though the connection stays. */
+/**
+ * Tests the web page in a real browser against a fake node that stops sending updates but keeps the connection open.
+ */
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 @Tag("slow")
 class SilentNodePageIT {
@@ -35,7 +37,7 @@ class SilentNodePageIT {
 
         """;
 
-    /** After how long without news the page says so, and what it is here. */
+    /** The page's timeout for missing updates, and the shorter timeout that this test substitutes. */
     private static final String SILENCE = "silence = 10 * second";
 
     private static final String SHORT_SILENCE = "silence = 2 * second";
@@ -57,7 +59,9 @@ class SilentNodePageIT {
         }
     }
 
-    /** While a bug or a frozen node kept news away, open pages went on to show the last state as the present one. */
+    /**
+     * Regression: while a bug or a frozen node prevented updates, open pages kept showing the last state as current.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void pageWarnsWhenTheNodeStopsSendingUpdates(boolean sendsEmptyLines) throws IOException {
@@ -108,7 +112,7 @@ class SilentNodePageIT {
         exchange.close();
     }
 
-    /** Sends a picture every second until the test has seen one on the page, and afterwards nothing new. */
+    /** Sends a snapshot every second until the test has seen one on the page, and no further snapshots afterwards. */
     private void stream(HttpExchange exchange, boolean sendsEmptyLines) throws IOException {
         exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
         exchange.sendResponseHeaders(200, 0);

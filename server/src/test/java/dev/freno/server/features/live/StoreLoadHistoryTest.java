@@ -27,7 +27,7 @@ class StoreLoadHistoryTest {
         assertThat(past()).isEqualTo("{\"Past\":[2.25,null],\"PastTo\":10000");
     }
 
-    /** Such as a process that was frozen. */
+    /** Samples are missing, for example, while the process is frozen. */
     @Test
     void loadHistoryHasNoValueForIntervalsWithoutSamples() {
         history.recordLoad(0, 0.5f);
@@ -38,7 +38,7 @@ class StoreLoadHistoryTest {
         assertThat(history.loadOfLastFullInterval()).isNaN();
     }
 
-    /** The page would otherwise be sent a change each second. */
+    /** Otherwise the web page would receive an update every second. */
     @Test
     void startTimeOfARefusalStaysConstantWhileItLasts() {
         assertThat(history.writesRefusedSinceMillis(WriteRefusalPeriod.NONE, at(5_000)))

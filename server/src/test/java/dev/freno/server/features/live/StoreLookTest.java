@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store as the page and {@code freno stores} show it. */
+/** Tests the view of a store that the web page and {@code freno stores} show. */
 class StoreLookTest {
     private static final InstanceKey HOST = new InstanceKey("replica1", 3306);
     private static final InstanceKey PRIMARY = new InstanceKey("primary", 3306);
     private static final Moment NOW = new Moment(1_000, 1);
 
-    /** Two metrics, of which the second one is above its threshold. */
+    /** Renders a store with two metrics, of which the second is above its threshold. */
     private static JsonFields shown(boolean watchAll, @Nullable InstanceKey readOnlyPrimary) {
         List<MetricSpec> metrics = List.of(
                 new MetricSpec(
@@ -57,7 +57,7 @@ class StoreLookTest {
         return shown(new StoreReport(state, report.hosts(), false, report.inventory(), List.of(), Map.of()));
     }
 
-    /** People read "No hosts found" of a store whose hosts they had skipped. */
+    /** Regression: a store whose hosts were all skipped showed "No hosts found". */
     @Test
     void storeViewReportsThatAllHostsAreSkipped() {
         LiveStore store = new LiveStore(new StoreSpec(
@@ -77,7 +77,7 @@ class StoreLookTest {
         }
     }
 
-    /** It must have nothing that the list of routes does not describe. */
+    /** Renders a store, and asserts that the JSON matches the OpenAPI schema. */
     private static JsonFields shown(StoreReport report) {
         WebPageSnapshot snapshot = new WebPageSnapshot(1);
         snapshot.beginNextVersion(1);
@@ -89,7 +89,10 @@ class StoreLookTest {
                 .getFirst();
     }
 
-    /** While a primary was read-only, no store of the node could be shown, and open pages kept the last state. */
+    /**
+     * Regression: while a primary was read-only, rendering failed for all stores of the node, and open pages kept the
+     * last state.
+     */
     @Test
     void storeViewReportsAReadOnlyPrimary() {
         JsonFields store = shown(false, PRIMARY);
@@ -100,7 +103,7 @@ class StoreLookTest {
         assertThat(store.getObjects("Hosts")).hasSize(1);
     }
 
-    /** The same happened where all metrics are only watched and the first one is above its threshold. */
+    /** Regression: rendering failed if no metric was throttling and the first one was above its threshold. */
     @Test
     void storeViewShowsTheFirstMetricWhenNoMetricThrottles() {
         JsonFields store = shown(true, null);
@@ -109,7 +112,7 @@ class StoreLookTest {
         assertThat(store.getNumber("Load")).as("it never refuses writes").isZero();
     }
 
-    /** "Wait" was the advice for a replica whose applier a duplicate key had stopped. */
+    /** Regression: the advice was "Wait" for a replica whose applier had stopped at a duplicate key. */
     @Test
     void hintGivesTheRemedyForAStoppedApplier() {
         LiveStore store = new LiveStore(new StoreSpec(
@@ -128,7 +131,10 @@ class StoreLookTest {
                 .isEmpty();
     }
 
-    /** While a slot was nearest to its threshold, {@code freno status --hosts} left out all standbys. */
+    /**
+     * Regression: while a replication slot was nearest to its threshold, {@code freno status --hosts} omitted all
+     * standbys.
+     */
     @Test
     void storeViewListsStandbysWhenAReplicationSlotIsTheWorstValue() {
         InstanceKey slot = new InstanceKey("slot.cdc", InstanceKey.NO_PORT);
@@ -159,7 +165,7 @@ class StoreLookTest {
                 .contains(HOST.toString());
     }
 
-    /** While a metric of the primary was nearest to its threshold, all replicas were missing. */
+    /** Regression: while a metric of the primary was nearest to its threshold, all replicas were omitted. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void storeViewListsReplicasWhenAMetricOfThePrimaryIsTheWorstValue(int placeOfLag) {
@@ -180,7 +186,7 @@ class StoreLookTest {
                 .containsExactly(0.1);
     }
 
-    /** It was red, and refused writes since nobody asked about it. */
+    /** Regression: a dormant store was shown in red as refusing writes, because no client had checked it recently. */
     @Test
     void viewOfADormantStoreShowsItsLastValues() {
         InstanceKey other = new InstanceKey("replica2", 3306);
@@ -200,8 +206,8 @@ class StoreLookTest {
     }
 
     /**
-     * A store that requires another one refused writes by the page, whatever that one was like, and now it does if that
-     * one does.
+     * Regression: the web page always showed a store with a required store as refusing writes, whatever the state of
+     * the required store.
      */
     @Test
     void storeViewReflectsTheStateOfARequiredStore() {
@@ -233,7 +239,10 @@ class StoreLookTest {
         }
     }
 
-    /** The page, {@code freno status} and the metrics showed that it accepts writes, while every check was refused. */
+    /**
+     * Regression: the web page, {@code freno status} and the metrics showed the store as accepting writes, while every
+     * check was refused.
+     */
     @Test
     void storeViewShowsARefusalCausedByTheShareDomain() {
         StoreKey main = new StoreKey("mysql", "main");

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients are told, whatever they have seen before. */
+/** Tests which changes a client receives, depending on the snapshot version that it already has. */
 class WebPageSnapshotTest {
     private final WebPageSnapshot snapshot = new WebPageSnapshot(1);
 
@@ -88,7 +88,7 @@ class WebPageSnapshotTest {
         assertThat(snapshot.changesSince("1-600").isFull()).isFalse();
     }
 
-    /** What another node had seen before came to stand above what happened after it. */
+    /** Regression: an event that arrived late from another node was listed above newer events. */
     @Test
     void lateEventIsInsertedInChronologicalOrder() {
         snapshot.addEvent(event("lost", 900));

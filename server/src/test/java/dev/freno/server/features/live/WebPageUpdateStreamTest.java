@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The picture of now, once and as it changes. The node's clock moves when a test says so. */
+/**
+ * Tests {@code /now} and {@code /events/stream}, which send the current state to the web page. Only the test advances
+ * the node's clock.
+ */
 @Timeout(180)
 class WebPageUpdateStreamTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -99,7 +102,7 @@ class WebPageUpdateStreamTest {
         assertThat(now.toString()).contains(TestStores.DETAIL);
     }
 
-    /** While a rule held each job, the store was shown as one that nobody waits for. */
+    /** Regression: while a rule throttled every job, the store was shown as having no waiting apps. */
     @Test
     void snapshotListsThrottledAppsUnderTheirStores() throws Exception {
         node.get("/throttle-app/all?store_name=ok");
@@ -122,7 +125,10 @@ class WebPageUpdateStreamTest {
         assertThat(named(now("").path("Stores"), "mysql/ok").path("Held")).isEmpty();
     }
 
-    /** Jobs that rest for as long as Retry-After says were shown as waiting for ten seconds of each minute. */
+    /**
+     * Regression: jobs that sleep for the duration of Retry-After were shown as waiting for only ten seconds of each
+     * minute.
+     */
     @Test
     void snapshotListsAppsAsWaitingBetweenTwoRefusedChecks() throws Exception {
         node.get("/check/gh-ost/mysql/over");
@@ -142,7 +148,10 @@ class WebPageUpdateStreamTest {
         assertThat(named(now("").path("Stores"), "mysql/over").path("Waiting")).isEmpty();
     }
 
-    /** What one store could not show ended in "internal error" for all of them, and open pages kept showing the last state. */
+    /**
+     * Regression: a rendering failure in one store caused "internal error" for all stores, and open pages kept showing
+     * the last state.
+     */
     @Test
     void renderingFailureOfOneStoreIsReportedAndDoesNotHideTheOthers() throws Exception {
         node.stores.bug = new IndexOutOfBoundsException(-1);
@@ -174,7 +183,9 @@ class WebPageUpdateStreamTest {
         assertThat(now("?after=x-1").has("Stores")).isTrue();
     }
 
-    /** Its own rules and events, and what the leader sees of the rest, also after something has changed there. */
+    /**
+     * A follower shows its own rules and events, and takes all other data, including later changes, from the leader.
+     */
     @Test
     void snapshotOfAFollowerShowsTheLeadersStoreValues() throws Exception {
         String leader = "leader:1";
@@ -217,7 +228,10 @@ class WebPageUpdateStreamTest {
         }
     }
 
-    /** A leader of 1.0.0 was asked since its latest answer, and told only the end of each store's past: the page lost its charts. */
+    /**
+     * Regression: asked for the changes since its latest snapshot, a leader of version 1.0.0 sent only the end of each
+     * store's load history, and the web page lost its charts.
+     */
     @Test
     void followerNeverRequestsChangesSinceOneOfTheTwoLatestSnapshots() throws Exception {
         AtomicInteger answers = new AtomicInteger();
@@ -276,7 +290,7 @@ class WebPageUpdateStreamTest {
         }
     }
 
-    /** Hundreds of kilobytes of rules are told anew with each picture, and the client reads nothing of it for a while. */
+    /** Each update contains hundreds of kilobytes of rules, and the client reads nothing for a while. */
     @Test
     void streamSkipsOutdatedUpdatesForASlowReader() throws Exception {
         for (int i = 0; i < 1_000; i++) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** What a real memcached does with the writes of a node that is not heard of again. */
+/** Tests on a real memcached that the entries of a node that has died expire. */
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
 class AbandonedEntriesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -32,7 +32,7 @@ class AbandonedEntriesIT {
         }
     }
 
-    /** The writer stands still after its write, as the thread of a killed or frozen process does. */
+    /** The writer stops after its write, like the thread of a killed or frozen process. */
     @Test
     void memcachedEntryOfADeadNodeExpiresByItself() {
         TestStore store = TestStore.of("s").addHost().recordValue(0.25, 0);

@@ -121,7 +121,7 @@ class MemcachePublisherTest {
         assertThat(entries).isEmpty();
     }
 
-    /** {@code /metrics} failed as a whole where a server was listed twice, to have more of the keys. */
+    /** Regression: {@code /metrics} failed if a server was listed twice to give it a larger share of the keys. */
     @Test
     void serverListedTwiceReceivesTheKeysOfBothPositions() {
         List<TestStore> stores = List.of(fresh("main1"), fresh("main2"));

@@ -68,7 +68,10 @@ class MemcacheServerTest {
         tick(feed, millis);
     }
 
-    /** Connects at 0, and publishes 0.25 of the first store, read at 0, at 1; before, the second, without value, is deleted. */
+    /**
+     * Connects at 0 ms, and at 1 ms publishes the first store's value of 0.25, measured at 0 ms. Discards the commands
+     * sent so far.
+     */
     private void publishFirst() {
         store.recordValue(0.25, 0);
         tick(0);
@@ -129,7 +132,9 @@ class MemcacheServerTest {
         assertThat(server.drainReceivedWrites()).isEmpty();
     }
 
-    /** D1: in the original, memcached kept getting the last value of a hung server, with the time of writing. */
+    /**
+     * The original freno kept writing the last value of a hung server, with a new timestamp (D1 in compatibility.md).
+     */
     @Test
     void agingValueIsNoLongerWrittenAndIsDeletedOnceStale() {
         publishFirst();
@@ -173,7 +178,10 @@ class MemcacheServerTest {
         assertThat(server.connectAttempts()).isZero();
     }
 
-    /** D48: in the original an older value could win, because each was written by a task of its own. */
+    /**
+     * In the original freno an older value could overwrite a newer one, because each was written by its own task (D48
+     * in compatibility.md).
+     */
     @Test
     void writerNeverWritesAnOutdatedValueAfterAnOutage() {
         publishFirst();
@@ -254,7 +262,10 @@ class MemcacheServerTest {
                 .hasSize(700);
     }
 
-    /** A value of the second batch was that of before the first one, however long the server took for it. */
+    /**
+     * Regression: the values of the second batch were read before the first batch was sent, however long that batch
+     * took.
+     */
     @Test
     void valuesAreReadAgainBeforeEachBatch() {
         List<TestStore> stores = fresh(2 * MemcacheWriter.MAX_BATCH);

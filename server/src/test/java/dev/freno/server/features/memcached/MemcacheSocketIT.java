@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Connections to a real memcached, and to what is none. */
+/** Tests connections to a real memcached, and to servers that are not memcached. */
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
 class MemcacheSocketIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -85,7 +85,7 @@ class MemcacheSocketIT {
         Eventually.eventually("files beyond " + files, SOON, () -> openFiles() - files, more -> more < 10);
     }
 
-    /** Writing has no time limit of its own, and must not need one. */
+    /** Socket writes have no timeout, so even the largest batch must not block while it is being written. */
     @Test
     void batchToAFrozenServerTimesOut() throws IOException {
         memcached.freezeProcess();
@@ -126,7 +126,9 @@ class MemcacheSocketIT {
         }
     }
 
-    /** A database greets whoever connects; other servers hang up, which may be before the connection counts as made. */
+    /**
+     * A database server sends a greeting. Other servers close the connection, possibly before the connect call returns.
+     */
     @Test
     void connectionToAServerThatIsNotMemcachedFails() throws IOException {
         for (String greeting : List.of("5.5.5-10.11\r\n", "VALUE k 0 1\r\nx\r\nEND\r\n", "\r\n\0\0\0", "")) {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
- * A whole node that publishes to four memcached servers: two real ones, a name that does not exist, and a port on which
- * nothing listens. What counts is what an ordinary client reads.
+ * A real node publishes to four memcached servers: two real ones, an unresolvable name, and a closed port. The tests
+ * read the entries with an ordinary client.
  */
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
 class MemcachedIT {
@@ -48,7 +48,7 @@ class MemcachedIT {
     private static Memcached second;
     private static LocalNode node;
 
-    /** An entry as it is read. */
+    /** A parsed memcached entry. */
     private record Entry(long epochMillis, String value) {
         static Entry parse(String text) {
             String[] parts = text.split(":", 2);
@@ -56,7 +56,7 @@ class MemcachedIT {
         }
     }
 
-    /** The name of a store whose key belongs to the server of this number. */
+    /** Returns a store name whose key maps to the memcached server with this index. */
     private static String storeOn(int server) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> "store" + i)
@@ -185,7 +185,10 @@ class MemcachedIT {
         }
     }
 
-    /** D38: in the original, one name that could not be resolved at the start turned publishing off, silently, for ever. */
+    /**
+     * In the original freno, one unresolvable name at startup silently disabled all publishing (D38 in
+     * compatibility.md).
+     */
     @Test
     void deadOrUnresolvableServerLosesOnlyItsOwnKeysAndShowsInMetrics() {
         awaitEntry(first, STEADY);
@@ -203,7 +206,7 @@ class MemcachedIT {
         }
     }
 
-    /** D1: in the original, memcached kept getting new entries for a hung server. */
+    /** The original freno kept writing new entries for a hung server (D1 in compatibility.md). */
     @Test
     void entryDisappearsWhenTheStoreGoesStaleAndReturnsOnRecovery() {
         lab.freezeReplica(0);
@@ -256,7 +259,7 @@ class MemcachedIT {
         }
     }
 
-    /** How many connections to a local port are established, of IPv4 sockets and of those that speak both. */
+    /** Counts the established connections to a local port, on IPv4 and dual-stack sockets. */
     private static long connectionsTo(int port) {
         String remote = ":%04X 01 ".formatted(port);
         return Stream.of("tcp", "tcp6")

@@ -24,7 +24,7 @@ class PublicationTest {
         return of(nowMillis, store);
     }
 
-    /** The first of these stores. */
+    /** Returns the value that would be published for the first of these stores. */
     private static @Nullable MemcacheMetricValue of(long nowMillis, TestStore... served) {
         StoreRegistry stores = TestStore.registryOf(served);
         return MemcacheMetricValue.of(
@@ -45,7 +45,9 @@ class PublicationTest {
         assertThat(of(TestStore.of("s").addHost().recordValue(7.5, 10), 60)).isEqualTo(value(7.5, 10 * MILLI));
     }
 
-    /** D1: the original went on to publish the last value of a hung server, each time as if it were new. */
+    /**
+     * The original freno kept publishing the last value of a hung server as if it were new (D1 in compatibility.md).
+     */
     @Test
     void valueIsNoLongerPublishedOnceItsEntryCouldOutliveItsFreshness() {
         TestStore store = TestStore.of("s").addHost().recordValue(2, 0);
@@ -55,7 +57,7 @@ class PublicationTest {
         assertThat(of(store, FRESHNESS_MILLIS + 1)).isNull();
     }
 
-    /** D4: in the original, a server that answered NaN had it published. */
+    /** The original freno published NaN if a server returned it (D4 in compatibility.md). */
     @Test
     void nanInfiniteAndNegativeValuesAreNotPublished() {
         for (double nonsense : new double[] {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, -2}) {
@@ -81,7 +83,10 @@ class PublicationTest {
         assertThat(of(store.recordFailure(1, 120), 120)).isNull();
     }
 
-    /** A metric that is only watched, as PostgreSQL's oldest snapshot, deleted the entry while checks were allowed. */
+    /**
+     * Regression: a non-throttling metric, such as PostgreSQL's oldest snapshot, deleted the entry while checks were
+     * allowed.
+     */
     @Test
     void nonThrottlingMetricDoesNotAffectPublishing() {
         TestStore store =
@@ -90,7 +95,10 @@ class PublicationTest {
         assertThat(of(store.recordFailure(1, 110), 120)).isEqualTo(value(1, 100 * MILLI));
     }
 
-    /** The entry showed a low value while checks were refused because the lag was about to pass the threshold. */
+    /**
+     * Regression: the entry showed a low value while checks were refused because the lag was about to exceed the
+     * threshold.
+     */
     @Test
     void lagPredictedToExceedTheThresholdIsNotPublished() {
         TestStore store =
@@ -99,7 +107,10 @@ class PublicationTest {
         assertThat(of(store.recordValue(1.2, 1_300), 1_300)).isNull();
     }
 
-    /** The entry was there while checks were refused because another leader of the share domain found the store unhealthy. */
+    /**
+     * Regression: the entry stayed while checks were refused because another leader of the share domain reported the
+     * store as unhealthy.
+     */
     @Test
     void storeThatIsUnhealthyInTheShareDomainIsNotPublished() {
         for (double value : new double[] {1, 7}) {
@@ -116,7 +127,10 @@ class PublicationTest {
         return of(nowMillis, store, required);
     }
 
-    /** Readers see one value, and no other store: it must not outlive the good state of those that count as well. */
+    /**
+     * A reader of memcached sees only this store's value, so the entry must disappear when a required store becomes
+     * unhealthy.
+     */
     @Test
     void storeIsPublishedOnlyWhileItsRequiredStoreIsHealthy() {
         TestStore store =
@@ -131,7 +145,10 @@ class PublicationTest {
         assertThat(of(store, 150)).as("it is not served").isNull();
     }
 
-    /** A value above the threshold stayed while a required store refused writes: apps with a higher threshold of their own wrote. */
+    /**
+     * Regression: a value above the threshold stayed published while a required store refused writes, so apps with a
+     * higher threshold of their own kept writing.
+     */
     @Test
     void valueAboveTheThresholdIsNotPublishedWhileARequiredStoreRefusesWrites() {
         TestStore store =

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/metrics.md} and the node say the same. */
+/** Tests that {@code docs/metrics.md} matches the node's metric catalog. */
 class MetricCatalogTest {
     static final MetricCatalog CATALOG = new MetricCatalog(
             Features.ALL.stream().map(FeatureFactory::metricDefinitions).toList());
@@ -19,7 +19,7 @@ class MetricCatalogTest {
     private static final String BEGIN = "<!-- begin: rendered from MetricCatalog -->\n";
     private static final String END = "<!-- end: rendered from MetricCatalog -->\n";
 
-    /** What people ask for: how stores, apps and the group are. */
+    /** The metrics that the manual lists as most important: the state of stores, apps and the group. */
     private static final Pattern SHOWN = Pattern.compile(
             "freno_(checks_total|store_.*|host_value|inventory_.*|throttle_ratio|group_(leading|healthy))");
 

@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Names, labels, types and values of {@code /metrics} and {@code /debug/vars}: dashboards and alerts of users read them. */
+/**
+ * Tests the names, labels, types and values of {@code /metrics} and {@code /debug/vars}, on which users' dashboards and
+ * alerts depend.
+ */
 class MetricsGoldenTest {
     private static final List<String> TARGETS = List.of(
             "/check/app/mysql/ok",
@@ -26,7 +29,7 @@ class MetricsGoldenTest {
             "/skip-host/replica-9",
             "/no-such-page");
 
-    /** Latencies differ each time, and earlier connections may be closing. */
+    /** Metrics that vary between runs: latencies, and counts of connections that may still be closing. */
     private static final String CHANGES =
             "freno_(check_latency|group_commit_latency|http_connections |build_info)[^#]*";
 
@@ -64,7 +67,7 @@ class MetricsGoldenTest {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    /** One key a line. */
+    /** Returns {@code /debug/vars} with one key per line. */
     private static String debugVars(TestNode node) throws Exception {
         return node.get("/debug/vars")
                 .body()

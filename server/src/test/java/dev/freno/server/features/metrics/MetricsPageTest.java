@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** {@code /metrics} is as the catalog describes it. */
+/** Tests that {@code /metrics} matches the metric catalog. */
 class MetricsPageTest {
-    /** The highest latency has a name of its own, and the entry of all others. */
+    /** Returns the catalog entry of a metric. A latency's {@code _max} series shares the entry of that latency. */
     private static MetricDefinition described(String name) {
         return MetricCatalogTest.CATALOG.definitionOf(name.replaceAll("(_latency_seconds)_max$", "$1"));
     }
 
-    /** The highest latency had the sentence of the quantiles. */
+    /** Regression: the maximum latency had the help text of the quantiles. */
     @Test
     void eachMetricHasTheHelpTextOfTheCatalog() throws Exception {
         try (TestNode node = new TestNode()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The alerts and the dashboard in {@code packaging} ask for what a node exposes. */
+/** Tests that the alerts and the dashboard in {@code packaging} query only metrics that a node exports. */
 class MonitoringTest {
     private static final Path PROJECT = Path.of("..");
     private static final Path RULES = PROJECT.resolve("packaging/prometheus-rules.yml");
@@ -32,10 +32,10 @@ class MonitoringTest {
     private static final Pattern GROUPED = Pattern.compile("\\b(?:by|on) \\(([^)]*)\\)");
     private static final Pattern SHOWN = Pattern.compile("\\{\\{(\\w+)}}|\\$labels\\.(\\w+)");
 
-    /** What Prometheus adds to each series. */
+    /** The labels that Prometheus adds to each series. */
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
 
-    /** The labels of each series of a node. */
+    /** The label names of each metric that a node exports. */
     private static Map<String, Set<String>> exposed = Map.of();
 
     @BeforeAll
@@ -59,7 +59,10 @@ class MonitoringTest {
                 : LABEL.matcher(selector).results().map(label -> label.group(1)).collect(Collectors.toSet());
     }
 
-    /** Every series in the text is there with its labels, and whatever the text groups by or shows is a label of one of them. */
+    /**
+     * Asserts that the node exports every metric and label in the query, including labels used for grouping or in a
+     * legend.
+     */
     private static void assertExposed(String text) {
         Set<String> all = new HashSet<>(OF_PROMETHEUS);
         SERIES.matcher(text).results().forEach(series -> {

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@code /metrics} says of stores, hosts and rules. */
+/** Tests the series that {@code /metrics} exports for stores, hosts and rules. */
 class ScrapedStoresTest {
-    /** As many as are told apart. */
+    /** The maximum number of hosts that get their own series. */
     private static final int MAX_HOSTS = 10_000;
 
     private static final int MAX_RULES = 200;
@@ -68,7 +68,9 @@ class ScrapedStoresTest {
                 .allMatch(line -> line.contains("store=\"mysql/ok\""));
     }
 
-    /** Its readings are old because nobody asks, and a check would wait for new ones. */
+    /**
+     * The values of a dormant store are stale only because no client checks it, and a check would wait for new ones.
+     */
     @Test
     void dormantStoreIsNotExportedAsRefusingWrites() throws IOException {
         node.moments.advance(Duration.ofHours(1));

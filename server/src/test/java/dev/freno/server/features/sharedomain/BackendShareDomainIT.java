@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Two whole nodes, each the leader of a domain of its own, that find each other in a MySQL backend. */
+/** Two real nodes, each the leader of its own domain, discover each other through a MySQL backend. */
 final class BackendShareDomainIT {
     private final MariaDbCluster lab = SharedTestCluster.reset();
     private final MariaDbTestServer backend = lab.primary();

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a peer sends, its report is read or refused. */
 @Tag("slow")
 class PeerHealthFuzzTest {
     private static final String REPORT = """

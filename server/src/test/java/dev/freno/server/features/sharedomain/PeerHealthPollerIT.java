@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Peers over HTTP, most of them hostile. */
+/** Tests polling over HTTP against fake peers, most of which misbehave. */
 class PeerHealthPollerIT {
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
     private static final StoreKey OTHER = new StoreKey("mysql", "other");
@@ -63,7 +63,10 @@ class PeerHealthPollerIT {
         return "{\"" + store + "\":{\"SecondsSinceLastHealthy\":60}}";
     }
 
-    /** D12: in the original, a null in the answer of any peer ended the process, and one that hung hung the questions. */
+    /**
+     * In the original freno, a null in a peer's response crashed the process, and a hung peer blocked all polling (D12
+     * in compatibility.md).
+     */
     @Test
     void pollerUsesTheValidPeerAndLogsEachMisbehavingPeerOnce() throws Exception {
         AtomicInteger asked = new AtomicInteger();

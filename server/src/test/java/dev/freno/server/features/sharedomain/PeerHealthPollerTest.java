@@ -99,7 +99,7 @@ class PeerHealthPollerTest {
         assertThat(byTls).containsExactly(false, false, true, false, true, true);
     }
 
-    /** Only leaders are asked, and this node is none of the others, whatever stands in the table. */
+    /** Only leaders are polled, and a node never polls itself, even if the backend lists it under another domain. */
     @Test
     void onlyTheNewLeaderOfADomainIsPolledAfterALeaderChange() {
         leaders = Map.of("there", "there:8087", "twin", OWN);

@@ -31,7 +31,7 @@ class PeerHealthReportTest {
         assertThat(parse("{}")).isEmpty();
     }
 
-    /** D12: of a null entry, and of every other nonsense, only that entry is lost. */
+    /** Includes the null entry that crashed the original freno (D12 in compatibility.md). */
     @ParameterizedTest
     @ValueSource(
             strings = {

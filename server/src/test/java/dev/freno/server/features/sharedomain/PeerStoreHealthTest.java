@@ -50,7 +50,7 @@ class PeerStoreHealthTest {
         assertThat(health.isHealthy(MAIN, SECOND)).isTrue();
     }
 
-    /** D9: what becomes of a peer that is gone is said, and tested: its last report counts for five seconds. */
+    /** See D9 in compatibility.md. */
     @Test
     void lastReportOfAVanishedPeerCountsForFiveSeconds() {
         says("a", 4, 0);
@@ -60,7 +60,7 @@ class PeerStoreHealthTest {
         assertThat(health.unhealthyStores()).isEmpty();
     }
 
-    /** Else each gap between two reports would make every store unhealthy. */
+    /** Otherwise every store would become unhealthy between two reports. */
     @Test
     void healthyReportDoesNotTurnUnhealthyAsItAges() {
         says("a", 0, 0);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The leader of another domain asks a node that does not answer everybody. */
+/** Tests polling the leader of another domain that requires a login or TLS. */
 class ShareDomainAccessTest {
     private static final StoreKey OVER = new StoreKey("mysql", "over");
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
@@ -89,7 +89,7 @@ class ShareDomainAccessTest {
         }
     }
 
-    /** Domains take up TLS one after the other, with certificates of authorities of their own. */
+    /** Domains enable TLS one after another, each with its own certificate authority. */
     @Test
     void peerWithTlsCanBePolledByANodeWithoutTls(@TempDir Path directory) {
         LabCertificates files = LabCertificates.create(directory);

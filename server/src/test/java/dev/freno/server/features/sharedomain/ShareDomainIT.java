@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The leaders of two domains with the same store. One is a whole node before real replication; of the other there is what
- * decides checks, with a value that is always fine.
+ * Tests the leaders of two domains that have the same store. One is a real node that probes real replicas. The other
+ * consists only of the check logic, with a value that is always healthy.
  */
 @Tag("slow")
 class ShareDomainIT {
@@ -64,7 +64,7 @@ class ShareDomainIT {
     private Checker here;
     private PeerHealthPoller poller;
 
-    /** The leader of a domain, who knows that of the other. */
+    /** A fake group in which this node leads its domain, and which lists the leader of the other domain. */
     private record Leader(String other) implements Group {
         private static final String ID = "here:8087";
 
@@ -159,7 +159,10 @@ class ShareDomainIT {
         Eventually.eventually("verdict", LocalNode.AWAIT_TIMEOUT, () -> verdict("app"), seen -> seen == reason);
     }
 
-    /** D27: a client that calls itself freno is bound by the share domain like any other; freno itself is not. */
+    /**
+     * The share domain applies to a client named freno like to any other app, but not to freno's internal checks (D27
+     * in compatibility.md).
+     */
     @Test
     void storeUnhealthyInAnotherDomainRefusesAllButInternalChecks() {
         await(CheckReason.OK);
@@ -171,7 +174,7 @@ class ShareDomainIT {
         await(CheckReason.OK);
     }
 
-    /** D9: a peer that is gone stops nobody: what it said last counts for five seconds. */
+    /** The last report of a vanished peer counts for only five seconds (D9 in compatibility.md). */
     @Test
     void refusalEndsSoonAfterTheOtherDomainsLeaderDisappears() {
         lab.freezeReplica(0);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is told what happens, as a file says it. */
+/** Tests loading the webhook settings from a configuration file. */
 class WebhookSettingsTest {
     @TempDir
     private Path directory;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** Nodes tell a small HTTP server what happens, with the sentence that the page shows. */
+/** Real nodes send events to a small HTTP server, with the same text that the web page shows. */
 @Tag("slow")
 class WebhooksIT {
     @Test

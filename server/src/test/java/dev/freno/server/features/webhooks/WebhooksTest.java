@@ -51,7 +51,10 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real receiver of webhooks on this machine. The clock that says how long something lasts stands still. */
+/**
+ * Tests webhooks against a real HTTP receiver on loopback. Only the test advances the clock that measures how long a
+ * problem lasts.
+ */
 class WebhooksTest {
     private static final DeliveryTiming QUICK = new DeliveryTiming(
             Duration.ofMillis(5),
@@ -64,7 +67,7 @@ class WebhooksTest {
     private static final StoreKey MAIN1 = new StoreKey("mysql", "main1");
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
 
-    /** A message as it came. */
+    /** A request that the receiver has accepted. */
     private record Message(String path, String token, JsonNode body) {
         String text() {
             return body.path("text").asString();
@@ -216,7 +219,7 @@ class WebhooksTest {
                 .startsWith("mysql/main1: 60 % of what is written comes from the account etl");
     }
 
-    /** The pager got the same message every ten minutes, all night. */
+    /** Regression: the pager received the same message every ten minutes, all night. */
     @Test
     void unthrottledWriterIsReportedOnlyOncePerRefusal() {
         Event etl = new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
@@ -238,7 +241,7 @@ class WebhooksTest {
         assertThat(await(4).text()).contains("the account etl");
     }
 
-    /** A node was reported as down after it had been removed, and not when it was added again and died. */
+    /** Regression: a node was reported as down after its removal, but not when it was added again and crashed. */
     @Test
     void removedMemberIsNotReportedAsUnreachable() {
         Event dies = new Event.MemberReachabilityChanged("freno2:10008", false);
@@ -258,7 +261,7 @@ class WebhooksTest {
         assertThat(await(2).text()).startsWith("freno2:10008 does not answer the leader");
     }
 
-    /** @param failing the metric that db1 has no value for; null for none */
+    /** @param failing the metric whose probe fails on db1; null for none */
     private static StoreReport report(boolean isDormant, @Nullable String failing) {
         List<MetricSpec> metrics = Stream.of("lag", "threads")
                 .map(name -> new MetricSpec(name, 1, 1, MetricUnitKind.NUMBER, false))
@@ -280,7 +283,7 @@ class WebhooksTest {
                 Set.of());
     }
 
-    /** A store that recovered while no client asked was reported as refusing writes. */
+    /** Regression: a store that recovered while no client checked it was reported as refusing writes. */
     @Test
     void timeWhileAStoreIsDormantDoesNotCountTowardsTheReportDelay() {
         happens(refuses(MAIN1));
@@ -303,8 +306,8 @@ class WebhooksTest {
     }
 
     /**
-     * When one metric of a host had a value again, the failure of the other was forgotten; so were all when the store
-     * was changed.
+     * Regression: when one metric of a host recovered, the failure of its other metric was dropped. Reconfiguring the
+     * store dropped all failures.
      */
     @Test
     void hostFailuresAreTrackedSeparatelyForEachMetric() {
@@ -330,7 +333,7 @@ class WebhooksTest {
         assertThat(await(2).text()).startsWith("mysql/main1: db1:3306 has no value of threads");
     }
 
-    /** All that was published before is looked at when this returns. */
+    /** Waits until the webhook has processed all events published so far. */
     private void awaitLook() {
         int before = looks.get();
         Eventually.eventually("it looks", SOON, () -> looks.get() > before + 3);
@@ -356,7 +359,7 @@ class WebhooksTest {
         assertThat(await(2).text()).isEqualTo("freno1:10008 sees a leader again.");
     }
 
-    /** What was known under the former leadership hid it. */
+    /** Regression: state left from the previous leadership suppressed the report. */
     @Test
     void reportDelayOfARefusalRestartsWhenLeadershipIsRegained() {
         tell(300, "stores", "group", "hosts");
@@ -381,7 +384,9 @@ class WebhooksTest {
         assertThat(await(2).text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
     }
 
-    /** After a change of leader, the end of a refusal that the former leader had reported was not. */
+    /**
+     * Regression: after a leader change, the end of a refusal that the former leader had reported was never reported.
+     */
     @Test
     void endOfALongRefusalIsReportedAfterALeaderChange() {
         happens(new Event.LeadershipChanged(true));
@@ -393,7 +398,8 @@ class WebhooksTest {
     }
 
     /**
-     * A store that refused writes was forgotten when its configuration changed, because it does not publish that again.
+     * Regression: a refusing store was never reported after its configuration changed, because the store does not
+     * publish the refusal again.
      */
     @Test
     void reconfiguredStoreIsReportedIfItStillRefusesWrites() {
@@ -408,7 +414,7 @@ class WebhooksTest {
         assertThat(await(1).text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
     }
 
-    /** The chat showed neither who had set a rule, nor why. */
+    /** Regression: the chat message showed neither the author nor the reason of a rule. */
     @Test
     void ruleIsReportedWithItsAuthorAndReason() {
         tell(0, "rules");
@@ -449,7 +455,7 @@ class WebhooksTest {
         assertThat(messages).noneMatch(message -> message.path().contains("elsewhere"));
     }
 
-    /** Who corrected the address or the token lost everything that could not be sent until then. */
+    /** Regression: correcting the URL or the token discarded all undelivered messages. */
     @Test
     void correctedWebhookReceivesThePendingMessages() {
         tell("/wrong", 0, "stores");
@@ -463,7 +469,7 @@ class WebhooksTest {
         assertThat(messages.getFirst().text()).isEqualTo("mysql/main1 refuses writes: no hosts.");
     }
 
-    /** Nobody heard of logins that a node refused while another one led, nor of those that were added only there. */
+    /** Regression: logins refused by a follower, or added only on a follower, were never reported. */
     @Test
     void followerReportsItsOwnLoginAndConfigurationEvents() {
         leader = LeaderLocation.ELSEWHERE;
@@ -487,7 +493,8 @@ class WebhooksTest {
     }
 
     /**
-     * Discord refuses longer messages, and freno sent the same one again and again: nobody was told anything any more.
+     * Regression: Discord rejects longer messages, and freno resent the same message indefinitely, which blocked all
+     * later ones.
      */
     @Test
     void messageIsTruncatedToTheLengthLimitOfChatServices() {
@@ -510,7 +517,7 @@ class WebhooksTest {
         assertThat(await(2).text()).startsWith("A login").contains("&amp;…").doesNotContain("more");
     }
 
-    /** One event that a receiver does not take kept all later ones from it. */
+    /** Regression: one event that the receiver rejected blocked all later events. */
     @Test
     void eventRejectedByTheReceiverDoesNotBlockOtherEvents() {
         refused = body -> body.contains("mysql/bad") || body.length() > 2_000;
@@ -528,7 +535,7 @@ class WebhooksTest {
         assertThat(messages).anyMatch(message -> message.text().endsWith("And 1 more: freno events"));
     }
 
-    /** The name in a refused login was a link in the chat, by which anybody could send people anywhere. */
+    /** Regression: the user name of a refused login was rendered as a link in the chat, which allowed phishing. */
     @Test
     void chatMarkupAndLinksInUserInputAreNeutralized() {
         tell(0, "access");

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which apps write by which accounts. */
+/** Tests the {@code Accounts} setting, which maps database accounts to the apps that use them. */
 class AccountAppMappingTest {
     @TempDir
     private Path directory;

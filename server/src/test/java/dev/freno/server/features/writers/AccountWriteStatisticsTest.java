@@ -132,7 +132,7 @@ class AccountWriteStatisticsTest {
                 .isNull();
     }
 
-    /** Nobody was ever named where pg_stat_statements is full and throws the rarest statements away. */
+    /** Regression: no account was ever reported if pg_stat_statements was full and evicted its rarest statements. */
     @Test
     void writerIsReportedEvenIfTheCounterOfAnotherAccountDecreases() {
         write("shop", 9 * MEGABYTE);
@@ -154,7 +154,7 @@ class AccountWriteStatisticsTest {
         assertThat(named()).isEqualTo("batch");
     }
 
-    /** A replica may need minutes for one large transaction, while others write as ever. */
+    /** A replica may need minutes to apply one large transaction, while other accounts write at their usual rate. */
     @Test
     void singleTransactionGetsItsAccountReportedOnlyIfItIsHuge() {
         ask();
@@ -186,7 +186,7 @@ class AccountWriteStatisticsTest {
         assertThat(writer("batch").total()).isEqualTo(2 * MEGABYTE);
     }
 
-    /** The statement is counted when it ends: until then a small writer would seem to write all. */
+    /** A statement is counted only when it ends. Until then, a small writer would appear to cause all writes. */
     @Test
     void noAccountIsReportedWhileMostLogGrowthIsUnattributed() {
         ask();
@@ -220,7 +220,10 @@ class AccountWriteStatisticsTest {
                 .isEqualTo("tenant1000");
     }
 
-    /** Five minutes each of a store that refuses because its replica is slow: all who write much ask, or are known not to. */
+    /**
+     * Each run simulates five minutes of refusals caused by a slow replica. Every heavy writer checks freno, or is
+     * configured as not needing to.
+     */
     @Test
     void hundredRandomWorkloadsWithoutAnUnthrottledWriterReportNoAccount() {
         for (int seed = 1; seed <= 100; seed++) {

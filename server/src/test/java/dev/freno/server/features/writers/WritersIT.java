@@ -31,23 +31,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Three accounts write to a real primary, and one of them never asks freno. It is named while the store refuses writes. */
+/**
+ * Three accounts write to a real primary, and one never checks freno. That account must be reported while the store
+ * refuses writes.
+ */
 @Tag("slow")
 class WritersIT {
     private static final List<String> WRITERS = List.of("nightly_report", "batch", "shop");
 
     private static final String PASSWORD = "secret-of-a-test";
-    /** A primary that answers slowly is asked rarely, and nobody is named after fewer than three answers. */
+    /**
+     * The timeout for a report. A slow primary is probed rarely, and an account is reported only after three samples.
+     */
     private static final Duration NAMED = Duration.ofMinutes(7);
 
-    /** A node that has led for less time does not know yet who asks. */
+    /** How long a node must be the leader before it can determine which accounts check freno. */
     private static final Duration KNOWN = Duration.ofSeconds(30);
 
     private static final String ACCOUNTS = "\"Accounts\": {\"shop\": []}";
 
     private final MovableMoments clock = new MovableMoments();
 
-    /** All who write, one after the other until it is closed: on a busy machine they write less, each the same share. */
+    /** Writes with all accounts in turn until closed, so that their shares stay the same even on a busy machine. */
     private static final class Load implements AutoCloseable {
         private final AtomicBoolean isOver = new AtomicBoolean();
         private final Thread thread;
@@ -89,7 +94,7 @@ class WritersIT {
         }
     }
 
-    /** One node watches all of them, as it names nobody before it has led for half a minute. */
+    /** One node probes all servers, because a node reports no account before it has led for half a minute. */
     @Test
     void unthrottledWriterIsDetectedOnMariaDbAndOnPostgresWithAndWithoutExtensions() {
         TestClusterConfig counting =
@@ -232,7 +237,7 @@ class WritersIT {
                 "those who write", AWAIT_TIMEOUT, () -> writers(node, store), writers -> writers.has("Accounts"));
     }
 
-    /** Nobody is said not to ask before there was time for it. */
+    /** Waits until the node has led for long enough to classify an account as not checking freno. */
     private void awaitKnown(LocalNode node, String store, Callable<Connection> login) {
         try (Connection connection = login.call();
                 PreparedStatement insert = connection.prepareStatement("insert into app.t values ('x')")) {
@@ -283,7 +288,7 @@ class WritersIT {
         }
     }
 
-    /** Of what the three have written: the test itself has, too. */
+    /** Returns an account's share of the writes of the three test accounts, excluding the writes of the test itself. */
     private static double share(JsonNode writers, String account) {
         Map<String, Double> shares = writers.path("Accounts")
                 .valueStream()

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node believes when answers of its backend are lost, or when they may speak of another process. */
+/** Tests a node whose responses from the MySQL backend are lost, or whose name is also used by another process. */
 final class BackendAnswersIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String NAME = "127.0.0.1:1";
@@ -99,7 +99,7 @@ final class BackendAnswersIT {
         }
     }
 
-    /** The clock has gone on, and others may have led and changed the rules. */
+    /** During the pause, other nodes may have been the leader and changed the rules. */
     @Test
     void pausedLeaderRenewsItsLeaseAndReloadsTheRulesBeforeLeadingAgain() throws Exception {
         MovableMoments clock = new MovableMoments();
@@ -117,7 +117,7 @@ final class BackendAnswersIT {
         }
     }
 
-    /** A process that was frozen took the lease of one that was started in its place for its own. */
+    /** Regression: a process that had been frozen mistook the lease of its replacement for its own. */
     @Test
     void processNeitherUsesNorReleasesTheLeaseOfAnotherProcessWithItsName() throws Exception {
         try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port());

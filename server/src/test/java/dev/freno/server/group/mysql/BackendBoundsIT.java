@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** More than a group takes: commands, rules, rows. */
+/** Tests the limits of the MySQL backend on commands in flight, rules and rows. */
 @Tag("slow")
 final class BackendBoundsIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -53,7 +53,7 @@ final class BackendBoundsIT {
                 .toCompletableFuture();
     }
 
-    /** Rows of throttles, named a1 and so on, with names as long as they may be. */
+    /** Inserts throttle rows named a1, a2 and so on, padded to the maximum name length. */
     private void insert(int rows, String until) {
         fixture.execute("insert into %s.throttled_apps (app_name, expires_at, ratio)"
                 + " select rpad(concat('a', seq), 257, '-'), " + until + ", 1 from %s.seq_1_to_" + rows);

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A backend that lets nobody in: a server in which this machine has no account. */
+/** Tests connecting to a fake MySQL backend that refuses every login. */
 class BackendConnectorTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final String REFUSAL = "Host '127.0.0.1' is not allowed to connect to this server";
@@ -92,7 +92,9 @@ class BackendConnectorTest {
         assertThat(logins).hasValue(count);
     }
 
-    /** Each half second, and from three connections at once, a machine would soon be barred for all programs on it. */
+    /**
+     * Retrying twice a second on three connections would soon make the server block this host, for all programs on it.
+     */
     @Test
     void refusedLoginsAreRetriedWithIncreasingBackoff() {
         assertLogins(1);
@@ -111,7 +113,10 @@ class BackendConnectorTest {
         assertLogins(20);
     }
 
-    /** Once a second a login was given up at a frozen server, which bars this machine after a hundred. */
+    /**
+     * Regression: a login to a frozen server was aborted once a second, and MySQL blocks a host after a hundred aborted
+     * logins.
+     */
     @Test
     void loginsToAFrozenServerAreRetriedWithBackoff() {
         isFrozen = true;

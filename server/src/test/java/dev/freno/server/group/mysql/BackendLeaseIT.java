@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who leads, of two nodes that meet in a MySQL backend. */
+/** Tests leader election between two nodes through a MySQL backend. */
 @Tag("slow")
 final class BackendLeaseIT {
     private static final Logger LOG = LoggerFactory.getLogger(BackendLeaseIT.class);
@@ -115,7 +115,9 @@ final class BackendLeaseIT {
         return group.submitCommand(command).toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    /** D8: A leader whose backend hung led forever, beside another. */
+    /**
+     * In the original freno, a leader whose backend hung kept leading beside the new leader (D8 in compatibility.md).
+     */
     @Test
     void leaderCutOffFromTheBackendStepsDownBeforeAnotherNodeLeads() throws Exception {
         try (FaultProxy relay = FaultProxy.startForPort(fixture.server.port())) {
@@ -181,7 +183,10 @@ final class BackendLeaseIT {
         }
     }
 
-    /** It read the rules through a connection to the server that the name had led to before, and lacked the newest. */
+    /**
+     * Regression: the new leader read the rules over an old connection to the previous backend server, and missed the
+     * newest rule.
+     */
     @Test
     void newLeaderReadsTheRulesFromTheNewServerAfterADnsChange() throws Exception {
         MariaDbCluster lab = SharedTestCluster.reset();
@@ -226,7 +231,7 @@ final class BackendLeaseIT {
         }
     }
 
-    /** The clock of the backend may jump, or another server with another clock may take its place. */
+    /** The backend's clock may jump, or a failover may switch to a server with a different clock. */
     @Test
     void clockJumpOfTheBackendNeverCreatesTwoLeaders() throws Exception {
         MySqlGroup one = open("127.0.0.1:1").group();
@@ -267,7 +272,7 @@ final class BackendLeaseIT {
         });
     }
 
-    /** D54: The documentation of the original has no table service_health. */
+    /** The documentation of the original freno omits the table service_health (D54 in compatibility.md). */
     @Test
     void nodeLeadsWithoutTheServiceHealthTableAndWarnsOnce() throws Exception {
         fixture.execute("drop table %s.service_health");
@@ -286,7 +291,10 @@ final class BackendLeaseIT {
         }
     }
 
-    /** D23: A name that the table cannot hold made a group without a leader, or two groups one. */
+    /**
+     * In the original freno, a name too long for its column left a group without a leader, or merged two groups (D23 in
+     * compatibility.md).
+     */
     @Test
     void nodeWithATooLongDomainNameNeverLeadsAndWritesNothing() throws Exception {
         try (CapturedLog log = new CapturedLog(BackendErrors.class)) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What nodes that meet in a MySQL backend know of each other. */
+/** Tests the member list of nodes that share a MySQL backend. */
 final class BackendMembersIT {
     private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 

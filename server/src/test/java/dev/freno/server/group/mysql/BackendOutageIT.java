@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose backend goes and comes: what it says, and that it recovers by itself. */
+/** Tests that a node logs an outage of its MySQL backend and recovers without intervention. */
 @Tag("slow")
 final class BackendOutageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -70,8 +70,8 @@ final class BackendOutageIT {
     }
 
     /**
-     * Each use of the backend says once that it fails, and once that it is over. One that is slow after that may fail
-     * again.
+     * Waits until each task that uses the backend has logged its failure and its recovery. A slow task may fail again
+     * afterwards.
      */
     private static void awaitSaid(CapturedLog log, String level, String why, int uses) {
         eventually(SOON, () -> {
@@ -109,7 +109,7 @@ final class BackendOutageIT {
         }
     }
 
-    /** Connections stay open, new ones are taken, and nothing is ever answered. */
+    /** A frozen server keeps connections open and accepts new ones, but never responds. */
     @Test
     void nodeFailsCommandsWhileTheBackendIsFrozenAndLeadsAgainAfterwards() throws Exception {
         MySqlGroup node = leader();
@@ -145,7 +145,7 @@ final class BackendOutageIT {
         }
     }
 
-    /** A forced node went on as leader when the backend was back, beside the one that had the lease. */
+    /** Regression: after the backend returned, a forced node kept leading beside the node that held the lease. */
     @Test
     void forcedLeadershipEndsWhenTheBackendIsAvailableAgain() throws Exception {
         lab.killPrimary();
@@ -165,7 +165,7 @@ final class BackendOutageIT {
         assertThat(forced.status().forced()).isFalse();
     }
 
-    /** After a restart it knew no rules, and allowed every app that was throttled. */
+    /** Regression: after a restart, a forced node had no rules and allowed every throttled app. */
     @Test
     void forcedLeaderRestoresItsRulesFromTheLocalCopyAfterARestart(@TempDir Path state) throws Exception {
         BackendNodeIdentity member = MySqlBackendFixture.nodeIdentity("127.0.0.1:2");

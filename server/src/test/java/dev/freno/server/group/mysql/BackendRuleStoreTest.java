@@ -26,7 +26,7 @@ class BackendRuleStoreTest {
                 .isEqualTo(row(9_000, 0.25));
     }
 
-    /** D21: A TTL alone lost the ratio on other nodes. */
+    /** In the original freno, setting only a TTL lost the ratio on other nodes (D21 in compatibility.md). */
     @Test
     void throttleWithOnlyAnExpiryKeepsTheRatioOfTheRow() {
         assertThat(BackendRuleStore.applyCommandToRow(row(9_000, 0.5), throttle(null, new Expiry(7_001))))

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of rules in the tables of a MySQL backend. */
+/** Tests storing rules in the tables of a MySQL backend. */
 final class BackendRulesIT {
     private final MovableMoments moments = new MovableMoments();
     private final long begunMillis = moments.now().epochMillis() / 1000 * 1000;
@@ -79,7 +79,10 @@ final class BackendRulesIT {
         return Expiry.afterMinutes(begunMillis, minutes);
     }
 
-    /** D21, D22: Other nodes had other ratios, and did not know of what was told to one of them. */
+    /**
+     * In the original freno, nodes had different ratios and missed commands sent to another node (D21 and D22 in
+     * compatibility.md).
+     */
     @Test
     void commandOnTheLeaderReachesAllNodesUnchanged() throws Exception {
         fixture();
@@ -128,7 +131,7 @@ final class BackendRulesIT {
         eventually("the other node knows", () -> other.rules().exemptions().isEmpty());
     }
 
-    /** Their table came after those of 1.0. */
+    /** The table for exemptions was added after version 1.0. */
     @Test
     void exemptionOnTheFirstReleasesSchemaIsRefusedWithAnUpgradeHint() throws Exception {
         MySqlBackendFixture fixture = fixture(BackendSchemaTest.ofTheFirstRelease());
@@ -145,7 +148,7 @@ final class BackendRulesIT {
         assertThat(leader.rules().exemptions()).hasSize(1);
     }
 
-    /** D20: A command that failed in SQL was in force all the same. */
+    /** In the original freno, a command took effect even if its SQL failed (D20 in compatibility.md). */
     @Test
     void commandThatFailsInSqlChangesNoRule() throws Exception {
         MySqlBackendFixture fixture = fixture();
@@ -165,7 +168,10 @@ final class BackendRulesIT {
         assertThat(fixture.queryLong("select count(*) from %s.throttled_apps")).isEqualTo(1);
     }
 
-    /** D19: Rows that had just ended were permanent for some seconds. D20, D21: NaN and -1 were taken for ratios. */
+    /**
+     * The original freno treated just expired rows as permanent for some seconds, and accepted NaN and -1 as ratios
+     * (D19 to D21 in compatibility.md).
+     */
     @Test
     void rowsWrittenByOtherProgramsAreInterpretedCorrectly() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
@@ -193,7 +199,9 @@ final class BackendRulesIT {
                 .isEqualTo(1);
     }
 
-    /** Throttles without an end that the original had set were over here, and none could be set. */
+    /**
+     * Regression: permanent throttles set by the original freno were treated as expired, and no new ones could be set.
+     */
     @Test
     void permanentThrottleWorksWhenTheExpiryColumnDefaultsToTheZeroDate() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
@@ -222,7 +230,7 @@ final class BackendRulesIT {
                 .reason();
     }
 
-    /** Else a rule would be explained by what was said about another one. */
+    /** Otherwise the new rule would show the author and reason of the rule that it replaced. */
     @Test
     void authorAndReasonAreDiscardedWhenTheOriginalFrenoOverwritesARule() throws Exception {
         MySqlBackendFixture fixture = fixture();
@@ -262,7 +270,7 @@ final class BackendRulesIT {
         link.close();
     }
 
-    /** A backend, or a leader, whose clock was ahead for a while deleted rules for good. */
+    /** Regression: rules were deleted permanently while the clock of the backend or the leader was ahead. */
     @Test
     void purgeKeepsRecentlyExpiredRulesWhenOneClockIsYearsAhead() throws Exception {
         MySqlBackendFixture fixture = fixture();
@@ -302,7 +310,7 @@ final class BackendRulesIT {
                 .isZero();
     }
 
-    /** With the tables of the original, freno aborted a connection every minute. */
+    /** Regression: with the tables of the original freno, the purge aborted a connection every minute. */
     @Test
     void purgeStillWorksWhenOneOfTheNewerTablesIsMissing() throws Exception {
         for (String missing : List.of("rule_origins", "exempt_apps")) {
@@ -326,7 +334,10 @@ final class BackendRulesIT {
         }
     }
 
-    /** Who upgrades has the tables of before: commands must not fail for what is new. */
+    /**
+     * After an upgrade the backend still has the old tables, and commands must not fail because a newer table is
+     * missing.
+     */
     @Test
     void withoutTheRuleOriginsTableRulesHaveNoAuthorAndEachNodeWarnsOnce() throws Exception {
         try (CapturedLog log = new CapturedLog(RuleAuthorTable.class)) {
@@ -364,7 +375,10 @@ final class BackendRulesIT {
         assertThat(submit(leader, throttle("y".repeat(128), 1.0, null))).isEqualTo(new CommandResult.Committed());
     }
 
-    /** A throttle of {@code app} was refused where {@code App} had one, as the table takes both for the same name. */
+    /**
+     * Regression: a throttle of {@code app} was refused if {@code App} had one, because the table's collation treats
+     * both names as equal.
+     */
     @Test
     void differentlySpelledAppNameUpdatesTheRuleUnderACaseInsensitiveCollation() throws Exception {
         MySqlBackendFixture fixture = fixture(MySqlBackendFixture.ORIGINAL);
@@ -385,7 +399,7 @@ final class BackendRulesIT {
         }
     }
 
-    /** Old servers make a column of that kind where the original's documentation asks for another. */
+    /** Old MySQL servers create such a column from the table definition in the documentation of the original freno. */
     @Test
     void permanentThrottleIsRefusedWhenTheColumnTurnsNullIntoTheCurrentTime() throws Exception {
         MySqlBackendFixture fixture = fixture();
@@ -399,7 +413,7 @@ final class BackendRulesIT {
         assertThat(fixture.queryLong("select count(*) from %s.throttled_apps")).isEqualTo(1);
     }
 
-    /** D18: A TTL of ten years, the most that is taken, fits. */
+    /** See D18 in compatibility.md. */
     @Test
     void maximumTtlOfTenYearsIsStored() throws Exception {
         fixture();

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class BackendSchemaTest {
-    /** The tables of 1.0, with which every 1.x works as they are. */
+    /** Returns the schema of version 1.0, with which every 1.x must work unchanged. */
     static String ofTheFirstRelease() throws IOException {
         try (InputStream in = BackendSchemaTest.class.getResourceAsStream("/golden/mysql-schema-1.0.sql")) {
             assertThat(in).isNotNull();
@@ -16,7 +16,7 @@ class BackendSchemaTest {
         }
     }
 
-    /** Tables are added, and never changed. */
+    /** A new version may add tables, but must never change existing ones. */
     @Test
     void schemaContainsTheTablesOfTheFirstReleaseUnchanged() throws IOException {
         String latest = BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION);

@@ -6,7 +6,7 @@ import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import org.junit.jupiter.api.AfterEach;
 
-/** A group in a MySQL backend keeps the contract of all groups. */
+/** Runs the tests of {@link GroupContract} against the MySQL backend. */
 final class MySqlGroupContractIT extends GroupContract {
     private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 

@@ -31,12 +31,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Followers told leaders that they had entries which they had not, or did not keep: acknowledged commands were lost. */
+/**
+ * Regression: followers acknowledged log entries that they had not stored or later dropped, so acknowledged commands
+ * were lost.
+ */
 @Tag("slow")
 final class FalseSuccessIT {
     private static final int ROUNDS = 100;
 
-    /** Later than those in which the nodes have elected each other. */
+    /** A term higher than any that the nodes reach in their own elections. */
     private static final long TERM = 1_000;
 
     private static final long ELECTED = 100;
@@ -55,7 +58,7 @@ final class FalseSuccessIT {
     private String self = "";
     private String leader = "";
 
-    /** This test is the only one that talks to a follower from then on. */
+    /** Prepares a follower to which only this test sends requests. */
     @BeforeEach
     void leadAFollower() throws Exception {
         RaftNodes opened = RaftNodes.openThreeNodes(directory);
@@ -81,7 +84,7 @@ final class FalseSuccessIT {
         }
     }
 
-    /** As after a broken connection. The follower kept the first entry only. */
+    /** A leader resends entries after a broken connection. The follower used to keep only the first entry. */
     @Test
     void followerKeepsAllAcknowledgedEntriesWhenAnAppendIsResentWithMore() throws Exception {
         TermIndexProto last = lastEntry(TERM);
@@ -93,7 +96,10 @@ final class FalseSuccessIT {
         }
     }
 
-    /** What the old one sent could replace what the new one had been told to be safe. */
+    /**
+     * Regression: entries from the old leader could overwrite entries that the follower had acknowledged to the new
+     * leader.
+     */
     @Test
     void appendFromAnOldLeaderDoesNotOverwriteEntriesAcknowledgedToTheNewOne() throws Exception {
         TermIndexProto last = lastEntry(TERM);
@@ -106,7 +112,7 @@ final class FalseSuccessIT {
         }
     }
 
-    /** Returns the last entry that is there. */
+    /** Asserts that the follower has the entry that it acknowledged, and returns the follower's last entry. */
     private TermIndexProto requireKept(long term, AppendEntriesReplyProto reply) throws Exception {
         if (reply.getResult() != AppendResult.SUCCESS) {
             return lastEntry(term);
@@ -118,7 +124,9 @@ final class FalseSuccessIT {
         return told;
     }
 
-    /** Found by asking: a follower tells where its log ends, and not of which term that entry is. */
+    /**
+     * Finds the follower's last entry by probing, because a reply contains the index of that entry but not its term.
+     */
     private TermIndexProto lastEntry(long leaderTerm) throws Exception {
         long index = answer(send(request(leaderTerm, at(leaderTerm, Integer.MAX_VALUE), 0)))
                         .getNextIndex()
@@ -140,7 +148,7 @@ final class FalseSuccessIT {
         return TermIndexProto.newBuilder().setTerm(term).setIndex(index).build();
     }
 
-    /** On a stream of its own, as after a broken connection. */
+    /** Sends the request on a new gRPC stream, as after a broken connection. */
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto request) {
         CompletableFuture<AppendEntriesReplyProto> answered = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(channel)
@@ -166,7 +174,7 @@ final class FalseSuccessIT {
         return answered;
     }
 
-    /** From who leads in this term, with so many entries after that one. */
+    /** Builds a request from the leader of the given term, with the given number of entries after {@code previous}. */
     private AppendEntriesRequestProto request(long term, TermIndexProto previous, int entries) {
         List<LogEntryProto> added = IntStream.rangeClosed(1, entries)
                 .mapToObj(i -> LogEntryProto.newBuilder()

@@ -36,7 +36,10 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who reached the raft port could write files outside of the data directory, by the names in a snapshot request. */
+/**
+ * Regression: any client of the raft port could write files outside the data directory, through the file names in a
+ * snapshot request.
+ */
 final class ForgedSnapshotIT {
     @TempDir
     private Path directory;
@@ -64,7 +67,7 @@ final class ForgedSnapshotIT {
         }
     }
 
-    /** As the leader of a later freno might send one to a node that was away for long. */
+    /** A leader of a later freno version might send such a snapshot to a node that was down for a long time. */
     @Test
     void snapshotOfANewerVersionStopsTheNodeWithAnExplanation() throws Exception {
         try (RaftNodes nodes = new RaftNodes(1, directory, SingleNodeRaftFixture.FAST)) {
@@ -126,7 +129,7 @@ final class ForgedSnapshotIT {
         }
     }
 
-    /** As a leader of a much later term would send it. */
+    /** Builds a snapshot request from a leader of a much later term. */
     private static InstallSnapshotRequestProto request(String node, String requestId, String file)
             throws NoSuchAlgorithmException {
         return request(node, requestId, file, "forged".getBytes(StandardCharsets.US_ASCII));

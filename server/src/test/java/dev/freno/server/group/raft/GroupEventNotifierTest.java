@@ -37,7 +37,7 @@ final class GroupEventNotifierTest {
         news.notifyChanges(new Moment(seconds * 1_000_000_000, 0));
     }
 
-    /** No webhook reported a dead node if its leader had lost and regained leadership within a minute. */
+    /** Regression: no webhook reported a dead node if the leader had lost and regained leadership within a minute. */
     @Test
     void unreachableMemberIsReportedAgainAfterLeadershipIsRegained() {
         isLeading = true;

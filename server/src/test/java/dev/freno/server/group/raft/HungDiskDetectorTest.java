@@ -22,7 +22,7 @@ final class HungDiskDetectorTest {
         }
     }
 
-    /** A leader whose disk hung without an error kept leading, and every command failed. */
+    /** Regression: a leader whose disk hung without an error kept leading, and every command failed. */
     @Test
     void leaderResignsAfterTwoConsecutiveHeartbeatsAreNotWritten() {
         heartbeats(UNKNOWN, new CommandResult.Committed(), UNKNOWN);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three nodes is upgraded to a freno that does not exist yet, and the others are of today. */
+/** Tests a group of two current nodes and one node that simulates a future freno version. */
 @Tag("slow")
 final class MixedVersionsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -50,7 +50,7 @@ final class MixedVersionsIT {
         nodes.close();
     }
 
-    /** The way of a rolling upgrade: the newer node asks what the others read, and writes that. */
+    /** In a rolling upgrade, the newer node queries which formats the other nodes can read, and writes only those. */
     @Test
     void mixedVersionGroupWorksWhileTheNewerNodeWritesTheOldFormat() throws Exception {
         nodes.commitThrottles("by-an-older-leader", 1);
@@ -77,7 +77,10 @@ final class MixedVersionsIT {
         assertThat(nodes.fatalErrors).isEmpty();
     }
 
-    /** An older member would stop at it, and two of them would take the group along. */
+    /**
+     * An older member would stop at the new log entry, and two stopped members would leave the group without a
+     * majority.
+     */
     @Test
     void exemptionIsRefusedUntilAllMembersSupportItsFormat() throws Exception {
         ExemptApp exempt = new ExemptApp(
@@ -107,7 +110,10 @@ final class MixedVersionsIT {
                 .get(60, TimeUnit.SECONDS);
     }
 
-    /** Going on without it, they would disagree on the rules, and each could lead. */
+    /**
+     * If the older nodes skipped the entry, the nodes would have different rules, and any of them could become the
+     * leader.
+     */
     @Test
     void olderNodesStopAtAnUnreadableEntryWithoutLosingRules() throws Exception {
         List<Integer> older = nodes.open();
@@ -145,7 +151,7 @@ final class MixedVersionsIT {
         }
     }
 
-    /** On a busy machine it may lose leadership at any moment. */
+    /** Writes an entry through the newer node, which on a busy machine may lose leadership at any moment. */
     private boolean writeByTheNewerNode(byte[] entry) throws Exception {
         letTheNewerNodeLead();
         return newer.isLeaderReady() && newer.appendLogEntry(entry).isSuccess();

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come and go while the group works. */
+/** Tests adding and removing members and transferring leadership in a running raft group. */
 @Tag("slow")
 final class RaftAdminIT {
     private static final List<String> WHOLE = RaftMembershipFixture.allocateAddresses(3);
 
-    /** A group for all tests that leave it whole; the others have one of their own. */
+    /** A group shared by the tests that do not change its membership. The other tests start their own. */
     private static RaftMembershipFixture whole;
 
     @TempDir
@@ -152,7 +152,7 @@ final class RaftAdminIT {
                 .hasMessageContaining("no host");
     }
 
-    /** Of three nodes that run. Returns which one is gone, and stopped. */
+    /** Starts three nodes, removes and stops a follower, and returns that follower's address. */
     private String removeAFollower() throws Exception {
         nodes.startAll(three);
         nodes.throttleApp("a");
@@ -175,7 +175,10 @@ final class RaftAdminIT {
         assertThatThrownBy(() -> admin().removeMember(removed, progress::add)).hasMessageContaining("is no member");
     }
 
-    /** "The group has no leader", said a node that was started again after its removal, while the others had one. */
+    /**
+     * Regression: a node restarted after its removal reported "The group has no leader", although the other nodes had
+     * one.
+     */
     @Test
     void restartedRemovedNodeWarnsThatItIsNoLongerAMember() throws Exception {
         String removed = removeAFollower();
@@ -208,7 +211,7 @@ final class RaftAdminIT {
                 .hasMessageContaining("no majority");
     }
 
-    /** A leader that was to send itself entries under another name stopped leading. */
+    /** Regression: a leader stepped down when it had to replicate to itself under another name. */
     @Test
     void addingTheLeaderUnderAnotherHostNameIsRefused() throws Exception {
         String other = whole.awaitLeader().replace("127.0.0.1", "localhost");
@@ -241,7 +244,10 @@ final class RaftAdminIT {
         assertThat(admin.status().membersDifferFromConfiguration()).isTrue();
     }
 
-    /** Its copy of the log may name it as a member; the leader would end it if it stood for election. */
+    /**
+     * The node's log may already list it as a member, but the leader would shut the node down if it started an
+     * election.
+     */
     @Test
     void nodeRestartedWhileWaitingToJoinCanStillBeAdded() throws Exception {
         nodes.startAll(three);
@@ -256,7 +262,7 @@ final class RaftAdminIT {
         nodes.awaitEqualRules();
     }
 
-    /** A script that was run again failed. */
+    /** Regression: a script failed when it was run a second time. */
     @Test
     void addingAMemberAndTransferringLeadershipAreIdempotent() throws Exception {
         String leader = whole.awaitLeader();
@@ -320,7 +326,10 @@ final class RaftAdminIT {
         nodes.awaitEqualRules();
     }
 
-    /** A group of one needs nobody's word, so its claim is long; with a second vote that would let two lead at once. */
+    /**
+     * A single node needs no confirmation from others, so its lease is long. With a second voter, that lease would
+     * allow two leaders.
+     */
     @Test
     void growingASingleNodeGroupNeverCreatesTwoLeaders() throws Exception {
         String sole = three.getFirst();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How nodes with and without data come into their group. */
+/** Tests how nodes with and without raft data join their group. */
 @Tag("slow")
 final class RaftAdmissionIT {
     @TempDir
@@ -64,7 +64,7 @@ final class RaftAdmissionIT {
         nodes.awaitEqualRules();
     }
 
-    /** Nobody knows what the third might hold, so it is waited for, but not for ever. */
+    /** The third node might have data of an existing group, so the others wait for it, but only for a limited time. */
     @Test
     void newGroupEventuallyStartsWithoutAnAbsentNodeAndAdmitsItLater() throws Exception {
         var _ = nodes.start(three.get(0), three);
@@ -113,7 +113,10 @@ final class RaftAdmissionIT {
         eventually("it has a vote again", () -> !joining(wiped));
     }
 
-    /** With its empty vote the node that lacks the newest rule would win, and the rule be gone. */
+    /**
+     * With the vote of the empty node, the node that lacks the newest rule would be elected, and that rule would be
+     * lost.
+     */
     @Test
     void nodeThatLostItsDataDoesNotVoteForACandidateMissingACommittedRule() throws Exception {
         nodes.startAll(three);
@@ -141,7 +144,10 @@ final class RaftAdmissionIT {
                 .contains("a", "b", "c");
     }
 
-    /** Two machines were replaced while the third was off. When that returned, its old data replaced all rules set since. */
+    /**
+     * Regression: two machines were replaced while the third was off. When the third returned, its old data replaced
+     * all newer rules.
+     */
     @Test
     void nodeWithDataOfAnEarlierGroupRefusesToStart() throws Exception {
         nodes = new RaftMembershipFixture(directory, SingleNodeRaftFixture.FREQUENT_SNAPSHOTS);

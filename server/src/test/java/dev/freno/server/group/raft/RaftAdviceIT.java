@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log advised to restore a damaged data directory from a copy. In a group that lost rules that had been acknowledged. */
+/**
+ * Follows the recovery advice that a node with a damaged data directory logs. An earlier advice, to restore a backup,
+ * lost acknowledged rules in groups of several nodes.
+ */
 @Tag("slow")
 final class RaftAdviceIT {
     @TempDir
@@ -51,7 +54,7 @@ final class RaftAdviceIT {
         }
     }
 
-    /** Closes a node, damages its log, and returns what it says when it is started. */
+    /** Closes a node, damages its log, and returns the error message of its next start. */
     private String damage(int node) throws Exception {
         nodes.close(node);
         Path log = SingleNodeRaftFixture.listFiles(nodes.fixtureOf(node).logDirectory(), "log_")
@@ -63,7 +66,7 @@ final class RaftAdviceIT {
                 .getMessage());
     }
 
-    /** Moves away what the message names. */
+    /** Moves away the directory that the advice names. */
     private Path moveAway(String advice) throws IOException {
         Matcher move = Pattern.compile("move (\\S+) away").matcher(advice);
         assertThat(move.find()).as(advice).isTrue();
@@ -104,7 +107,10 @@ final class RaftAdviceIT {
         awaitRules("before", "later");
     }
 
-    /** A node took part with an old copy of its data, and could have voted for one that lacked acknowledged rules. */
+    /**
+     * Regression: a node joined with an old copy of its data, and could have voted for a node that lacked acknowledged
+     * rules.
+     */
     @Test
     void nodeWithAnOutdatedDataCopyRefusesToStartAndItsAdviceLosesNoRule() throws Exception {
         open(3);
@@ -135,7 +141,7 @@ final class RaftAdviceIT {
         return ConfiguredMembers.GROUP.getUuid().toString();
     }
 
-    /** Waits until others know that the first node has more than that. */
+    /** Waits until the other nodes have recorded that the first node's log extends beyond this index. */
     private void awaitRememberedBeyond(long index) throws Exception {
         ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(0, false));
         RaftPeerClient port = new RaftPeerClient(members, new Parameters());

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The raft port of a node that was alone and unprotected was open to everybody. */
+/** Regression: the raft port of a single node without a secret or TLS was reachable from other machines. */
 final class RaftAloneIT {
     private static final GroupSecret SECRET = GroupSecret.random();
 
@@ -54,7 +54,7 @@ final class RaftAloneIT {
         }
     }
 
-    /** Until the operator has restarted it with a secret. */
+    /** To grow the group, the operator restarts the node with a secret, which opens the port. */
     @Test
     void singleNodeWithAGroupSecretListensOnAllInterfaces() throws Exception {
         String bind = "0.0.0.0:" + port;

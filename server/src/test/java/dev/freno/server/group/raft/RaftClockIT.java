@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose clock was ahead for some seconds deleted throttles on all nodes for good. */
+/** Regression: a leader whose clock was ahead for some seconds permanently deleted throttles on all nodes. */
 @Tag("slow")
 final class RaftClockIT {
     private final AtomicLong passedMillis = new AtomicLong();
@@ -126,7 +126,10 @@ final class RaftClockIT {
                 () -> !group.queryStateMachine(RaftPeerClient.RULES).get().contains("job"));
     }
 
-    /** Before the node noticed that its clock was set, the entry that it writes to a quiet group dropped the rules. */
+    /**
+     * Regression: before the node detected the clock jump, the heartbeat entry of an idle group deleted the rules as
+     * expired.
+     */
     @Test
     void rulesSurviveAHeartbeatEntryWrittenWithAWrongClock() throws Exception {
         Duration never = Duration.ofHours(1);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node killed at any moment has, when it is back, every command it acknowledged, and the others in their order. */
+/**
+ * Tests that a node killed at any moment recovers a prefix of the submitted commands that includes every acknowledged
+ * one.
+ */
 @Tag("slow")
 final class RaftCrashIT {
     private static final int ROUNDS = Integer.getInteger("raft.crash.rounds", 5);
@@ -40,7 +43,10 @@ final class RaftCrashIT {
         }
     }
 
-    /** How many commands were acknowledged, all before the last of these among them. */
+    /**
+     * Kills a writer process after {@code killAfter} acknowledgements, and returns how many commands it acknowledged in
+     * all.
+     */
     private int runAndKill(SingleNodeRaftFixture fixture, int round, int killAfter) throws Exception {
         Path errors = directory.resolve("errors-" + round);
         Process writer = CrashTestWriterProcess.start(fixture.directory, fixture.bind, round, errors.toFile());
@@ -71,7 +77,10 @@ final class RaftCrashIT {
         }
     }
 
-    /** What a node finds in the directory, asked of a copy, so that the next round goes on where the kill left off. */
+    /**
+     * Returns the rules recovered from a copy of the data directory, so that the next round starts from the files that
+     * the kill left.
+     */
     private Rules rulesOfCopy(SingleNodeRaftFixture fixture, int round) throws Exception {
         Path copy = directory.resolve("copy-" + round);
         copy(fixture.directory, copy);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that takes no more, for which directories stand in where files are to be created. */
+/** Simulates a full disk by creating directories under the names of the files that raft will create. */
 @Tag("slow")
 final class RaftDiskIT {
     private static final int BATCH = 100;
@@ -101,7 +101,10 @@ final class RaftDiskIT {
         }
     }
 
-    /** Where its log failed, Ratis waits some seconds for itself before it lets go; a process that ends does not. */
+    /**
+     * After a log failure, Ratis holds its files for some seconds. A real node releases them at once, because its
+     * process exits.
+     */
     private boolean filesAreReleased() {
         Path lock = fixture.logDirectory().resolveSibling("in_use.lock");
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is acknowledged is there after a restart, or the node says that it is not. */
+/** Tests that after a restart a node either has every acknowledged command or refuses to run. */
 @Tag("slow")
 final class RaftDurabilityIT {
     private static final int BATCH = 100;
@@ -58,7 +58,7 @@ final class RaftDurabilityIT {
         return new ThrottleApp(app, null, 1.0, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
-    /** Submits no more at a time than a busy machine commits within the time that a command waits. */
+    /** Submits the commands in batches small enough for a busy machine to commit within the command timeout. */
     private static void commitAll(RaftGroup group, List<RuleCommand> commands) throws Exception {
         for (int from = 0; from < commands.size(); from += BATCH) {
             List<CompletableFuture<CommandResult>> results = new ArrayList<>();
@@ -79,7 +79,7 @@ final class RaftDurabilityIT {
         }
     }
 
-    /** Snapshots of the original were empty: a restart behind one brought back an old state or none. */
+    /** The original freno wrote empty snapshots, so a restart after a snapshot restored old rules or none. */
     @Test
     void restartAfterLogCompactionRestoresAllRulesOrRefusesToStart() throws Exception {
         List<RuleCommand> commands = new ArrayList<>(List.of(throttle("early"), throttle("revoked")));
@@ -118,7 +118,10 @@ final class RaftDurabilityIT {
                 .hasMessageContaining("does not make up for it");
     }
 
-    /** Rules that came from a snapshot were never told, so that a skipped host counted again after a restart. */
+    /**
+     * Regression: the listener was not notified of rules from a snapshot, so a skipped host was counted again after a
+     * restart.
+     */
     @Test
     void listenerIsNotifiedOfRulesRestoredFromASnapshot() throws Exception {
         Rules before;
@@ -138,7 +141,7 @@ final class RaftDurabilityIT {
         }
     }
 
-    /** Takes snapshots by time, soon. */
+    /** Returns raft settings that take a snapshot after a short interval. */
     private static RaftTuning quiet() {
         return new RaftTuning(
                 Duration.ofMillis(20),
@@ -151,7 +154,10 @@ final class RaftDurabilityIT {
                 SingleNodeRaftFixture.FAST.electionTimeout());
     }
 
-    /** One without them may come before, for a leader writes notes of its own. */
+    /**
+     * Waits for a snapshot with these rules. An earlier snapshot may lack them, because the leader also writes entries
+     * of its own.
+     */
     private void awaitSnapshotOf(Rules rules) {
         SnapshotStore snapshots = new SnapshotStore(fixture.snapshotDirectory());
         eventually("a snapshot has them", () -> snapshots.readNewest().rules().equals(rules));
@@ -234,7 +240,7 @@ final class RaftDurabilityIT {
         }
     }
 
-    /** A command that this version does not know is not skipped: the node stops, each time. */
+    /** The node must not skip a command that it cannot decode. */
     @Test
     void logEntryOfANewerVersionStopsTheNodeWithAnExplanation() throws Exception {
         Rules before = commitSome();

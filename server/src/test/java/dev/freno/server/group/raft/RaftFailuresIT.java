@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What befalls one node of three: it is away for long, its disk takes no more, it gives leadership away. */
+/** Tests one node of three through a long outage, a full disk and a leadership handover. */
 @Tag("slow")
 final class RaftFailuresIT {
-    /** A name so long that a few hundred commands fill a file of the log. */
+    /** A name so long that a few hundred commands fill a raft log segment. */
     private static final String LONG = "a".repeat(480);
 
     private static final int BATCH = 100;
 
-    /** So many that the log has files that no node needs any more. */
+    /** Enough batches that old log segments are purged. */
     private static final int BATCHES_PAST_COMPACTION = 12;
 
     private static final CommandResult MOVED =
@@ -55,7 +55,10 @@ final class RaftFailuresIT {
                 SingleNodeRaftFixture.STEADY.electionTimeout());
     }
 
-    /** D16: snapshots of the original were empty, so that a node that was away came back without rules. */
+    /**
+     * The original freno wrote empty snapshots, so a node returned from an outage without rules (D16 in
+     * compatibility.md).
+     */
     @Test
     void nodeThatMissedCompactedEntriesReceivesASnapshotAndKeepsIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
@@ -101,7 +104,7 @@ final class RaftFailuresIT {
         }
     }
 
-    /** Nothing waits for who is dead, or is catching up: each command is committed as it was sent, once. */
+    /** A commit must not wait for a node that is down or catching up. */
     @Test
     void commandsCommitOnTheFirstAttemptWhileOneOfThreeNodesIsDownOrCatchingUp() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(100, Duration.ofMinutes(10)))) {
@@ -131,7 +134,10 @@ final class RaftFailuresIT {
         }
     }
 
-    /** D25: in the original a skipped host's time began anew with each replay, so that nodes disagreed. */
+    /**
+     * In the original freno, each log replay restarted the TTL of a skipped host, so nodes disagreed (D25 in
+     * compatibility.md).
+     */
     @Test
     void idleGroupTakesSnapshotsThatPreserveExpiryTimes() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, snapshots(1000, Duration.ofMillis(200)))) {
@@ -204,7 +210,7 @@ final class RaftFailuresIT {
         return acknowledged;
     }
 
-    /** Directories where the next files of the log are to be created. */
+    /** Creates directories under the names of the next log segments, so that the log cannot grow. */
     private static void obstruct(Path log) throws IOException {
         for (int i = 1; i < 1500; i++) {
             Path obstacle = log.resolve("log_inprogress_" + i);
@@ -244,7 +250,7 @@ final class RaftFailuresIT {
         }
     }
 
-    /** Sends one command after the other, until one is turned away because this node does not lead. */
+    /** Sends commands one at a time, until one is rejected because this node is no longer the leader. */
     private static void send(RaftGroup group, Set<String> acknowledged, Set<String> refused) {
         for (int i = 0; refused.isEmpty(); i++) {
             String app = "app" + i;

@@ -15,13 +15,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the others were back, two nodes answered as leader for as long as one of them was forced to. */
+/**
+ * Regression: after the other nodes returned, a node with {@code ForceLeadership} kept answering as leader beside the
+ * elected one.
+ */
 @Tag("slow")
 final class RaftForcedIT {
     @TempDir
     private Path directory;
 
-    /** Completes when told to; fails if two nodes led meanwhile. */
+    /**
+     * Polls the nodes until {@code isDone} is set. Returns the nodes that were leaders at the same time, or an empty
+     * list.
+     */
     private static CompletableFuture<List<Integer>> watch(RaftNodes nodes, AtomicBoolean isDone) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -82,7 +88,10 @@ final class RaftForcedIT {
         }
     }
 
-    /** After a power cut, a forced node let an app write that had been throttled in the last minute. */
+    /**
+     * Regression: after a power failure, a forced node allowed writes by an app that had been throttled in the last
+     * minute.
+     */
     @Test
     void forcedNodeRecoversRulesWrittenAfterTheLastSnapshot() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {

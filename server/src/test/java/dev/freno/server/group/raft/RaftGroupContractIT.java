@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A raft group of one keeps the contract of all groups. */
+/** Runs the tests of {@link GroupContract} against a single-node raft group. */
 final class RaftGroupContractIT extends GroupContract {
     @TempDir
     private Path directory;

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each package starts a node before it is configured. The group of one that it made then stood in the way of every other group. */
+/**
+ * Tests joining single nodes into a group. Installing a package starts a node before it is configured, and the
+ * resulting single-node group used to prevent it from joining any other.
+ */
 @Tag("slow")
 final class RaftGroupOfOneIT {
     @TempDir
@@ -66,7 +69,10 @@ final class RaftGroupOfOneIT {
         awaitOneGroup();
     }
 
-    /** Exemptions were written to the log without asking whether all members can read them: older ones would have stopped. */
+    /**
+     * Regression: exemptions were written to the log without checking that all members can read them, which would have
+     * stopped older members.
+     */
     @Test
     void exemptionsOfASingleNodeAreNotCarriedIntoANewGroup() throws Exception {
         nodes.runAsSingleNode(first, "a", "c");
@@ -91,7 +97,7 @@ final class RaftGroupOfOneIT {
         nodes.awaitLeader();
     }
 
-    /** A configuration may be wrong, and be taken back before there is a group. */
+    /** An operator may revert a wrong configuration before the group has formed. */
     @Test
     void singleNodeKeepsItsRulesWhenAGroupConfigurationIsRevertedEarly() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
@@ -153,7 +159,10 @@ final class RaftGroupOfOneIT {
         nodes.awaitEqualRules();
     }
 
-    /** Its new group begins with a snapshot and not with a log, so that is what another node has to get. */
+    /**
+     * The renamed node's new group starts from a snapshot instead of a log, so the added node must receive that
+     * snapshot.
+     */
     @Test
     void nodeAddedToARenamedSingleNodeReceivesItsRules() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
@@ -167,7 +176,7 @@ final class RaftGroupOfOneIT {
         nodes.awaitEqualRules();
     }
 
-    /** Ended after each step in which the node gets its new name. */
+    /** Simulates a crash after each step of the rename. */
     @Test
     void interruptedRenameLosesNoRule() throws Exception {
         nodes.runAsSingleNode(first, "a", "b");
@@ -201,7 +210,10 @@ final class RaftGroupOfOneIT {
                 .resolve(ConfiguredMembers.GROUP.getUuid().toString());
     }
 
-    /** A group that was just electing a leader counted for none, and the node led on alone beside it. */
+    /**
+     * Regression: a group in the middle of an election was treated as nonexistent, so the node kept leading alone
+     * beside it.
+     */
     @Test
     void formerSingleNodeJoinsAGroupThatIsElectingALeader() throws Exception {
         var _ = nodes.start(first, List.of(first));
@@ -219,7 +231,9 @@ final class RaftGroupOfOneIT {
         awaitOneGroup();
     }
 
-    /** The two had an empty part of the group, which does not vote, so no node ever led. */
+    /**
+     * Regression: both nodes kept their empty, non-voting raft data for the lost group, so no leader was ever elected.
+     */
     @Test
     void waitingNodesFormANewGroupWhenTheAwaitedGroupLostItsData() throws Exception {
         startAlone(first);
@@ -236,7 +250,10 @@ final class RaftGroupOfOneIT {
         awaitOneGroup();
     }
 
-    /** Its empty part of the group stayed, so it never led, and its rules were gone. */
+    /**
+     * Regression: the node kept its empty raft data for the awaited group, so it never became the leader and its rules
+     * were lost.
+     */
     @Test
     void nodeThatWaitedToJoinLeadsWithItsRulesWhenRunAloneAgain() throws Exception {
         startAlone(first);
@@ -263,7 +280,7 @@ final class RaftGroupOfOneIT {
                 () -> Files.exists(nodes.dataDirectory(node).resolve("joining")) && Files.exists(group(node)));
     }
 
-    /** There it may be the only one left of a group, whose configuration nobody has changed. */
+    /** The node may be the last member of a shrunken group whose configuration file was never updated. */
     @Test
     void formerSingleNodeKeepsLeadingWhileTheOtherNodesAreAbsent() throws Exception {
         var _ = nodes.start(first, List.of(first));

@@ -6,7 +6,10 @@ import dev.freno.core.store.InstanceKey;
 import org.junit.jupiter.api.Test;
 
 class RaftGroupTest {
-    /** After a change of leader in a group on one machine, a node passed requests to itself until it heard where the new leader is. */
+    /**
+     * Regression: after a leader change in a group on one machine, a node forwarded requests to itself until it
+     * received the new leader's address.
+     */
     @Test
     void guessedLeaderAddressIsNeverTheNodesOwnAddress() {
         InstanceKey own = new InstanceKey("127.0.0.1", 9002);

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that is cut off, and whose messages arrive late: at no instant do two claim to lead. */
+/**
+ * Tests that two nodes never claim leadership at once, even if the leader is partitioned and its messages arrive late.
+ */
 @Tag("slow")
 final class RaftIsolationIT {
     private static final int ROUNDS = 6;
@@ -24,7 +26,7 @@ final class RaftIsolationIT {
     @TempDir
     private Path directory;
 
-    /** Looks at all nodes every millisecond, and remembers when two claimed to lead at once. */
+    /** Polls all nodes every millisecond, and records when two claim leadership at once. */
     private static final class Watch implements AutoCloseable {
         private final List<RaftGroup> groups;
         private final List<String> violations = new CopyOnWriteArrayList<>();
@@ -94,7 +96,7 @@ final class RaftIsolationIT {
         System.out.println("cut off until another leads, ms: " + millis);
     }
 
-    /** In a group to which nothing is written, Ratis 3.3.0 answers a read without asking the others. */
+    /** In a group without writes, Ratis 3.3.0 answers a read without contacting the followers. */
     @Test
     void partitionedIdleLeaderStepsDownBeforeAnotherNodeLeads() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory);

@@ -66,7 +66,7 @@ final class RaftLoadIT {
         }
     }
 
-    /** The listener's code runs apart from the group: while it is stuck, rules go on changing. */
+    /** The listener runs on its own thread, so a blocked listener does not stop rule changes. */
     @Test
     void commandTakesEffectWhileTheListenerIsBlocked() throws Exception {
         CountDownLatch release = new CountDownLatch(1);

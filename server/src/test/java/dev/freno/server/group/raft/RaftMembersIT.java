@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What three nodes know of each other. */
+/** Tests the member list that each node of a raft group of three reports. */
 @Tag("slow")
 final class RaftMembersIT {
     @TempDir

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that was away follows soon after it is back. */
+/** Tests that a node catches up soon after it returns from an outage. */
 @Tag("slow")
 final class RaftReturnIT {
     @TempDir
     private Path directory;
 
-    /** The network in front of a machine that is gone: it says nothing, whatever is sent. */
+    /** Simulates the address of a machine that is down: connections stay open, but never receive a response. */
     private static final class Silence implements AutoCloseable {
         private final ServerSocket listener;
         private final List<Socket> connections = new CopyOnWriteArrayList<>();
@@ -47,7 +47,7 @@ final class RaftReturnIT {
             }
         }
 
-        /** The machine is back. Whoever has a connection from before does not learn of it. */
+        /** Frees the port for the returning node, and leaves the existing connections hanging. */
         void leave() throws IOException {
             listener.close();
             // The port stays bound until the virtual thread that is blocked in accept has woken up.
@@ -63,7 +63,9 @@ final class RaftReturnIT {
         }
     }
 
-    /** A connection to a machine that was gone without a word was kept for minutes, also when the node was back. */
+    /**
+     * Regression: the leader kept a dead connection to a crashed machine for minutes, even after the node had returned.
+     */
     @Test
     void restartedNodeCatchesUpDespiteTheLeadersDeadConnectionToIt() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
@@ -84,8 +86,8 @@ final class RaftReturnIT {
     }
 
     /**
-     * The leader replaced its dead connections only to members. A node that had lost its data, and had therefore left
-     * the group in order to be added again, stayed outside for as long as that connection lasted.
+     * Regression: the leader replaced dead connections only to members. A node that had lost its data, and had left the
+     * group to be added again, could not rejoin while that connection lasted.
      */
     @Test
     void removedNodeRejoinsDespiteTheLeadersDeadConnectionToIt() throws Exception {

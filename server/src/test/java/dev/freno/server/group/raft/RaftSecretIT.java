@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group whose raft ports are protected by one secret. Whoever reached them had full control. */
+/**
+ * Tests raft ports protected by a group secret. Without protection, any client of a raft port has full control of the
+ * group.
+ */
 @Tag("slow")
 final class RaftSecretIT {
     private static final GroupSecret OURS = GroupSecret.random();
@@ -48,7 +51,10 @@ final class RaftSecretIT {
         }
     }
 
-    /** Those that have the secret go on; who has another or none learns nothing, changes nothing and never leads. */
+    /**
+     * The nodes with the secret keep working. A node with another secret or none receives no rules and never becomes
+     * the leader.
+     */
     @Test
     void nodeWithAWrongOrMissingSecretCannotJoinOrChangeTheGroup() throws Exception {
         protectAll(OURS);
@@ -110,7 +116,7 @@ final class RaftSecretIT {
         nodes.awaitEqualRules();
     }
 
-    /** A man in the middle could have let one follower stand for all, if any member would do. */
+    /** If any member's certificate were accepted, a man in the middle could make one follower count as all of them. */
     @Test
     void connectionRedirectedToAnotherMemberIsRejected() throws Exception {
         protectAll(OURS);

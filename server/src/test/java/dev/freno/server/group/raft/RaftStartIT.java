@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node begins and ends. */
+/** Tests starting and stopping a raft node. */
 @Tag("slow")
 final class RaftStartIT {
     @TempDir
@@ -39,7 +39,7 @@ final class RaftStartIT {
         return names;
     }
 
-    /** The original hung before it listened, without a word. */
+    /** In this case the original freno hung at startup without a message. */
     @Test
     void startFailsWhenAnotherProcessHoldsTheDataDirectory() throws Exception {
         SingleNodeRaftFixture fixture = new SingleNodeRaftFixture(directory.resolve("data"));
@@ -86,7 +86,7 @@ final class RaftStartIT {
         before.openAndAwaitLeadership().close();
     }
 
-    /** With the data of another node of its group. */
+    /** Opens a node under the given name, with the data directory of another node. */
     private static void openAs(String name, SingleNodeRaftFixture other) throws GroupStartException {
         RaftGroup.open(
                         new NodeGroupSettings.Raft(name, List.of(name, other.bind), other.directory, false),

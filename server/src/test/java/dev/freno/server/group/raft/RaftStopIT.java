@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A stop of a node while another one hangs: it takes connections, as the kernel does for a process that is frozen, and
- * says nothing. Ratis waits three seconds for each connection to it.
+ * Tests stopping a node while another node hangs. The hung node accepts connections but never responds, like a frozen
+ * process. Ratis waits three seconds for each connection to such a node.
  */
 @Tag("slow")
 final class RaftStopIT {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same code as a group of three: one leads by proof, all have the rules, another takes over. */
+/** Tests leader leases, rule replication and failover in a raft group of three nodes. */
 final class RaftThreeNodesIT {
     @TempDir
     private Path directory;
@@ -82,7 +82,10 @@ final class RaftThreeNodesIT {
         }
     }
 
-    /** A lease holds for less than the time between two steps here, so a step alone never sees one. */
+    /**
+     * Here a lease is shorter than the interval of the periodic step, so that step alone would never observe a valid
+     * lease.
+     */
     @Test
     void listenerIsNotifiedOfALeaseGainedBetweenTwoPeriodicSteps() throws Exception {
         RaftTuning slow = new RaftTuning(
@@ -132,7 +135,7 @@ final class RaftThreeNodesIT {
         }
     }
 
-    /** Nothing tells a leader that the others are gone but the clock. */
+    /** A leader detects the loss of its followers only through the expiry of its lease. */
     @Test
     void leaderStepsDownWhenItLosesTheQuorum() throws Exception {
         int leader = nodes.awaitLeader();

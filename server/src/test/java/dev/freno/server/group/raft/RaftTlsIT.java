@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The raft port behind TLS. */
+/** Tests the raft port with TLS. */
 @Tag("slow")
 final class RaftTlsIT {
     @TempDir
@@ -51,7 +51,9 @@ final class RaftTlsIT {
         }
     }
 
-    /** Nodes read their certificates only at their start: when they had expired, nobody was elected any more. */
+    /**
+     * Regression: nodes read their certificates only at startup, so no leader could be elected once those had expired.
+     */
     @Test
     void renewedCertificatesAreUsedWithoutARestart() throws Exception {
         RaftTls ours = files("ours", true);
@@ -122,7 +124,7 @@ final class RaftTlsIT {
         }
     }
 
-    /** Else any node with a certificate of the same authority could stand for another. */
+    /** Otherwise any node with a certificate from the same authority could impersonate another node. */
     @Test
     void certificateForAnotherHostNameIsRejected() throws Exception {
         RaftTls ours = files("ours", true);

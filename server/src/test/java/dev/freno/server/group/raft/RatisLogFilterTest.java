@@ -8,7 +8,7 @@ final class RatisLogFilterTest {
     private static final String APPENDER = "org.apache.ratis.grpc.server.GrpcLogAppender";
     private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";
 
-    /** A node that was down cost the others' logs several lines a second. */
+    /** Regression: while one node was down, the other nodes logged several lines per second. */
     @Test
     void repetitiveRatisMessagesAreSuppressed() {
         assertThat(RatisLogFilter.shouldSuppress(

@@ -32,16 +32,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Data directories of released nodes that were killed, with a snapshot and a log that goes on behind it, for every later freno to
- * begin with. {@code -Dgolden.write=true} makes that of 1.0 where it is missing; {@code data-v1} was written by commit 3c47d3f, whose
- * commands are of version 1 and whose snapshots are of version 2.
+ * Tests starting from the data directories of released versions. Each comes from a killed node, and has a snapshot
+ * followed by further log entries. {@code -Dgolden.write=true} creates the directory of 1.0 if it is missing. {@code
+ * data-v1} was written by commit 3c47d3f, with commands of format version 1 and snapshots of version 2.
  */
 final class StoredDataIT {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/raft/data-1.0");
 
     private static final Path FIRST = Path.of("src/test/resources/golden/raft/data-v1");
 
-    /** They are part of the data, so that they cannot be any that are free. */
+    /** These addresses are stored in the data, so the test cannot use arbitrary free ports. */
     private static final List<String> NODES = List.of("127.88.1.1:10008", "127.88.1.2:10008", "127.88.1.3:10008");
 
     private static final RuleOrigin ANN = new RuleOrigin("ann", "203.0.113.9", 1_767_337_200_000L, "late");
@@ -118,7 +118,7 @@ final class StoredDataIT {
         return Files.isRegularFile(file) && !file.toString().endsWith(".lock");
     }
 
-    /** Without the room that a log has in advance. */
+    /** Copies a data directory, without the preallocated space of its log segments. */
     static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.filter(StoredDataIT::isStored).toList()) {
@@ -146,7 +146,7 @@ final class StoredDataIT {
         }
     }
 
-    /** Every rule was lost to an upgrade from the first release: the node refused to start, for it could not read them. */
+    /** Regression: after an upgrade from the first release, the node could not read its rules and refused to start. */
     @Test
     void nodeStartsWithAllRulesFromDataWithVersionOneCommands() throws Exception {
         copy(FIRST, directory);

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leaders that Ratis leaves in place, although they can no longer do their work. */
+/** Tests leaders that Ratis keeps in office although they can no longer do their work. */
 @Tag("slow")
 class StuckLeaderIT {
-    /** A leader whose disk hung without an error kept leading, and every command failed. */
+    /** Regression: a leader whose disk hung without an error kept leading, and every command failed. */
     @Test
     void anotherNodeBecomesLeaderWhenTheLeadersDiskHangs(@TempDir Path directory) throws Exception {
         RaftTuning tuning = new RaftTuning(
@@ -57,7 +57,7 @@ class StuckLeaderIT {
         }
     }
 
-    /** Has the thread that writes the log wait after its next write. */
+    /** Blocks the thread that writes the raft log after its next write. */
     private static void hangDisk(RaftGroup group, CountDownLatch repaired) throws Exception {
         Object log = call(server(group).getDivision(ConfiguredMembers.GROUP), "getRaftLog");
         Object writer = get(log, "fileLogWorker");
@@ -84,8 +84,8 @@ class StuckLeaderIT {
     }
 
     /**
-     * Ratis may restart the sending to a node just when the leader has removed that node. The leader then could add no node any more, and
-     * one that had lost its data stayed outside until somebody else led.
+     * Regression: Ratis may restart the log appender of a node just as the leader removes that node. The leader then
+     * could not add any node, so a node that had lost its data could not rejoin until the leader changed.
      */
     @Test
     void leaderStuckReplicatingToARemovedNodeIsReplacedSoTheNodeCanRejoin(@TempDir Path directory) throws Exception {
@@ -113,7 +113,7 @@ class StuckLeaderIT {
                 .changeMembership(InstanceKey.parse(nodes.raftAddressOf(leader), 1), all, members.otherNodes());
     }
 
-    /** What Ratis does when it restarts a sender. */
+    /** Starts a log appender for the removed node, as Ratis does when it restarts one. */
     private static void sendTo(RaftGroup leader, InstanceKey removed) throws Exception {
         Object division = server(leader).getDivision(ConfiguredMembers.GROUP);
         Object state = call(call(division, "getRole"), "getLeaderStateNonNull");

@@ -20,7 +20,7 @@ class ForwardingProtocolTest {
                 .isEqualTo(text);
     }
 
-    /** It failed the request, without a word why. */
+    /** Regression: an unknown level failed the request without an explanation. */
     @Test
     void unknownAccessLevelGrantsNoRights() {
         assertThat(ForwardingProtocol.readOriginalCaller("OVERSEE j%C3%BCrg+b")).isEqualTo(caller(AccessLevel.OPEN));

@@ -6,7 +6,7 @@ import dev.freno.server.stores.check.IdleStoreSettings;
 import org.junit.jupiter.api.Test;
 
 class LeaderForwarderTest {
-    /** A check that is passed on to a store that has to wake waits there, at worst for twice the limit. */
+    /** A forwarded check of a dormant store waits on the leader, at worst for twice the wake-up limit. */
     @Test
     void forwardingTimeoutLeavesTheLeaderTimeToWakeADormantStore() {
         assertThat(LeaderForwarder.RESPONSE_TIMEOUT).isGreaterThan(IdleStoreSettings.WAKE_LIMIT.multipliedBy(2));

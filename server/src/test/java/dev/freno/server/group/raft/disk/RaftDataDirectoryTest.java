@@ -27,7 +27,7 @@ final class RaftDataDirectoryTest {
         }
     }
 
-    /** The last error of a node whose disk was broken or read-only did not name the directory. */
+    /** Regression: the fatal error of a node with a broken or read-only disk did not name the directory. */
     @Test
     void failureMessageNamesTheDataDirectory() throws GroupStartException {
         try (RaftDataDirectory directory = RaftDataDirectory.open(parent)) {
@@ -36,7 +36,9 @@ final class RaftDataDirectoryTest {
         }
     }
 
-    /** The defect: files made under a usual umask could be read by everybody, where the directory was not made by freno. */
+    /**
+     * Regression: with a typical umask, the files were world-readable if freno had not created the directory itself.
+     */
     @Test
     void openingTheDirectoryRestrictsFilePermissionsToTheOwner() throws IOException, GroupStartException {
         Path log = Files.createDirectories(parent.resolve("raft/group/current")).resolve("log_inprogress_0");
@@ -61,7 +63,7 @@ final class RaftDataDirectoryTest {
         RaftDataDirectory.open(parent).close();
     }
 
-    /** A node began there without the rules that the original had. */
+    /** Regression: a node started in such a directory without the rules of the original freno. */
     @Test
     void dataDirectoryOfTheOriginalFrenoIsRefusedAndLeftUntouched() throws IOException {
         Files.write(parent.resolve("freno-raft.db"), new byte[1]);

@@ -71,7 +71,7 @@ final class RaftLogFilesTest {
         assertThat(RaftLogFiles.validateAndRepair(directory).lastIndex()).isEqualTo(6);
     }
 
-    /** Ratis takes a length that leads beyond the file for a write that never finished, and drops all that follows. */
+    /** Ratis treats an entry length that exceeds the file as a torn write, and silently drops all later entries. */
     @Test
     void anyBitFlipBeforeTheLastEntryIsDetected() throws IOException {
         byte[] bytes = TestLogSegments.buildSegment(0, 5);

@@ -65,7 +65,10 @@ final class RuleCommandCodecTest {
                 .isEqualTo(command));
     }
 
-    /** A version of their own, so that a group with older members goes on for as long as nobody is exempt. */
+    /**
+     * Exemptions have their own format version, so that a group with older members keeps working until an app is
+     * exempted.
+     */
     @Test
     void exemptionCommandsUseFormatVersionThree() {
         EXEMPTIONS.forEach((name, command) -> {
@@ -76,7 +79,10 @@ final class RuleCommandCodecTest {
         });
     }
 
-    /** The log of the first release was refused, by its version. It knew no origins yet. */
+    /**
+     * Regression: the log of the first release, whose commands have no author or reason, was rejected because of its
+     * version.
+     */
     @Test
     void eachCommandKindDecodesFromVersionOne() {
         Map<String, RuleCommand> golden = Map.of(
@@ -106,7 +112,10 @@ final class RuleCommandCodecTest {
                 .isEqualTo(command));
     }
 
-    /** The first release kept no places free, so replaying its log must not: a rule it granted would be lost. */
+    /**
+     * The first release reserved no rule slots. Replaying its log must not reserve any either, or an accepted rule
+     * would be lost.
+     */
     @Test
     void replayedCommandObeysTheRuleLimitOfItsFormatVersion() throws Exception {
         Rules full = Rules.of(IntStream.range(0, Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES)
@@ -145,7 +154,7 @@ final class RuleCommandCodecTest {
         }
     }
 
-    /** An older node must not go on without what it does not understand. */
+    /** An older node must stop rather than skip a command that it cannot decode. */
     @Test
     void unknownVersionOrCommandKindIsReportedAsUnsupported() {
         assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {4, 1, 0}))
@@ -167,7 +176,7 @@ final class RuleCommandCodecTest {
                 .hasMessageContaining("513 characters");
     }
 
-    /** Lists name a rule {@code app/store}, and with it two rules could take one name. */
+    /** Rules are listed as {@code app/store}, so a slash in an app name could give two rules the same name. */
     @Test
     void appNameWithASlashIsRejected() {
         assertThatThrownBy(() -> RuleCommandCodec.encode(new UnthrottleApp("a/b", null, RuleOrigin.ofTimestampOnly(0))))

@@ -50,7 +50,7 @@ public final class RulesSnapshotTest {
                 .isEqualTo(GOLDEN);
     }
 
-    /** Without exemptions it stays as older nodes read it: the test above. */
+    /** A snapshot without exemptions keeps version 3, so that older nodes can read it. */
     @Test
     void snapshotWithExemptionsUsesFormatVersionFour() throws RaftDecodingException {
         List<Rule> rules = new ArrayList<>(GOLDEN.rules().allRules());
@@ -63,7 +63,10 @@ public final class RulesSnapshotTest {
                 .isEqualTo(snapshot);
     }
 
-    /** Both were refused with "run the freno that wrote it": 2 is what the first release wrote, and 1 what it read. */
+    /**
+     * Regression: both versions were rejected with "run the freno that wrote it". The first release wrote version 2 and
+     * could read version 1.
+     */
     @Test
     void snapshotDecodesFromVersionOneAndTwo() throws RaftDecodingException {
         Rules rules = Rules.of(List.of(
@@ -120,7 +123,10 @@ public final class RulesSnapshotTest {
                 .hasMessageContaining("version 5");
     }
 
-    /** What a newer freno might write: of the layout, only the first sixteen bytes are promised. */
+    /**
+     * Returns a snapshot as a newer freno might write it. Only the first sixteen bytes of the layout are fixed across
+     * versions.
+     */
     public static byte[] ofVersion(int version) {
         ByteBuffer bytes = ByteBuffer.allocate(40).put(GOLDEN.encode(), 0, 8).putInt(version);
         CRC32C crc = new CRC32C();

@@ -71,7 +71,9 @@ final class SnapshotStoreTest {
         assertThat(directory.resolve("snapshot.2_200")).doesNotExist();
     }
 
-    /** And it is refused the next time too: nothing is moved away that would hide the loss. */
+    /**
+     * A failed recovery must not move the damaged snapshot away, because the next start would then miss the data loss.
+     */
     @Test
     void damagedSnapshotFailsEveryRecoveryIfTheLogDoesNotCoverTheGap() throws IOException {
         store.write(OLDER);

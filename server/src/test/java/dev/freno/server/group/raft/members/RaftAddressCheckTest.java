@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class RaftAddressCheckTest {
-    /** Of the block that is for documentation: no machine has it. */
+    /** An address from the range reserved for documentation, which no machine has. */
     private static final InetAddress FOREIGN = InetAddress.ofLiteral("192.0.2.1");
 
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
@@ -42,7 +42,7 @@ final class RaftAddressCheckTest {
         }
     }
 
-    /** A pod's own name was unknown for its first seconds, and each start failed at once. */
+    /** Regression: a pod's own host name does not resolve for its first seconds, and each start failed immediately. */
     @Test
     void startupWaitsUntilTheNodesOwnHostNameResolves() {
         changesAfter = Duration.ofSeconds(9);

@@ -34,7 +34,10 @@ final class RaftJoinPlannerTest {
         return admission.nextStep(report(Map.of(B, b, C, c)));
     }
 
-    /** Two that began at once had a leader before the third had seen them empty, so it was removed and added again. */
+    /**
+     * Regression: two nodes elected a leader before the third had seen them empty, so the third was removed and added
+     * again.
+     */
     @Test
     void nodeWaitsAFewRoundsBeforeBootstrappingWithEmptyPeers() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_TO_BE_SEEN; round++) {
@@ -50,7 +53,9 @@ final class RaftJoinPlannerTest {
         assertThat(ofTwo.nextStep(report(Map.of(B, EMPTY)))).isInstanceOf(JoinStep.Bootstrap.class);
     }
 
-    /** It has forgotten nothing, so it need not be replaced. */
+    /**
+     * A node that saw all peers empty cannot have lost data of this group, so it need not be removed and added again.
+     */
     @Test
     void nodeBootstrapsIfEachPeerWasSeenEmptyOnce() {
         assertThat(next(EMPTY, SILENT)).isInstanceOf(JoinStep.PollAgain.class);
@@ -58,7 +63,9 @@ final class RaftJoinPlannerTest {
         assertThat(next(member(true, 1, A, B, C), EMPTY)).isInstanceOf(JoinStep.Bootstrap.class);
     }
 
-    /** Two that do not trust each other's certificates said of each other that they had not started. */
+    /**
+     * Regression: two nodes that did not trust each other's certificates each reported that the other had not started.
+     */
     @Test
     void waitingNodeReportsWhyItsPeersAreUnreachable() {
         assertThat(next(new RaftPeerState.Unreachable("the certificate is not trusted"), SILENT))
@@ -94,7 +101,10 @@ final class RaftJoinPlannerTest {
         }
     }
 
-    /** With the data of two of three lost, they waited for a leader that cannot be, and nobody was told what to do. */
+    /**
+     * Regression: after two of three nodes lost their data, they waited for a leader that could never be elected, and
+     * logged no advice.
+     */
     @Test
     void nodeAsksForManualInterventionWhenAPeerHasDataButNoLeader() {
         for (int round = 1; round < RaftJoinPlanner.ROUNDS_FOR_UNREACHABLE; round++) {
@@ -125,7 +135,7 @@ final class RaftJoinPlannerTest {
         assertThat(next(member(true, 3, B, C), SILENT)).isInstanceOf(JoinStep.Join.class);
     }
 
-    /** Else the group would shrink by each disk that is lost. */
+    /** Otherwise the group would shrink with each lost disk. */
     @Test
     void emptyNodeDoesNotRemoveItselfWhileAnotherMemberIsMissing() {
         RaftJoinPlanner of4 = new RaftJoinPlanner(new ConfiguredMembers(A, List.of(A, B, C, D)));

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RaftNodeStarterTest {
-    /** A node that ended when it had all data, but had not heard yet that it was a member, was refused at its next start. */
+    /**
+     * Regression: a joining node that stopped after catching up, but before it received its membership, refused to
+     * start again.
+     */
     @Test
     void storedMembershipMayExcludeThisNodeOnlyWhileItIsJoining(@TempDir Path data) throws Exception {
         InstanceKey self = new InstanceKey("n1", 1);

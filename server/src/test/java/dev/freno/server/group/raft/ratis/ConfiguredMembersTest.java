@@ -50,7 +50,7 @@ final class ConfiguredMembersTest {
                 .hasMessageContaining("n1:x");
     }
 
-    /** Others could reach the port of a group that nothing protects. */
+    /** Regression: other machines could reach the unprotected raft port. */
     @Test
     void singleNodeWithoutASecretListensOnLoopback() throws GroupStartException {
         assertThat(of("n1:10008", "n1:10008").listen()).hasToString("127.0.0.1:10008");

@@ -54,7 +54,10 @@ final class QuorumTrackerTest {
         assertThat(heard).containsExactly("since 100");
     }
 
-    /** A message made before the question says nothing of whom that node follows after it. */
+    /**
+     * A reply to an earlier message does not prove that the follower still accepted this leader when the renewal was
+     * requested.
+     */
     @Test
     void replyToAMessageSentBeforeTheRenewalRequestDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
@@ -98,7 +101,7 @@ final class QuorumTrackerTest {
         assertThat(heard).isEmpty();
     }
 
-    /** One of five is no majority, and counts once however often it answers. */
+    /** The leader and one follower are no majority of five, however often that follower replies. */
     @Test
     void groupOfFiveNeedsRepliesFromTwoDifferentFollowers() {
         followers.setMembers(SELF, "a", "b", "c", "d");
@@ -114,7 +117,7 @@ final class QuorumTrackerTest {
         assertThat(heard).containsExactly("since 100");
     }
 
-    /** A node that catches up before it is added answers, but has no vote. */
+    /** A node that is catching up before it is added sends replies, but has no vote. */
     @Test
     void replyFromANonVotingNodeDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
@@ -146,7 +149,7 @@ final class QuorumTrackerTest {
         assertThat(heard).containsExactly("since 100");
     }
 
-    /** It may be on its way out of the group, and then is no part of the new majority. */
+    /** A leader that is being removed from the group is not part of the new majority. */
     @Test
     void leaderThatIsNoLongerAMemberDoesNotCountItself() {
         followers.setMembers("a", "b", "c");
@@ -161,7 +164,7 @@ final class QuorumTrackerTest {
         assertThat(heard).containsExactly("since 100");
     }
 
-    /** A leader whose messages took an eighth of a second lost its lease, which lasts for twice as long. */
+    /** Regression: a leader whose messages took 125 ms lost its lease, although the lease lasts twice as long. */
     @Test
     void lateReplyRenewsTheLeaseFromTheTimeOfItsOwnRequest() {
         followers.setMembers(SELF, "a", "b");
@@ -190,7 +193,7 @@ final class QuorumTrackerTest {
         assertThat(heard).isEmpty();
     }
 
-    /** The sender of a term before may still be told of an answer. */
+    /** A log appender of an earlier term may still receive a reply. */
     @Test
     void replyToAReplacedLogAppenderDoesNotCount() {
         followers.setMembers(SELF, "a", "b");
@@ -203,7 +206,7 @@ final class QuorumTrackerTest {
         assertThat(heard).isEmpty();
     }
 
-    /** The log held lines about a node that was down for as long as it was down. */
+    /** Regression: the leader logged lines about an unreachable node for the whole outage. */
     @Test
     void unreachableFollowerAndItsReturnAreEachReportedOnce() {
         followers.setMembers(SELF, "a", "b");
@@ -223,7 +226,7 @@ final class QuorumTrackerTest {
         assertThat(quorum.drainReachabilityChanges()).isEmpty();
     }
 
-    /** The proof of a leader can run out for a moment, without an election. */
+    /** A leader's lease can lapse briefly without an election. */
     @Test
     void unreachableFollowerIsReportedAgainAfterAReset() {
         var _ = joined("a");

@@ -27,7 +27,10 @@ final class RaftPeerClientTest {
         assertThat(RaftPeerClient.describeFailure(new IOException(), DEADLINE)).isEqualTo("IOException");
     }
 
-    /** A certificate that was not trusted was "io exception", and the log said that the others had not started. */
+    /**
+     * Regression: an untrusted certificate was described as "io exception", and the log reported that the other nodes
+     * had not started.
+     */
     @Test
     void failureDescriptionIncludesTheRootCause() {
         IOException cause = new IOException("wrapped", new IOException("unable to find valid certification path"));

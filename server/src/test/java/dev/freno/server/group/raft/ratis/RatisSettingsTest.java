@@ -13,7 +13,10 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 
 final class RatisSettingsTest {
-    /** Debian gives a machine's own name the address 127.0.1.1. The port was open there only, and three nodes never found each other. */
+    /**
+     * Regression: Debian maps a machine's own name to 127.0.1.1. The raft port was bound only to that address, so three
+     * nodes could not reach each other.
+     */
     @Test
     void nodeListensOnAllAddressesIfOnlyItsOwnNameResolvesToLoopback() {
         InstanceKey self = new InstanceKey("n1", 10008);
@@ -31,7 +34,10 @@ final class RatisSettingsTest {
                 .isFalse();
     }
 
-    /** A node that had been away for a while was tried once in five seconds, so that it was as late when it was back. */
+    /**
+     * Regression: after a long outage a follower was retried only every five seconds, which delayed its return by as
+     * much.
+     */
     @Test
     void longUnreachableFollowerIsStillRetriedSeveralTimesASecond() throws Exception {
         InstanceKey self = new InstanceKey("n1", 10008);

@@ -11,7 +11,10 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
-/** Of three nodes of which one was dead, nobody led for ever once the first answer to a new leader was lost. */
+/**
+ * Regression: with one of three nodes down, the group stayed without a leader indefinitely if the first reply to a new
+ * leader was lost.
+ */
 final class UnacknowledgedEntryResenderTest {
     private static final long LAST = 4;
 

@@ -22,6 +22,7 @@
     <module>site</module>
     <module>server</module>
     <module>lab/it</module>
+    <module>change</module>
     <module>client</module>
     <module>client-spring</module>
     <module>examples</module>

@@ -9,7 +9,7 @@
 
   <artifactId>freno-client</artifactId>
   <name>freno client</name>
-  <description>Asks freno whether an app may write to a store now; needs nothing but Java 17</description>
+  <description>Asks freno whether an app may write to a store now; needs Java 17, and no third-party library</description>
 
   <properties>
     <bytecode.release>17</bytecode.release>
@@ -20,6 +20,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.freno</groupId>
+      <artifactId>freno-change</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

@@ -36,13 +36,15 @@ final class ChangeRehearsal {
      */
     private static final List<String> JARS = List.of(
             "dev/freno/cli/Freno.class",
+            "dev/freno/change/ChangeJob.class",
             "dev/freno/client/Freno.class",
             "org/mariadb/jdbc/Driver.class",
             "org/postgresql/Driver.class");
 
-    private static final Pattern NEEDED_AFTER_LOGIN = Pattern.compile("(dev/freno/(cli/(change|login|watch)|client"
-            + "|core|server/(net|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
-            + "|org/postgresql/(core|hostchooser|jdbc|util))/.*\\.class");
+    private static final Pattern NEEDED_AFTER_LOGIN =
+            Pattern.compile("(dev/freno/(cli/(change|login|watch)|change|client"
+                    + "|core|server/(net|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
+                    + "|org/postgresql/(core|hostchooser|jdbc|util))/.*\\.class");
 
     private ChangeRehearsal() {}
 

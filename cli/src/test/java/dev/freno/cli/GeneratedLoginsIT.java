@@ -3,10 +3,10 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.LoginResolver;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;

@@ -1,9 +1,9 @@
 package dev.freno.cli;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.LoginResolver;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.Features;

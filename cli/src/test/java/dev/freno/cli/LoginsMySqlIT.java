@@ -4,9 +4,9 @@ import static dev.freno.cli.LoginFixture.openProbeSession;
 import static dev.freno.cli.LoginFixture.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.Privilege;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.MySqlServer;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;

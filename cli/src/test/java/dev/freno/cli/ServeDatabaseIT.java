@@ -3,7 +3,7 @@ package dev.freno.cli;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.client.change.sql.Sql;
+import dev.freno.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;

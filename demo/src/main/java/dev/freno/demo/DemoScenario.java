@@ -1,7 +1,7 @@
 package dev.freno.demo;
 
+import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.DatabaseCluster;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;

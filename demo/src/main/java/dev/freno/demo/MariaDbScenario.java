@@ -1,8 +1,8 @@
 package dev.freno.demo;
 
+import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.lab.TrueLagMonitor;

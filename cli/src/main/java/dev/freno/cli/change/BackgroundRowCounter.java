@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.MatchingRowCounter;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.MatchingRowCounter;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
-import dev.freno.client.change.sql.Sql;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.Sql;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

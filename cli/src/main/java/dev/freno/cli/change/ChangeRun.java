@@ -1,5 +1,11 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.ChangeJob;
+import dev.freno.change.ChangeRunner;
+import dev.freno.change.StepResult.RestartBehavior;
+import dev.freno.change.script.Script;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
@@ -9,12 +15,6 @@ import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.ChangeRunner;
-import dev.freno.client.change.StepResult.RestartBehavior;
-import dev.freno.client.change.script.Script;
-import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.watch.ReplicaWatchOptions;
-import dev.freno.client.change.plan.ChangeTask;
 import dev.freno.core.store.InstanceKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -86,7 +86,7 @@ public record ChangeSettings(
     /**
      * Returns the name under which one job of a script saves its checkpoint.
      *
-     * @param identity the text that distinguishes the job, from {@link dev.freno.client.change.script.Script.Job}
+     * @param identity the text that distinguishes the job, from {@link dev.freno.change.script.Script.Job}
      */
     String checkpointName(String schema, String identity) {
         if (identity.isEmpty()) {

@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.MatchingRowCounter;
-import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.MatchingRowCounter;
+import dev.freno.change.RetryPolicy;
+import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 

@@ -1,14 +1,14 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.ChangeRunner;
-import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.script.Script;
-import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.script.SideStatement;
-import dev.freno.client.change.sql.JobConnectionFactory;
-import dev.freno.client.change.sql.RefusedException;
-import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.ChangeRunner;
+import dev.freno.change.RetryPolicy;
+import dev.freno.change.script.Script;
+import dev.freno.change.script.ScriptRun;
+import dev.freno.change.script.SideStatement;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.StepResult;
 import dev.freno.cli.terminal.DisplayFormat;
-import dev.freno.client.change.StepResult;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

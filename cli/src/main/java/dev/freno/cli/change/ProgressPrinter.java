@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.StepResult;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
-import dev.freno.client.change.StepResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.RetryPolicy;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.client.Throttler;
-import dev.freno.client.change.RetryPolicy;
-import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 
 /**

@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.script.ScriptLimits;
+import dev.freno.change.script.ScriptLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

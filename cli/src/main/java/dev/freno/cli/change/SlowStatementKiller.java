@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
-import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.JobConnectionFactory.TransactionPurpose;
-import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.ChangeRunner;
-import dev.freno.client.change.StepResult;
-import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.ChangeRunner;
+import dev.freno.change.StepResult;
+import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.core.reading.KnownProblem;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,6 @@
 package dev.freno.cli.job;
 
+import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.change.ChangeSettings;
 import dev.freno.cli.change.ScriptFile;
@@ -10,7 +11,6 @@ import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.change.plan.ChangeTask;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.TlsSettings;

@@ -1,8 +1,8 @@
 package dev.freno.cli.login;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.cli.login.DatabaseUrl.Transport;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.server.net.SqlConnection;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.server.net.ServerVersion;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.freno.cli.login;
 
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
-import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.server.net.SqlConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.freno.cli.watch;
 
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.postgresql.PostgresStoreKind;

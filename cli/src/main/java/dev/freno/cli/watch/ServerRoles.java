@@ -1,10 +1,10 @@
 package dev.freno.cli.watch;
 
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
-import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.sql.Connection;

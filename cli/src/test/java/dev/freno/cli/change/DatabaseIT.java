@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.ReplicaSearch;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.JobConnectionFactory;
-import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;

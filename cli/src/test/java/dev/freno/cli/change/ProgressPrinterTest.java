@@ -2,14 +2,14 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.change.StepResult;
+import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.sql.TableRowCount.Action;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.client.Answer;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
-import dev.freno.client.change.StepResult;
-import dev.freno.client.change.sql.TableRowCount;
-import dev.freno.client.change.sql.TableRowCount.Action;
 import dev.freno.core.reading.KnownProblem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

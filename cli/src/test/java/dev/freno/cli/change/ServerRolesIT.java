@@ -3,12 +3,12 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.ServerRoles;
-import dev.freno.client.change.sql.JobConnectionFactory;
-import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;

@@ -1,11 +1,11 @@
 package dev.freno.client.jdbc;
 
+import dev.freno.change.ChangeJob;
+import dev.freno.change.ChangeRunner;
+import dev.freno.change.StepResult;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.client.Throttler;
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.ChangeRunner;
-import dev.freno.client.change.StepResult;
-import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.sql.SqlFailure;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;

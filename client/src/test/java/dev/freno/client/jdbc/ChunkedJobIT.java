@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.client.StandaloneServer;
 import dev.freno.client.Wait;
 import dev.freno.lab.FaultProxy;
+import dev.freno.lab.StandaloneServer;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -40,7 +40,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     @BeforeAll
     void start(TestInfo test) throws SQLException {
-        standalone = StandaloneServer.start(test);
+        standalone = StandaloneServer.start(test.getTags());
         execute("CREATE DATABASE IF NOT EXISTS chunked");
         execute("CREATE TABLE chunked.digits (d INT PRIMARY KEY)");
         execute("INSERT INTO chunked.digits VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)");

@@ -1,16 +1,16 @@
 package dev.freno.bench.change;
 
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.ChangeRunner;
-import dev.freno.client.change.StepResult;
-import dev.freno.client.change.plan.ChangeTask;
-import dev.freno.client.change.script.Script;
-import dev.freno.client.change.script.ScriptRun;
-import dev.freno.client.change.sql.JobConnectionFactory;
-import dev.freno.client.change.sql.JobStoppedException;
-import dev.freno.client.change.sql.RefusedException;
-import dev.freno.client.change.sql.SqlFailure;
-import dev.freno.client.change.sql.TableRowCount;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.ChangeRunner;
+import dev.freno.change.StepResult;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.script.Script;
+import dev.freno.change.script.ScriptRun;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.JobStoppedException;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.TableRowCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,0 +1,104 @@
+package dev.freno.change;
+
+import dev.freno.change.StepResult.RestartBehavior;
+import dev.freno.change.checkpoint.CheckpointStore;
+import dev.freno.change.checkpoint.InMemoryCheckpointStore;
+import dev.freno.change.checkpoint.JobsTable;
+import dev.freno.change.checkpoint.TableCheckpointStore;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.TenantScope;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.TransactionRunner;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * The store for a job's checkpoint, and the consequences if the job cannot save a checkpoint.
+ *
+ * @param name the checkpoint's name, including the tenant; empty if the job has no checkpoint
+ * @param refusalIfStillMatching the error to report if updated rows still match the condition, because without a
+ *     checkpoint a restart would update those rows twice; empty if the job needs no such check
+ */
+record CheckpointSetup(CheckpointStore store, String name, RestartBehavior afterStop, String refusalIfStillMatching) {
+    /**
+     * Opens the checkpoint store for a job, and creates the table {@code freno_jobs} if necessary.
+     *
+     * @throws RefusedException if the command cannot save a checkpoint, and a second run would change rows
+     *     twice
+     */
+    static CheckpointSetup open(
+            TransactionRunner transactions,
+            ChangeTask task,
+            ChangePlan plan,
+            ChangeJob.Options options,
+            Consumer<String> notices)
+            throws SQLException {
+        String name = options.name();
+        if (name == null) {
+            return inMemory(plan);
+        }
+        Dialect dialect = transactions.dialect();
+        try {
+            boolean isCreated = transactions.runAndCommit(
+                    false,
+                    connection -> JobsTable.ensureUsable(
+                            connection, dialect, plan.key().table()));
+            if (isCreated) {
+                notices.accept(JobsTable.CREATED);
+            }
+        } catch (SQLException refused) {
+            if (options.typedNanos() == null || SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            transactions.rollback();
+            return withoutCheckpoint(plan, SqlFailure.of(refused).message(), notices);
+        }
+        String work = String.join(";\n", task.checkpointText());
+        String tenant = transactions.runReadOnly(
+                TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
+        if (tenant.isEmpty()) {
+            return new CheckpointSetup(
+                    new TableCheckpointStore(dialect, name, work), name, RestartBehavior.RESUMES, "");
+        }
+        String scoped = String.format(Locale.ROOT, "%.100s tenant %08x", name, (name + "\n" + tenant).hashCode());
+        TableCheckpointStore store = new TableCheckpointStore(dialect, scoped, work);
+        transactions.runAndCommit(
+                false,
+                connection -> store.migrateLegacyCheckpoint(connection, new TableCheckpointStore(dialect, name, work)));
+        return new CheckpointSetup(store, scoped, RestartBehavior.RESUMES, "");
+    }
+
+    private static CheckpointSetup inMemory(ChangePlan plan) {
+        return new CheckpointSetup(
+                new InMemoryCheckpointStore(),
+                "",
+                plan.repeatSafety().givesSameResult() ? RestartBehavior.REPEATS_SAFELY : RestartBehavior.STARTS_OVER,
+                "");
+    }
+
+    /**
+     * Falls back to running without a checkpoint, or refuses the job if a restart would change rows twice.
+     *
+     * @param problem the reason why {@code freno_jobs} is unusable in the first line, and the remedy in further lines
+     */
+    private static CheckpointSetup withoutCheckpoint(ChangePlan plan, String problem, Consumer<String> notices) {
+        String[] lines = problem.split("\n", 2);
+        String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
+                + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
+        boolean isSafe = plan.repeatSafety().processesNoRowTwice();
+        if (!isSafe && plan.repeatSafety().guardCondition().isEmpty()) {
+            throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusal);
+        }
+        notices.accept(
+                lines[0] + ", so the position is not saved. If the job stops, it starts again from the first row");
+        return isSafe
+                ? inMemory(plan)
+                : new CheckpointSetup(new InMemoryCheckpointStore(), "", RestartBehavior.REPEATS_SAFELY, refusal);
+    }
+}

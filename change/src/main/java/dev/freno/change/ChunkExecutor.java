@@ -1,0 +1,287 @@
+package dev.freno.change;
+
+import dev.freno.change.checkpoint.Checkpoint;
+import dev.freno.change.checkpoint.Checkpoint.State;
+import dev.freno.change.checkpoint.CheckpointStore;
+import dev.freno.change.checkpoint.JobPosition;
+import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.checkpoint.TableSample;
+import dev.freno.change.chunk.ChunkSize;
+import dev.freno.change.chunk.ChunkStrategy;
+import dev.freno.change.chunk.ChunkWriter;
+import dev.freno.change.chunk.Chunker;
+import dev.freno.change.chunk.KeyListChunker;
+import dev.freno.change.chunk.MatchingKeys;
+import dev.freno.change.chunk.TableReloadDetector;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the chunks of a running job, one after another. Holds the job's current checkpoint, and saves the checkpoint
+ * in the transaction of each chunk.
+ *
+ * <p>Not thread-safe.
+ */
+final class ChunkExecutor {
+    private static final int ROUND_TRIPS = 3;
+
+    private final TransactionRunner transactions;
+    private final CheckpointStore store;
+    private final Chunker chunker;
+    private final ChunkTransaction writer;
+    private final @Nullable TableReloadDetector detector;
+    private final ChunkSize size;
+
+    /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
+    private final long networkNanos;
+
+    /** The parts of the job's key list, held in memory until all parts are written to the checkpoint store. */
+    private List<String> listParts;
+
+    private Checkpoint checkpoint;
+
+    private ChunkExecutor(
+            TransactionRunner transactions,
+            CheckpointStore store,
+            Chunker chunker,
+            ChunkTransaction writer,
+            @Nullable TableReloadDetector detector,
+            ChunkSize size,
+            long networkNanos,
+            List<String> listParts,
+            Checkpoint checkpoint) {
+        this.transactions = transactions;
+        this.store = store;
+        this.chunker = chunker;
+        this.writer = writer;
+        this.detector = store.isDurable() ? detector : null;
+        this.size = size;
+        this.networkNanos = networkNanos;
+        this.listParts = listParts;
+        this.checkpoint = checkpoint;
+    }
+
+    /**
+     * Finds the start position of this run, and saves a checkpoint before any row is changed. If two runs of a job
+     * start at the same time, one run fails to save its checkpoint, and then resumes the job of the other run.
+     *
+     * @param earlierCheckpoint the checkpoint to resume; null for a new job
+     */
+    static ChunkExecutor start(
+            TransactionRunner transactions,
+            PlannedJob planned,
+            CheckpointSetup storage,
+            @Nullable TableReloadDetector detector,
+            ChunkSize size,
+            @Nullable Checkpoint earlierCheckpoint)
+            throws SQLException {
+        ChangePlan plan = planned.plan();
+        ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
+        CheckpointStore store = storage.store();
+        String run = earlierCheckpoint == null
+                ? Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), Character.MAX_RADIX)
+                : earlierCheckpoint.runId();
+        KeyListMetadata list = earlierCheckpoint == null ? null : earlierCheckpoint.list();
+        List<String> parts = List.of();
+        long listedRows =
+                earlierCheckpoint == null ? 0 : earlierCheckpoint.position().estimatedRows();
+        if (earlierCheckpoint == null && strategy.mustCollectKeysFirst()) {
+            MatchingKeys search = MatchingKeys.read(
+                    transactions,
+                    plan,
+                    Objects.requireNonNull(plan.matching()),
+                    strategy.chunkSql().groupColumns());
+            parts = search.parts();
+            listedRows = search.rows();
+            list = new KeyListMetadata("freno list " + run, parts.size(), 0, 0, search.checksum());
+        }
+        Chunker chunker = list == null
+                ? strategy.chunker(size.keysPerIndexRead())
+                : new KeyListChunker(transactions, store, list, listedRows, strategy.groupBoundaries());
+        ChunkTransaction writer = new ChunkTransaction(
+                transactions,
+                planned,
+                strategy.chunkSql(),
+                strategy.writer(list != null, storage.refusalIfStillMatching()));
+        long networkNanos = plan.statements().size()
+                * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
+        if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
+            return new ChunkExecutor(
+                    transactions, store, chunker, writer, null, size, networkNanos, parts, earlierCheckpoint);
+        }
+        JobPosition position = earlierCheckpoint == null
+                ? chunker.startPosition()
+                : chunker.resumePosition(earlierCheckpoint.position());
+        TableSample sample = earlierCheckpoint == null ? TableSample.NONE : earlierCheckpoint.sample();
+        if (detector != null && earlierCheckpoint == null) {
+            List<String> listed = parts;
+            sample = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE, connection -> detector.initialSample(connection, listed));
+        }
+        Checkpoint first = new Checkpoint(
+                        State.RUNNING,
+                        run,
+                        ResumeCheck.keyColumns(plan),
+                        position,
+                        list,
+                        sample,
+                        plan.canRestartFromFirstRow(),
+                        0)
+                .withProgress(position, list, sample);
+        ChunkExecutor sequence =
+                new ChunkExecutor(transactions, store, chunker, writer, detector, size, networkNanos, parts, first);
+        if (first.state() == State.LISTING) {
+            sequence.saveNextKeyListPart();
+        } else {
+            transactions.runAndCommit(false, connection -> sequence.saveCheckpoint(connection, first));
+        }
+        return sequence;
+    }
+
+    private static long measureRoundTripNanos(Connection connection) throws SQLException {
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < ROUND_TRIPS; i++) {
+            long startNanos = System.nanoTime();
+            Sql.queryString(connection, "SELECT 1");
+            least = Math.min(least, System.nanoTime() - startNanos);
+        }
+        return least;
+    }
+
+    Checkpoint checkpoint() {
+        return checkpoint;
+    }
+
+    /**
+     * Continues from the checkpoint that was reread from the database. Returns false if this run cannot continue from
+     * that checkpoint, for example because another run has restarted the job.
+     */
+    boolean continueFromCheckpoint(Checkpoint saved) {
+        boolean isSameJob = saved.runId().equals(checkpoint.runId())
+                && saved.state() != State.EXPIRED
+                && (saved.state() != State.LISTING || !listParts.isEmpty());
+        if (isSameJob && !saved.equals(checkpoint)) {
+            chunker.discardCachedPosition();
+            checkpoint = saved;
+        }
+        return isSameJob;
+    }
+
+    void saveNextKeyListPart() throws SQLException {
+        KeyListMetadata list = Objects.requireNonNull(checkpoint.list());
+        Checkpoint next =
+                checkpoint.withProgress(checkpoint.position(), list.incrementWrittenParts(), checkpoint.sample());
+        checkpoint = transactions.runAndCommit(false, connection -> {
+            saveCheckpoint(connection, next);
+            store.writeKeyListPart(connection, list.name(), list.writtenParts(), listParts.get(list.writtenParts()));
+            return next;
+        });
+        if (checkpoint.state() != State.LISTING) {
+            listParts = List.of();
+        }
+    }
+
+    /** Changes the next chunk, and saves the checkpoint in the same transaction. */
+    void executeNextChunk() throws SQLException {
+        Checkpoint before = checkpoint;
+        Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rowsPerChunk());
+        ChunkRows candidates = chunk.rows();
+        long searchStartNanos = System.nanoTime();
+        ChunkRows rows = candidates == null || before.list() != null ? candidates : writer.narrow(candidates);
+        long searchNanos = System.nanoTime() - searchStartNanos;
+        if (rows == null) {
+            JobPosition position =
+                    candidates == null ? chunk.after() : chunk.after().addChunkRowCounts(0, List.of(), 0);
+            Checkpoint next = before.withProgress(position, before.list(), before.sample());
+            checkpoint = transactions.runAndCommit(false, connection -> saveCheckpoint(connection, next));
+            if (candidates != null) {
+                size.adaptToLastChunk(Duration.ofNanos(searchNanos - networkNanos), 0);
+            }
+            return;
+        }
+        TableReloadDetector sampler = detector;
+        Map<RowKey, String> sampled = sampler != null
+                        && sampler.shouldSampleChunk(
+                                before.sample(), before.position().chunks())
+                ? transactions.runReadOnly(
+                        TransactionPurpose.CHANGE, connection -> sampler.readHashesBeforeChange(connection, rows))
+                : Map.of();
+        KeyListMetadata list = before.list();
+        ChunkWriter.Request request = new ChunkWriter.Request(
+                rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
+
+        CommittedChunk committed = writer.run(request, (connection, result) -> {
+            List<RowKey> doubtful = result.unverifiedKeys();
+            JobPosition position = (result.isComplete() ? chunk.after() : before.position())
+                    .addChunkRowCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
+            TableSample sample = sampler == null
+                            || sampled.isEmpty()
+                            || (!sampler.samplesUnchangedRows()
+                                    && result.tables().stream().allMatch(count -> count.rows() == 0))
+                    ? before.sample()
+                    : sampler.addChangedRowsToSample(connection, before.sample(), sampled);
+            KeyListMetadata nextList =
+                    list == null ? null : list.updateAfterChunk(result.checksum(), !doubtful.isEmpty());
+            Checkpoint next = saveCheckpoint(connection, before.withProgress(position, nextList, sample));
+            if (list != null && !doubtful.isEmpty()) {
+                store.writeKeyListPart(
+                        connection, list.skippedRowsListName(), list.keptParts(), RowKey.encodeOneKeyPerLine(doubtful));
+            }
+            return new CommittedChunk(next, result);
+        });
+
+        checkpoint = committed.checkpoint();
+        long changed = committed.result().tables().stream()
+                .mapToLong(TableRowCount::rows)
+                .max()
+                .orElse(0);
+        size.adaptToLastChunk(Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
+    }
+
+    private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}
+
+    private Checkpoint saveCheckpoint(Connection connection, Checkpoint next) throws SQLException {
+        store.save(connection, next);
+        return next;
+    }
+
+    /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
+    @Nullable Long matchingRowCount() {
+        return checkpoint.position().finished() ? null : chunker.matchingRowCount();
+    }
+
+    String chunkingStrategyMessage() {
+        return checkpoint.position().finished() ? "" : chunker.strategyMessageForUser(checkpoint.position());
+    }
+
+    @Nullable ChunkRows remainingRows() {
+        return chunker.remainingRows(checkpoint.position());
+    }
+
+    /** Returns the key up to which all rows are processed, formatted for progress messages; empty if there is none. */
+    String lastKeyText() {
+        String at = checkpoint.position().doneTo();
+        return at == null ? "" : chunker.formatPosition(at);
+    }
+
+    /** Returns the key up to which an earlier run has processed all rows, for messages; empty if there is none. */
+    static String lastKeyText(Checkpoint earlierCheckpoint) {
+        String at = earlierCheckpoint.position().doneTo();
+        return at == null || earlierCheckpoint.position().finished() || earlierCheckpoint.list() != null
+                ? ""
+                : RowKey.decode(at).toString();
+    }
+}

@@ -1,0 +1,158 @@
+package dev.freno.change;
+
+import dev.freno.change.chunk.CandidateFilter;
+import dev.freno.change.chunk.ChunkWriter;
+import dev.freno.change.chunk.LockFirstChunkWriter;
+import dev.freno.change.chunk.RepeatChunkException;
+import dev.freno.change.cost.ChunkSql;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the transaction of one chunk: narrows the candidates down, changes the rows, and lets the caller save the
+ * checkpoint before the commit.
+ *
+ * <p>Not thread-safe.
+ */
+final class ChunkTransaction {
+    /** A foreign key violation is final if it occurs this often in a row. */
+    private static final int MAX_FOREIGN_KEY_VIOLATIONS = 4;
+
+    /** After this many serialization failures in a row, the next chunks use a {@link LockFirstChunkWriter}. */
+    private static final int MAX_SERIALIZATION_FAILURES = 4;
+
+    private static final int CHUNKS_THAT_LOCK_FIRST = 1_000;
+
+    /** Writes what has to be committed together with a chunk's changes. */
+    interface BeforeCommit<T> {
+        T run(Connection connection, ChunkWriter.Result result) throws SQLException;
+    }
+
+    private final TransactionRunner transactions;
+    private final ChangePlan plan;
+    private final ChunkSql sql;
+    private final ChunkWriter writer;
+    private final CandidateFilter filter;
+    private final SchemaGuard schema;
+    private final boolean canRollBack;
+    private final boolean needsRepeatableRead;
+    private final boolean retriesForeignKeyViolations;
+    private int foreignKeyViolations;
+    private int serializationFailures;
+    private @Nullable ChunkWriter lockFirstWriter;
+    private int chunksToLockFirst;
+
+    /** The result of {@link ErrorHandlers#maySwallowErrors}; null until it is needed. */
+    private @Nullable Boolean maySwallowErrors;
+
+    private boolean hasLockTimeout = true;
+
+    ChunkTransaction(TransactionRunner transactions, PlannedJob planned, ChunkSql sql, ChunkWriter writer) {
+        this.schema = planned.schema();
+        this.canRollBack = planned.canRollBack();
+        this.transactions = transactions;
+        this.plan = planned.plan();
+        this.sql = sql;
+        this.writer = writer;
+        this.filter = new CandidateFilter(transactions, plan, sql);
+        this.needsRepeatableRead = writer.needsRepeatableRead();
+
+        // Such a job keeps a parent that has a child row, or deletes the child first, once it can see that row.
+        this.retriesForeignKeyViolations =
+                canRollBack && (needsRepeatableRead || plan.kind() instanceof JobKind.ChildrenFirstDelete);
+    }
+
+    /** Returns the rows that the transaction has to examine; null if none of the candidates matches. */
+    @Nullable ChunkRows narrow(ChunkRows candidates) throws SQLException {
+        return filter.narrow(candidates, needsRepeatableRead);
+    }
+
+    /**
+     * Changes the rows of a chunk, and commits. After an exception, the caller must roll back.
+     *
+     * @throws RepeatChunkException if the same chunk should be tried again at once
+     */
+    <T> T run(ChunkWriter.Request request, BeforeCommit<T> beforeCommit) throws SQLException {
+        try {
+            ChunkWriter chosen = chooseWriter();
+            transactions.beginChunk(
+                    hasLockTimeout ? TransactionPurpose.CHANGE : TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT,
+                    chosen.needsRepeatableRead());
+            sql.prepareTransaction(transactions.connection());
+            if (!canRollBack) {
+                transactions.requireWritableServer();
+                schema.confirm(transactions.connection(), false);
+            }
+            ChunkWriter.Result result = chosen.writeChunk(transactions.connection(), request);
+            if (canRollBack) {
+                repeatIfLockTimeoutWasSwallowed(result);
+                schema.confirm(transactions.connection(), chosen.needsRepeatableRead());
+            }
+            T saved = beforeCommit.run(transactions.connection(), result);
+            transactions.commit();
+            foreignKeyViolations = 0;
+            serializationFailures = 0;
+            chunksToLockFirst = Math.max(0, chunksToLockFirst - 1);
+            return saved;
+        } catch (SQLException failed) {
+            SqlFailure failure = SqlFailure.of(failed);
+            if (failure.kind() == SqlFailure.Kind.BUSY) {
+                filter.recordLockConflict();
+            }
+            if (needsRepeatableRead && SqlFailure.SERIALIZATION_FAILURE.equals(failed.getSQLState())) {
+                serializationFailures++;
+            }
+            if (failure.isForeignKeyViolation()
+                    && retriesForeignKeyViolations
+                    && ++foreignKeyViolations < MAX_FOREIGN_KEY_VIOLATIONS) {
+                throw new RepeatChunkException("another session may have added a child row", failed);
+            }
+            throw failed;
+        }
+    }
+
+    private ChunkWriter chooseWriter() throws SQLException {
+        boolean wouldHideConflicts = maySwallowErrors == null
+                && needsRepeatableRead
+                && transactions.dialect() instanceof PostgreSqlDialect
+                && transactions.runReadOnly(TransactionPurpose.CHANGE, this::maySwallowErrors);
+        if (wouldHideConflicts || serializationFailures >= MAX_SERIALIZATION_FAILURES) {
+            lockFirstWriter = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE,
+                    connection -> LockFirstChunkWriter.wrap(connection, transactions.dialect(), plan, writer));
+            serializationFailures = 0;
+            chunksToLockFirst = Boolean.TRUE.equals(maySwallowErrors) ? Integer.MAX_VALUE : CHUNKS_THAT_LOCK_FIRST;
+        }
+        return lockFirstWriter != null && chunksToLockFirst > 0 ? lockFirstWriter : writer;
+    }
+
+    private boolean maySwallowErrors(Connection connection) throws SQLException {
+        if (maySwallowErrors == null) {
+            maySwallowErrors = ErrorHandlers.maySwallowErrors(connection, transactions.dialect(), plan);
+        }
+        return maySwallowErrors;
+    }
+
+    /**
+     * A chunk that has taken as long as the lock timeout may have hit that timeout within an error handler. It is then
+     * repeated without the lock timeout, which returns after the next quick chunk.
+     */
+    private void repeatIfLockTimeoutWasSwallowed(ChunkWriter.Result result) throws SQLException {
+        Duration timeout = transactions.lockTimeout();
+        boolean isSlow = !timeout.isZero() && result.nanos() >= timeout.toNanos();
+        if (isSlow && hasLockTimeout && maySwallowErrors(transactions.connection())) {
+            hasLockTimeout = false;
+            throw new RepeatChunkException("a handler may have swallowed a lock timeout", null);
+        }
+        hasLockTimeout |= !isSlow;
+    }
+}

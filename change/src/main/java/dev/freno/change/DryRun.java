@@ -1,0 +1,212 @@
+package dev.freno.change;
+
+import dev.freno.change.checkpoint.InMemoryCheckpointStore;
+import dev.freno.change.checkpoint.JobPosition;
+import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.chunk.ChunkStrategy;
+import dev.freno.change.chunk.ChunkWriter;
+import dev.freno.change.chunk.Chunker;
+import dev.freno.change.chunk.KeyListChunker;
+import dev.freno.change.chunk.KeysetChunker;
+import dev.freno.change.chunk.MatchingKeys;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableKey;
+import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.sql.TransactionRunner;
+import java.math.BigInteger;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Performs a dry run: changes a few chunks of a job, and rolls each chunk back. Not thread-safe. */
+final class DryRun {
+    /** The size of a dry run's first chunk, which equals the size of the first chunk of a real job. */
+    private static final int FIRST_ROWS = 100;
+
+    /** The size of a dry run's second chunk, which improves the time estimate. Skipped if the first chunk was slow. */
+    private static final int MORE_ROWS = 900;
+
+    private static final long QUICK_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Query plans are only checked for tables with more rows than this, because scanning a small table is cheap. */
+    private static final long SMALL_TABLE = 10_000;
+
+    private static final int EXAMPLES = 3;
+    private static final int LONGEST_EXAMPLE = 300;
+
+    private final TransactionRunner transactions;
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final TableKey key;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private List<TableRowCount> tables;
+    private long rows;
+    private long changed;
+    private long workedNanos;
+
+    DryRun(TransactionRunner transactions, ChangePlan plan) {
+        this.transactions = transactions;
+        this.dialect = transactions.dialect();
+        this.plan = plan;
+        this.key = plan.key();
+        this.tables = plan.initialTableRowCounts();
+    }
+
+    /**
+     * Tries chunks at the start of the table. If those chunks change no row, also tries chunks from the middle of an
+     * integer key's range.
+     *
+     * @throws RefusedException if the storage engine of a changed table cannot roll back
+     */
+    ChangeJob.DryRunResult run() throws SQLException {
+        Connection connection = transactions.connection();
+        for (String table : plan.tables()) {
+            String engine = dialect.findNonTransactionalEngine(connection, table);
+            if (engine != null) {
+                throw new RefusedException(
+                        Reason.CANNOT_ROLL_BACK,
+                        table.replace("`", "") + " cannot be tried: its engine, " + engine + ", does not undo changes");
+            }
+        }
+        if (plan.isDelete()) {
+            dialect.unindexedForeignKeys(connection, key.table())
+                    .forEach(columns -> warnings.add(
+                            columns + " refers to it without an index: each deleted row reads that whole table"));
+        }
+        List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
+        ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
+        boolean hasList = strategy.mustCollectKeysFirst();
+        Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
+        ChunkWriter writer = strategy.writer(hasList, "");
+        JobPosition first = chunker.startPosition();
+        if (!first.finished()) {
+            boolean isAlongKey = chunker instanceof KeysetChunker;
+            if (isAlongKey && first.estimatedRows() > SMALL_TABLE) {
+                warnings.addAll(
+                        transactions.runReadOnly(TransactionPurpose.CHANGE, open -> queryPlanWarnings(open, first)));
+            }
+            JobPosition tried = runTrialChunks(chunker, writer, first);
+            if (tables.stream().allMatch(count -> count.rows() == 0)
+                    && isAlongKey
+                    && key.isSingleIntegerColumn()
+                    && !tried.finished()) {
+                runTrialChunks(
+                        chunker,
+                        writer,
+                        transactions.runReadOnly(
+                                TransactionPurpose.CHANGE, open -> positionInMiddleOfTable(open, first)));
+            }
+        }
+        return new ChangeJob.DryRunResult(
+                rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
+    }
+
+    /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */
+    private Chunker createKeyListChunker() throws SQLException {
+        MatchingKeys search = MatchingKeys.read(transactions, plan, Objects.requireNonNull(plan.matching()), List.of());
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+        int parts = search.parts().size();
+        for (int part = 0; part < parts; part++) {
+            store.writeKeyListPart(
+                    transactions.connection(), "", part, search.parts().get(part));
+        }
+        return new KeyListChunker(
+                transactions, store, new KeyListMetadata("", parts, parts, 0, null), search.rows(), null);
+    }
+
+    private JobPosition positionInMiddleOfTable(Connection connection, JobPosition first) throws SQLException {
+        BigInteger end = new BigInteger(first.end());
+        RowKey lowest = key.queryKeyAtOffset(connection, null, RowKey.decode(first.end()), 1);
+        BigInteger begin = lowest == null ? end : new BigInteger(lowest.parts().get(0));
+        return first.withRemainingKeyRange(begin.add(end).shiftRight(1).toString(), first.end());
+    }
+
+    private JobPosition runTrialChunks(Chunker chunker, ChunkWriter writer, JobPosition before) throws SQLException {
+        long worked = workedNanos;
+        JobPosition next = runTrialChunk(chunker, writer, before, FIRST_ROWS);
+        boolean wasQuick = workedNanos - worked < QUICK_NANOS;
+        return wasQuick && !next.finished() ? runTrialChunk(chunker, writer, next, MORE_ROWS) : next;
+    }
+
+    private JobPosition runTrialChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int size)
+            throws SQLException {
+        Chunker.Chunk chunk = chunker.nextChunk(before, size);
+        ChunkRows candidates = chunk.rows();
+        if (candidates != null) {
+            transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
+            ChunkWriter.Result result = writer.writeChunk(
+                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), size, null));
+            transactions.rollback();
+            changed += result.changed();
+            tables = TableRowCount.sum(tables, result.tables());
+            workedNanos += result.nanos();
+        }
+        rows += chunk.after().seen() - before.seen();
+        return chunk.after();
+    }
+
+    private List<String> queryPlanWarnings(Connection connection, JobPosition first) throws SQLException {
+        RowKey end = RowKey.decode(first.end());
+        RowKey last = key.queryKeyAtOffset(connection, null, end, FIRST_ROWS);
+        ChunkRows chunk = new ChunkRows.Range(null, last == null ? end : last);
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
+        List<SqlTemplate> statements = plan.statements();
+        if (matching != null && matching.analysis().readsOwnTable()) {
+            // MySQL cannot EXPLAIN a DELETE that has a subquery on the same table, so explain a SELECT instead.
+            String select =
+                    plan.selectKeysSql("(" + matching.where() + ") AND " + matching.alias() + SqlTemplate.CHUNK);
+            statements = List.of(statements.get(0).of(select));
+        }
+        List<String> found = new ArrayList<>();
+        for (SqlTemplate statement : statements) {
+            if (statement.tokenEquals(0, "SET")) {
+                continue;
+            }
+            try (PreparedStatement query =
+                    key.prepareChunkStatement(connection, dialect.explainPrefix(), statement, chunk)) {
+                dialect.slowPlanSteps(query.executeQuery())
+                        .forEach(step -> found.add("for each chunk, the database plans this: " + step));
+            }
+        }
+        return found;
+    }
+
+    /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
+    private List<String> readExampleRows(Connection connection) throws SQLException {
+        List<String> examples = new ArrayList<>();
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
+        if (matching == null) {
+            return examples;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(
+                        "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ") LIMIT " + EXAMPLES);
+                ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+                StringBuilder text = new StringBuilder();
+                for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+                    text.append(i == 1 ? "" : ", ")
+                            .append(row.getMetaData().getColumnLabel(i))
+                            .append(" = ")
+                            .append(row.getString(i));
+                }
+                examples.add(
+                        text.length() > LONGEST_EXAMPLE ? text.substring(0, LONGEST_EXAMPLE) + " …" : text.toString());
+            }
+        }
+        return examples;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.freno.change;
+
+import dev.freno.change.family.CascadeReport;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobStoppedException;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A job's plan, together with the definitions of the tables for which the plan was made.
+ *
+ * @param canRollBack whether all tables that the job changes are transactional
+ */
+record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
+    /** Plans a job, and warns of cascades and of tables that cannot roll back. */
+    static PlannedJob create(
+            TransactionRunner transactions, ChangeTask task, boolean childrenFirst, Consumer<String> notices)
+            throws SQLException {
+        Connection connection = transactions.connection();
+        Dialect dialect = transactions.dialect();
+        connection.setAutoCommit(true);
+        ChangePlan plan = planTask(connection, dialect, task, childrenFirst);
+        SchemaGuard schema = new SchemaGuard(connection, dialect, plan);
+        if (SchemaGuard.copiesAndDeletes(plan)) {
+            // The guard cannot notice a migration that ended just before its creation. A move would then lose data.
+            plan = planTask(connection, dialect, task, childrenFirst);
+        }
+        boolean canRollBack = true;
+        for (String table : plan.tables()) {
+            String engine = dialect.findNonTransactionalEngine(connection, table);
+            if (engine != null) {
+                canRollBack = false;
+                notices.accept(table.replace("`", "") + " has the engine " + engine
+                        + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
+            }
+        }
+        describeCascades(transactions, plan).forEach(notices);
+        return new PlannedJob(plan, schema, canRollBack);
+    }
+
+    private static ChangePlan planTask(Connection connection, Dialect dialect, ChangeTask task, boolean childrenFirst)
+            throws SQLException {
+        ChangePlan plan = ChangePlan.of(connection, dialect, task);
+        return childrenFirst ? plan.withChildRowsDeletedFirst(connection, dialect) : plan;
+    }
+
+    private static List<String> describeCascades(TransactionRunner transactions, ChangePlan plan) throws SQLException {
+        String table = plan.key().table();
+        if (plan.kind() instanceof JobKind.WithCondition job) {
+            ChangeWithWhereClause rows = job.rows();
+            return job instanceof JobKind.Move || !rows.hasChildren()
+                    ? List.of()
+                    : new CascadeReport(transactions, table, job instanceof JobKind.ChildrenFirstDelete)
+                            .describeCascades(new CascadeReport.ParentRows(rows.from(), rows.alias(), rows.where()));
+        }
+        return plan.isDelete() && plan.changesOnlyRowsInChunk(plan.statements().size() - 1)
+                ? new CascadeReport(transactions, table, false).describeCascades(null)
+                : List.of();
+    }
+
+    PlannedJob withPlan(ChangePlan other) {
+        return new PlannedJob(other, schema, canRollBack);
+    }
+
+    /**
+     * Plans the job again after a migration, so that its next chunk can continue at the same position.
+     *
+     * @throws JobStoppedException if the job is no longer possible, or would now have to find its rows in another way
+     */
+    PlannedJob planAgain(
+            TransactionRunner transactions, ChangeTask task, boolean childrenFirst, Consumer<String> notices)
+            throws SQLException {
+        String changed = "the columns, triggers or foreign keys of "
+                + plan.key().table().replace("`", "") + " or of another table of the job have changed";
+        String stopped = changed + ", so freno has rolled back the last chunk, and cannot continue: ";
+        PlannedJob next;
+        try {
+            next = create(transactions, task, childrenFirst, notices);
+        } catch (RefusedException refusal) {
+            throw new JobStoppedException(stopped + refusal.getMessage(), refusal);
+        }
+        List<String> uncopied = next.schema.findUncopiedNewColumns(schema, next.plan);
+        if (!uncopied.isEmpty()) {
+            throw new JobStoppedException(stopped + "the move does not copy the new column "
+                    + String.join(", ", uncopied).replace("`", "")
+                    + ". The same command moves the remaining rows with the columns that it names");
+        }
+        String keyColumns = ResumeCheck.keyColumns(plan);
+        ChangePlan after = next.plan.withKey(next.plan.key().findKeyWithColumns(transactions.connection(), keyColumns));
+        if (!ResumeCheck.keyColumns(after).equals(keyColumns)
+                || (plan.reasonToCollectKeysFirst().isEmpty()
+                        && !after.reasonToCollectKeysFirst().isEmpty())) {
+            throw new JobStoppedException(
+                    stopped + "the job now needs another key, or a key list. Run the same command again");
+        }
+        notices.accept("Planned the job again, because " + changed + ".");
+        return next.withPlan(after);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.freno.change;
+
+import dev.freno.change.checkpoint.CheckpointStore;
+import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.SqlTemplate;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Generates SQL for the rows that a job has skipped because freno could not verify that they still match the WHERE
+ * condition. The user can review those rows, and then run the SQL to change them.
+ */
+final class SkippedRowsSqlBuilder {
+    private static final int KEYS_PER_STATEMENT = 5_000;
+
+    private SkippedRowsSqlBuilder() {}
+
+    static String buildStatements(
+            Connection connection,
+            ChangePlan plan,
+            ChangeWithWhereClause matching,
+            CheckpointStore store,
+            KeyListMetadata list)
+            throws SQLException {
+        List<RowKey> keys = new ArrayList<>();
+        for (int part = 0; part < list.keptParts(); part++) {
+            keys.addAll(
+                    RowKey.decodeOneKeyPerLine(store.readKeyListPart(connection, list.skippedRowsListName(), part)));
+        }
+        List<String> statements = new ArrayList<>();
+        for (int first = 0; first < keys.size(); first += KEYS_PER_STATEMENT) {
+            ChunkRows rows =
+                    new ChunkRows.ByKeys(keys.subList(first, Math.min(keys.size(), first + KEYS_PER_STATEMENT)));
+            String condition =
+                    plan.key().of(matching.alias()).chunkCondition(rows).inlineParametersAsLiterals(connection);
+            for (SqlTemplate statement : matching.statementsWithoutCondition()) {
+                statements.add(statement.replacePlaceholders(alias -> condition));
+            }
+        }
+        return String.join(";\n", statements);
+    }
+}

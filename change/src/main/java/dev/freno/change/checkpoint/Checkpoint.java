@@ -1,0 +1,72 @@
+package dev.freno.change.checkpoint;
+
+import dev.freno.change.sql.TableRowCount;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The saved state from which the next run of a job resumes.
+ *
+ * <p>Immutable.
+ *
+ * @param runId a random id, which is generated anew whenever the job starts from the beginning
+ * @param keyColumns the key columns that the position refers to; empty if release 1.2 or older wrote the checkpoint
+ * @param list the job's key list; null if the job has none
+ * @param canStartOver whether the job could safely restart at the first row, so that an old checkpoint can be removed
+ * @param reportedMicros when the state became {@code REPORTED}, by the server's clock; otherwise 0
+ */
+public record Checkpoint(
+        State state,
+        String runId,
+        String keyColumns,
+        JobPosition position,
+        @Nullable KeyListMetadata list,
+        TableSample sample,
+        boolean canStartOver,
+        long reportedMicros) {
+
+    /** The states of a job's checkpoint, in the order in which they occur. */
+    public enum State {
+        /** The job is still writing its key list, and has changed no row. Another run may replace the checkpoint. */
+        LISTING,
+        /** The job has started to change chunks, and is not finished. */
+        RUNNING,
+        /** The job was stopped and not resumed for a week, so its key list has been removed. */
+        EXPIRED,
+        /** The job is finished, but its result has not been printed yet. The next run only prints the result. */
+        FINISHED,
+        /** The job's result was printed to the user. Running the command again starts a new job. */
+        REPORTED
+    }
+
+    /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
+    public Checkpoint withProgress(
+            JobPosition otherPosition, @Nullable KeyListMetadata otherList, TableSample otherSample) {
+        State next = State.RUNNING;
+        if (otherPosition.finished()) {
+            next = State.FINISHED;
+        } else if (otherList != null && !otherList.isFullyWritten()) {
+            next = State.LISTING;
+        }
+        return new Checkpoint(next, runId, keyColumns, otherPosition, otherList, otherSample, canStartOver, 0);
+    }
+
+    /** Returns a copy of this checkpoint with different per-table row counts. */
+    public Checkpoint withTableCounts(List<TableRowCount> tables) {
+        JobPosition counted = new JobPosition(
+                position.doneTo(),
+                position.end(),
+                position.estimatedRows(),
+                position.chunks(),
+                position.seen(),
+                position.changed(),
+                tables,
+                position.kept(),
+                position.finished());
+        return new Checkpoint(state, runId, keyColumns, counted, list, sample, canStartOver, reportedMicros);
+    }
+
+    Checkpoint withState(State other, long micros) {
+        return new Checkpoint(other, runId, keyColumns, position, list, sample, canStartOver, micros);
+    }
+}

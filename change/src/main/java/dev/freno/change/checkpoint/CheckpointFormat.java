@@ -1,0 +1,190 @@
+package dev.freno.change.checkpoint;
+
+import dev.freno.change.checkpoint.Checkpoint.State;
+import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.TableRowCount;
+import java.math.BigInteger;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between a {@link Checkpoint} and its row in {@code freno_jobs}.
+ *
+ * <p>The table still has the columns of release 1.1, because accounts that use the table often lack the {@code ALTER}
+ * privilege, and because a new column would stop logical replication. Newer fields are stored in the column
+ * {@code ends_at} as named values, such as {@code state=RUNNING&run=k3x&end=400000}.
+ */
+final class CheckpointFormat {
+    /**
+     * The format marker at the start of the column {@code work}, which holds the job's SQL. To older releases, the
+     * checkpoint then seems to belong to different SQL, so they refuse to resume it.
+     */
+    static final String VERSION = "-- format 2\n";
+
+    private static final String FIRST_VALUE = "state=";
+
+    /**
+     * The prefix with which releases 1.1 and 1.2 recorded in the column {@code done_to} that a job's result had been
+     * printed. A timestamp follows the prefix.
+     */
+    private static final String OLD_REPORTED = "!";
+
+    /**
+     * The prefix with which release 1.2 recorded in the column {@code ends_at} that a job has a saved list of keys. The
+     * number of parts of that list follows the prefix.
+     */
+    private static final String OLD_LIST = "=";
+
+    /** The column values of a checkpoint's row in {@code freno_jobs}. */
+    record Row(
+            String name,
+            @Nullable String doneTo,
+            String endsAt,
+            long about,
+            long chunks,
+            long seen,
+            long changed,
+            boolean finished) {}
+
+    private CheckpointFormat() {}
+
+    static Row encode(String name, Checkpoint checkpoint) {
+        JobPosition position = checkpoint.position();
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("state", checkpoint.state());
+        values.put("run", checkpoint.runId());
+        values.put("key", checkpoint.keyColumns());
+        values.put("end", position.end());
+        values.put("can_start_over", checkpoint.canStartOver());
+        values.put("reported", checkpoint.reportedMicros());
+        values.put("kept", position.kept());
+        values.put(
+                "tables",
+                encodeRows(position.tables().stream()
+                        .map(count -> List.of(count.table(), count.action().name(), Long.toString(count.rows())))
+                        .toList()));
+        values.put("identity", checkpoint.sample().identity());
+        values.put(
+                "sample",
+                encodeRows(checkpoint.sample().rows().stream()
+                        .map(row -> List.of(row.key(), row.before(), row.after()))
+                        .toList()));
+        KeyListMetadata list = checkpoint.list();
+        if (list != null) {
+            BigInteger checksum = list.checksum();
+            values.put("list", list.name());
+            values.put("parts", list.parts());
+            values.put("written_parts", list.writtenParts());
+            values.put("kept_parts", list.keptParts());
+            values.put("checksum", checksum == null ? "" : checksum);
+        }
+        String text = values.entrySet().stream()
+                .map(value -> value.getKey() + "="
+                        + URLEncoder.encode(value.getValue().toString(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
+        return new Row(
+                name,
+                position.doneTo(),
+                text,
+                position.estimatedRows(),
+                position.chunks(),
+                position.seen(),
+                position.changed(),
+                position.finished());
+    }
+
+    static Checkpoint decode(Row row) {
+        if (!row.endsAt().startsWith(FIRST_VALUE)) {
+            return decodeOldFormat(row);
+        }
+        Map<String, String> values = new HashMap<>();
+        for (String value : row.endsAt().split("&", -1)) {
+            String[] halves = value.split("=", 2);
+            values.put(halves[0], URLDecoder.decode(halves[1], StandardCharsets.UTF_8));
+        }
+        List<TableRowCount> tables = decodeRows(values.getOrDefault("tables", "")).stream()
+                .map(count -> new TableRowCount(
+                        count.get(0), TableRowCount.Action.valueOf(count.get(1)), Long.parseLong(count.get(2))))
+                .toList();
+        List<TableSample.Row> sample = decodeRows(values.getOrDefault("sample", "")).stream()
+                .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2)))
+                .toList();
+        String checksum = values.getOrDefault("checksum", "");
+        KeyListMetadata list = !values.containsKey("list")
+                ? null
+                : new KeyListMetadata(
+                        values.getOrDefault("list", ""),
+                        (int) parseLongField(values, "parts"),
+                        (int) parseLongField(values, "written_parts"),
+                        (int) parseLongField(values, "kept_parts"),
+                        checksum.isEmpty() ? null : new BigInteger(checksum));
+        return new Checkpoint(
+                State.valueOf(values.getOrDefault("state", "")),
+                values.getOrDefault("run", ""),
+                values.getOrDefault("key", ""),
+                decodePosition(
+                        row, row.doneTo(), values.getOrDefault("end", ""), tables, parseLongField(values, "kept")),
+                list,
+                new TableSample(values.getOrDefault("identity", ""), sample),
+                Boolean.parseBoolean(values.get("can_start_over")),
+                parseLongField(values, "reported"));
+    }
+
+    /**
+     * Decodes a checkpoint of release 1.1, where {@code ends_at} is the last key, or of release 1.2, where the run id
+     * and the table's identity follow the key, separated by spaces.
+     */
+    private static Checkpoint decodeOldFormat(Row row) {
+        String[] parts = row.endsAt().split(" ", -1);
+        String doneTo = row.doneTo();
+        long reported = doneTo != null && doneTo.startsWith(OLD_REPORTED) ? Long.parseLong(doneTo.substring(1)) : 0;
+        State state = row.finished() ? State.FINISHED : State.RUNNING;
+        KeyListMetadata list = null;
+        if (parts[0].startsWith(OLD_LIST)) {
+            int count = Integer.parseInt(parts[0].substring(1));
+            String name = String.format(
+                    Locale.ROOT, "%.90s %08x", row.name(), row.name().hashCode());
+            list = new KeyListMetadata(name, count, count, 0, null);
+        }
+        return new Checkpoint(
+                reported > 0 ? State.REPORTED : state,
+                parts.length > 1 ? parts[1] : "",
+                "",
+                decodePosition(row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
+                list,
+                new TableSample(parts.length > 2 ? parts[2] : "", List.of()),
+                false,
+                reported);
+    }
+
+    private static JobPosition decodePosition(
+            Row row, @Nullable String at, String end, List<TableRowCount> tables, long kept) {
+        return new JobPosition(
+                at, end, row.about(), row.chunks(), row.seen(), row.changed(), tables, kept, row.finished());
+    }
+
+    private static long parseLongField(Map<String, String> values, String name) {
+        return Long.parseLong(values.getOrDefault(name, "0"));
+    }
+
+    private static String encodeRows(List<List<String>> rows) {
+        return rows.stream().map(row -> new RowKey(row).encode()).collect(Collectors.joining(" "));
+    }
+
+    private static List<List<String>> decodeRows(String text) {
+        List<List<String>> rows = new ArrayList<>();
+        for (String row : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
+            rows.add(RowKey.decode(row).parts());
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,267 @@
+package dev.freno.change.checkpoint;
+
+import dev.freno.change.checkpoint.Checkpoint.State;
+import dev.freno.change.checkpoint.CheckpointFormat.Row;
+import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobStoppedException;
+import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores a job's checkpoint as a row of {@code freno_jobs}, and each part of the job's key list as a further row.
+ *
+ * <p>The checkpoint remains after the job has finished. Otherwise a finished job would look like a job that never
+ * started, and a concurrent second run would change all rows again.
+ */
+public final class TableCheckpointStore implements CheckpointStore {
+    static final String COLUMNS = "name, done_to, ends_at, about, chunks, seen, changed, finished";
+
+    private static final String INSERT = "INSERT INTO freno_jobs"
+            + " (done_to, ends_at, about, chunks, seen, changed, finished, work, name) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+
+    /** The class of SQLSTATEs for violated constraints, such as a duplicate key. */
+    private static final String CONSTRAINT = "23";
+
+    private static final int LONGEST_WORK = 16_000;
+
+    private final Dialect dialect;
+    private final String name;
+    private final String work;
+    private final String table;
+
+    /** The checkpoint's row as this run last read or wrote it; null if the job has no checkpoint. */
+    private @Nullable Row stored;
+
+    /** The run id in the stored checkpoint; null if an older release wrote the checkpoint. */
+    private @Nullable String storedRun;
+
+    /**
+     * The {@code ctid} of the checkpoint's row on PostgreSQL. Each chunk updates that row, so during a long transaction
+     * of another session, a lookup by name would have to read all dead versions of the row.
+     */
+    private @Nullable String ctid;
+
+    /**
+     * Creates the checkpoint store for one job, without accessing the database.
+     *
+     * @param work the job's SQL statements, which are saved so that a different job cannot resume under the same name
+     */
+    public TableCheckpointStore(Dialect dialect, String name, String work) {
+        this(
+                dialect,
+                name,
+                work.length() <= LONGEST_WORK
+                        ? work
+                        : String.format(
+                                Locale.ROOT, "%.1000s … (%d letters, %08x)", work, work.length(), work.hashCode()),
+                "freno_jobs");
+    }
+
+    private TableCheckpointStore(Dialect dialect, String name, String work, String table) {
+        this.dialect = dialect;
+        this.name = name;
+        this.work = work;
+        this.table = table;
+    }
+
+    /** Returns the name of {@code freno_jobs} that is also valid in a session with another database or search path. */
+    public String findQualifiedTableName(Connection connection) throws SQLException {
+        return dialect instanceof PostgreSqlDialect
+                ? Sql.queryString(
+                        connection,
+                        "SELECT relnamespace::regnamespace || '.freno_jobs' FROM pg_class WHERE oid = to_regclass('freno_jobs')")
+                : "`" + connection.getCatalog().replace("`", "``") + "`.freno_jobs";
+    }
+
+    /** Returns a store that reads and updates the same checkpoint through the {@link #findQualifiedTableName}. */
+    public TableCheckpointStore inTable(String qualifiedName) {
+        return new TableCheckpointStore(dialect, name, work, qualifiedName);
+    }
+
+    @Override
+    public boolean isDurable() {
+        return true;
+    }
+
+    @Override
+    public @Nullable SavedCheckpoint read(Connection connection) throws SQLException {
+        stored = null;
+        storedRun = null;
+        ctid = null;
+        String select = "SELECT " + COLUMNS + ", work, updated_at, " + dialect.nowMicrosExpression()
+                + " AS now_micros FROM " + table + " WHERE name = ?";
+        try (PreparedStatement statement = Sql.prepare(connection, select, name);
+                ResultSet result = statement.executeQuery()) {
+            if (!result.next()) {
+                return null;
+            }
+            String storedWork = result.getString("work");
+            boolean isOld = storedWork.equals(work);
+            if (!isOld && !storedWork.equals(CheckpointFormat.VERSION + work)) {
+                throw new JobStoppedException("the job '" + name + "' has a checkpoint for different SQL, so give"
+                        + " this job another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
+            }
+            Row row = readRow(result);
+            Checkpoint checkpoint = CheckpointFormat.decode(row);
+            stored = row;
+            storedRun = isOld ? null : checkpoint.runId();
+            String since = String.valueOf(result.getString("updated_at")).replaceFirst("\\..*", "");
+            return new SavedCheckpoint(checkpoint, since, result.getLong("now_micros"));
+        }
+    }
+
+    /** Reads a checkpoint's row from a result set that contains the columns in {@link #COLUMNS}. */
+    static Row readRow(ResultSet result) throws SQLException {
+        return new Row(
+                result.getString("name"),
+                result.getString("done_to"),
+                result.getString("ends_at"),
+                result.getLong("about"),
+                result.getLong("chunks"),
+                result.getLong("seen"),
+                result.getLong("changed"),
+                result.getBoolean("finished"));
+    }
+
+    @Override
+    public void save(Connection connection, Checkpoint checkpoint) throws SQLException {
+        Row row = CheckpointFormat.encode(name, checkpoint);
+        Row before = stored;
+        if (before == null) {
+            insertCheckpoint(connection, row);
+        } else {
+            updateCheckpoint(connection, before, row, !checkpoint.runId().equals(storedRun));
+        }
+        stored = row;
+        storedRun = checkpoint.runId();
+    }
+
+    private void insertCheckpoint(Connection connection, Row row) throws SQLException {
+        try {
+            Sql.execute(connection, INSERT, bindValuesForRow(row, CheckpointFormat.VERSION + work, name));
+        } catch (SQLException failed) {
+            throw String.valueOf(failed.getSQLState()).startsWith(CONSTRAINT) ? concurrentRunException(failed) : failed;
+        }
+    }
+
+    private void updateCheckpoint(Connection connection, Row before, Row row, boolean isNewRun) throws SQLException {
+        if (row.equals(before)) {
+            // Skip an UPDATE that changes nothing. MySQL can report 0 affected rows for such an UPDATE, which would
+            // look like a conflict with another run.
+            return;
+        }
+        String sql = "UPDATE " + table + " SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
+                + " finished = ?, updated_at = CURRENT_TIMESTAMP"
+                + (isNewRun ? ", work = ?, started_at = CURRENT_TIMESTAMP" : "")
+                + " WHERE name = ? AND ends_at = ? AND chunks = ?";
+        @Nullable Object[] values = isNewRun
+                ? bindValuesForRow(row, CheckpointFormat.VERSION + work, name, before.endsAt(), before.chunks())
+                : bindValuesForRow(row, name, before.endsAt(), before.chunks());
+        try (PreparedStatement statement = Sql.prepare(connection, dialect.addCtidLookupToUpdate(sql, ctid), values)) {
+            boolean returnsAddress = statement.execute();
+            if (returnsAddress) {
+                try (ResultSet result = statement.getResultSet()) {
+                    ctid = result.next() ? result.getString(1) : null;
+                }
+            }
+            if (returnsAddress ? ctid == null : statement.getUpdateCount() == 0) {
+                throw concurrentRunException(null);
+            }
+        }
+    }
+
+    private static @Nullable Object[] bindValuesForRow(Row row, Object... more) {
+        @Nullable Object[] first = {
+            row.doneTo(), row.endsAt(), row.about(), row.chunks(), row.seen(), row.changed(), row.finished()
+        };
+        @Nullable Object[] all = Arrays.copyOf(first, first.length + more.length);
+        System.arraycopy(more, 0, all, first.length, more.length);
+        return all;
+    }
+
+    private static SQLTransientException concurrentRunException(@Nullable SQLException cause) {
+        return new SQLTransientException(
+                "another process is running the same job", SqlFailure.SERIALIZATION_FAILURE, cause);
+    }
+
+    /**
+     * Marks a finished job as reported, so that the same command starts a new job instead of printing "already done".
+     *
+     * @return false if the job is not finished, or if another run has reported it
+     */
+    public boolean markResultShownToUser(Connection connection) throws SQLException {
+        SavedCheckpoint saved = read(connection);
+        if (saved == null || saved.checkpoint().state() != State.FINISHED) {
+            return false;
+        }
+        try {
+            save(connection, saved.checkpoint().withState(State.REPORTED, saved.nowMicros()));
+            return true;
+        } catch (SQLTransientException failed) {
+            if (!SqlFailure.SERIALIZATION_FAILURE.equals(failed.getSQLState())) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Adopts a checkpoint that release 1.2 or older saved under the job's plain name, before checkpoint names included
+     * the tenant.
+     *
+     * @return whether there was such a checkpoint
+     */
+    public boolean migrateLegacyCheckpoint(Connection connection, TableCheckpointStore unscoped) throws SQLException {
+        SavedCheckpoint old = read(connection) == null ? unscoped.read(connection) : null;
+        if (old == null || unscoped.storedRun != null || old.checkpoint().state() == State.REPORTED) {
+            return false;
+        }
+        save(connection, old.checkpoint());
+        if (old.checkpoint().state() == State.RUNNING) {
+            Checkpoint retired =
+                    old.checkpoint().withProgress(old.checkpoint().position().asFinished(), null, TableSample.NONE);
+            unscoped.save(connection, retired.withState(State.REPORTED, old.nowMicros()));
+        }
+        return true;
+    }
+
+    static String keyListPartName(String list, int part) {
+        return String.format(Locale.ROOT, "%s keys %07d", list, part);
+    }
+
+    @Override
+    public void writeKeyListPart(Connection connection, String list, int part, String keys) throws SQLException {
+        Sql.execute(connection, INSERT, null, "", 0, 0, 0, 0, false, keys, keyListPartName(list, part));
+    }
+
+    @Override
+    public String readKeyListPart(Connection connection, String list, int part) throws SQLException {
+        String select = "SELECT work, done_to FROM freno_jobs WHERE name = ? AND NOT finished";
+        try (PreparedStatement statement = Sql.prepare(connection, select, keyListPartName(list, part));
+                ResultSet result = statement.executeQuery()) {
+            if (!result.next()) {
+                // A concurrent run may have finished the job and removed the key list. The retry then reads the
+                // finished checkpoint.
+                throw new SQLTransientException("the key list of this job is gone from freno_jobs."
+                        + " Look at the table before you run it again");
+            }
+            String old = result.getString("done_to");
+            if (old == null) {
+                return result.getString("work");
+            }
+            // In the key lists of release 1.2, each line has a key, a space, and the row's version.
+            return old.lines().map(line -> line.split(" ", 2)[0] + "\n").collect(Collectors.joining());
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.freno.change.checkpoint;
+
+import java.util.List;
+
+/**
+ * A few rows that a job has changed, saved so that a resumed job can detect that its table was reloaded.
+ *
+ * <p>Immutable.
+ *
+ * @param identity the table's OID and relfilenode when the job began (PostgreSQL); empty if unknown
+ */
+public record TableSample(String identity, List<Row> rows) {
+    public static final TableSample NONE = new TableSample("", List.of());
+
+    /**
+     * One sampled row that the job has changed.
+     *
+     * @param key the row's encoded key
+     * @param before a hash of the columns that the job assigns, before the change
+     * @param after the hash of the same columns after the change
+     */
+    public record Row(String key, String before, String after) {}
+}

@@ -1,0 +1,100 @@
+package dev.freno.change.checkpoint;
+
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves the values of the MySQL user variables that a script sets before a job, so that a resumed script does not
+ * evaluate {@code SET @cutoff = NOW()} again. The values are stored in one row of {@code freno_jobs}, one value per
+ * line of the column {@code done_to}. An empty {@code ends_at} distinguishes that row from a checkpoint.
+ *
+ * <p>Connections must be in auto-commit mode.
+ */
+public final class UserVariableStore {
+    /** The capacity of a MySQL {@code TEXT} column. */
+    private static final int MAX_CHARACTERS = 65_535;
+
+    private UserVariableStore() {}
+
+    private static String jobsTableRowName(String job) {
+        return String.format(Locale.ROOT, "%.100s %08x variables", job, job.hashCode());
+    }
+
+    /** Reads the saved variable values of a job; null if there are none, or if {@code freno_jobs} is not readable. */
+    public static @Nullable List<String> read(Connection connection, String job) throws SQLException {
+        try {
+            String values =
+                    Sql.queryString(connection, "SELECT done_to FROM freno_jobs WHERE name = ?", jobsTableRowName(job));
+            return values.isEmpty() ? null : values.lines().toList();
+        } catch (SQLException failed) {
+            rethrowIfRetryable(failed);
+            return null;
+        }
+    }
+
+    /**
+     * Saves the values of a job's variables, unless a concurrent run of the same script has already saved its values,
+     * and returns the stored values. If the account cannot use {@code freno_jobs}, returns the given values; the job
+     * reports that problem later.
+     *
+     * @param values the values, which must not contain line breaks
+     */
+    public static List<String> writeIfAbsent(
+            Connection connection, String job, List<String> values, Consumer<String> notices) throws SQLException {
+        String text = String.join("\n", values);
+        if (text.length() > MAX_CHARACTERS) {
+            throw new RefusedException(
+                    Reason.INPUT_TOO_LARGE,
+                    "the variables of this script are too long to be saved for a restart."
+                            + " Write their values into the statements");
+        }
+        try {
+            if (JobsTable.ensureUsable(connection, Dialect.of(connection), "")) {
+                notices.accept(JobsTable.CREATED);
+            }
+        } catch (SQLException failed) {
+            rethrowIfRetryable(failed);
+            return values;
+        }
+        Sql.execute(
+                connection,
+                "INSERT INTO freno_jobs (name, done_to, work, ends_at, about, chunks, seen, changed, finished)"
+                        + " VALUES (?, ?, '', '', 0, 0, 0, 0, TRUE)"
+                        + " ON DUPLICATE KEY UPDATE done_to = COALESCE(done_to, ?)",
+                jobsTableRowName(job),
+                text,
+                text);
+        List<String> saved = read(connection, job);
+        return saved == null ? values : saved;
+    }
+
+    /**
+     * Deletes the saved variables of a job. An account without the {@code DELETE} privilege empties the row instead.
+     */
+    public static void remove(Connection connection, String job) throws SQLException {
+        if (read(connection, job) == null) {
+            return;
+        }
+        try {
+            Sql.execute(connection, "DELETE FROM freno_jobs WHERE name = ?", jobsTableRowName(job));
+        } catch (SQLException denied) {
+            rethrowIfRetryable(denied);
+            Sql.execute(connection, "UPDATE freno_jobs SET done_to = NULL WHERE name = ?", jobsTableRowName(job));
+        }
+    }
+
+    private static void rethrowIfRetryable(SQLException failure) throws SQLException {
+        if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
+            throw failure;
+        }
+    }
+}

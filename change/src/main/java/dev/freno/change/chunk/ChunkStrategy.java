@@ -1,0 +1,189 @@
+package dev.freno.change.chunk;
+
+import dev.freno.change.cost.ChunkSql;
+import dev.freno.change.keyless.KeylessStrategy;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.plan.ConditionAnalysis;
+import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.Index;
+import dev.freno.change.sql.IndexAccessPlan;
+import dev.freno.change.sql.IndexCursor;
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.TableKey;
+import dev.freno.change.sql.TableKey.Column;
+import dev.freno.change.sql.TransactionRunner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the {@link Chunker} and the {@link ChunkWriter} for a job's plan. Queries the catalog and {@code EXPLAIN} in
+ * separate transactions.
+ */
+public final class ChunkStrategy {
+    /**
+     * An index is used only if the table has at least this many rows for each row that the index finds. With more
+     * matches, a table scan is cheaper than the index's random reads.
+     */
+    private static final int TABLE_ROWS_PER_MATCH = 4;
+
+    private final TransactionRunner transactions;
+    private final Connection connection;
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final TableKey key;
+    private final ChunkSql sql;
+
+    public ChunkStrategy(TransactionRunner transactions, ChangePlan plan) throws SQLException {
+        this.transactions = transactions;
+        this.connection = transactions.connection();
+        this.dialect = transactions.dialect();
+        this.plan = plan;
+        this.key = plan.key();
+        this.sql = transactions.runReadOnly(
+                TransactionPurpose.SEARCH, open -> new ChunkSql(open, transactions.dialect(), plan));
+    }
+
+    /** Returns null unless the job's condition groups rows, and its key list is therefore sorted by groups. */
+    public @Nullable GroupBoundaries groupBoundaries() {
+        ChangeWithWhereClause matching = plan.matching();
+        return matching == null || sql.groupColumns().isEmpty()
+                ? null
+                : new GroupBoundaries(key, matching, sql.groupColumns());
+    }
+
+    public ChunkSql chunkSql() {
+        return sql;
+    }
+
+    /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
+    public boolean mustCollectKeysFirst() throws SQLException {
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, open -> decideWhetherToCollectKeys());
+    }
+
+    private boolean decideWhetherToCollectKeys() throws SQLException {
+        ChangeWithWhereClause matching = plan.matching();
+        if (matching == null || !key.isUnique()) {
+            return false;
+        }
+        boolean canChangeTwice = !plan.repeatSafety().processesNoRowTwice();
+        return !plan.reasonToCollectKeysFirst().isEmpty()
+                || !key.supportsKeysetPagination()
+                || (canChangeTwice
+                        && (keyStartsWithStatusColumn(key) || hiddenTriggerMaySetKey())
+                        && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
+    }
+
+    /** MySQL hides triggers from most accounts, and a trigger may set the time in a key such as {@code (id, changed)}. */
+    private boolean hiddenTriggerMaySetKey() throws SQLException {
+        return !(dialect instanceof PostgreSqlDialect)
+                && !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")
+                && key.columns().size() > 1
+                && key.columns().stream().anyMatch(column -> column.sqlType() == Types.TIMESTAMP);
+    }
+
+    /**
+     * Returns whether a key looks like {@code (state, id)}, as in a table that is partitioned by state. If the
+     * application changes the state of an already processed row, keyset pagination can reach that row a second time.
+     */
+    private static boolean keyStartsWithStatusColumn(TableKey key) {
+        List<Column> columns = key.columns();
+        Column first = columns.get(0);
+        boolean isText = first.sqlType() == Types.VARCHAR
+                && !first.isWholeNumber()
+                && !first.castType().matches("uuid|bytea|date|timestamp.*|numeric.*");
+        return columns.size() > 1 && isText && columns.get(columns.size() - 1).isWholeNumber();
+    }
+
+    /** Chooses the chunker for a job that needs no key list. */
+    public Chunker chunker(int pageSize) throws SQLException {
+        return transactions.runReadOnly(TransactionPurpose.SEARCH, open -> chooseChunker(pageSize));
+    }
+
+    private Chunker chooseChunker(int pageSize) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).chunker();
+        }
+        ChangeWithWhereClause matching = plan.matching();
+        Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canRestartFromFirstRow());
+        if (matching == null || !matching.analysis().isUnaffectedByOwnWrites()) {
+            return keysetChunker;
+        }
+        if (matching.hasChildren() && dialect.hasRestrictingSelfReference(connection, key.table())) {
+            // In a self-referencing table, child rows usually have higher keys than their parents, and must be deleted
+            // first. So read the keys in descending order.
+            return createIndexChunker(matching, List.of(), true, pageSize, 0);
+        }
+        IndexAccessPlan access = dialect.explainIndexAccess(
+                connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
+        long tableRows = key.estimatedRows(connection);
+        if (access == null || access.estimatedRows() > tableRows / TABLE_ROWS_PER_MATCH) {
+            return keysetChunker;
+        }
+        long rows = access.estimatedRows();
+        List<Column> indexColumns = matching.deletesRows() ? indexColumns(access) : List.of();
+        // Keys are read in pages. If the pages are sorted by the table's key instead of the index, the query for each
+        // page rereads all matching index entries. Use the index only if that costs less than one table scan.
+        boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
+        return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
+    }
+
+    private List<Column> indexColumns(IndexAccessPlan access) throws SQLException {
+        if (access.index().isEmpty()) {
+            return List.of();
+        }
+        return Index.readAll(connection, dialect, access.table()).stream()
+                .filter(index -> index.name().equals(access.index()))
+                .findFirst()
+                .map(Index::paginationColumns)
+                .orElse(List.of());
+    }
+
+    private Chunker createIndexChunker(
+            ChangeWithWhereClause matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
+        IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
+        return new IndexChunker(transactions, key, matching, cursor, pageSize, rows);
+    }
+
+    /**
+     * Chooses the cheapest {@link ChunkWriter} that tests the job's condition safely.
+     *
+     * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingChunkWriter}
+     */
+    public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        return transactions.runReadOnly(
+                TransactionPurpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
+    }
+
+    private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).writer();
+        }
+        ChangeWithWhereClause matching = plan.matching();
+        if (matching == null) {
+            return new StatementChunkWriter(plan, sql.statements());
+        }
+        ConditionAnalysis analysis = matching.analysis();
+        boolean locksFirst = hasKeyList
+                || plan.kind() instanceof JobKind.Move
+                || plan.kind() instanceof JobKind.ChildrenFirstDelete
+                || !refusalIfStillMatching.isEmpty()
+                // A stored function takes no locks on InnoDB, so it sees a new child row only if it runs after the
+                // wait.
+                || (matching.hasChildren() && analysis.readsOtherRows() && !(dialect instanceof PostgreSqlDialect))
+                // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).
+                || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
+                || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));
+        if (!locksFirst) {
+            return new StatementChunkWriter(plan, sql.statements());
+        }
+        RowSelector selector = new RowSelector(plan, matching, sql, dialect.canLockRows(connection, key.table()));
+        LockingChunkWriter writer = new LockingChunkWriter(dialect, plan, matching, selector, refusalIfStillMatching);
+        return hasKeyList ? new KeyListChunkWriter(transactions, plan, matching, selector, writer) : writer;
+    }
+}

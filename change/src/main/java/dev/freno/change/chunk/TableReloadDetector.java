@@ -1,0 +1,236 @@
+package dev.freno.change.chunk;
+
+import dev.freno.change.checkpoint.TableSample;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.Sql.Condition;
+import dev.freno.change.sql.TableKey;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Detects that a table was truncated and reloaded while its job was stopped. Resuming from the checkpoint would then
+ * skip the first rows.
+ *
+ * <p>The catalog does not show a reload: {@code TRUNCATE} leaves no trace on MySQL, and looks like {@code VACUUM FULL}
+ * on PostgreSQL. So the checkpoint holds a sample of changed rows, and a resumed job checks whether those rows still
+ * have the job's changes.
+ *
+ * <p>Immutable.
+ */
+public final class TableReloadDetector {
+    private static final int SAMPLE_SIZE = 16;
+    private static final int ROWS_PER_CHUNK = 4;
+
+    /** The number of chunks after which some rows in a full sample of changed rows are replaced by newer rows. */
+    private static final int CHUNKS_PER_RENEWAL = 32;
+
+    /**
+     * The number of rows to read from a chunk when sampling changed rows, if the job's {@code WHERE} condition is too
+     * expensive to evaluate twice. The rows are read without the condition, and some are likely to match.
+     */
+    private static final int CANDIDATES = 200;
+
+    /** Rows with longer keys than this are not sampled, because the sample must fit into the checkpoint. */
+    private static final int LONGEST_KEY = 500;
+
+    /** The placeholder for the hash of a row that does not exist. */
+    private static final String DELETED = "";
+
+    private static final int WITNESSES = 2;
+
+    private static final ChunkRows ALL_ROWS = new ChunkRows.ByCondition(alias -> Condition.TRUE, 0);
+
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final String hash;
+
+    public TableReloadDetector(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
+        this.dialect = dialect;
+        this.plan = plan;
+        List<String> columns = plan.columnsToDetectProcessedRows(
+                dialect.writableColumns(connection, plan.key().table()));
+        // For a delete, or if the account may not read the updated columns, hash only the key. The sample then shows
+        // only whether its rows exist.
+        boolean isReadable = !plan.isDelete()
+                && !columns.isEmpty()
+                && Sql.isStatementAllowed(
+                        connection,
+                        "SELECT " + String.join(", ", columns) + " FROM "
+                                + plan.key().table() + " LIMIT 0");
+        this.hash = dialect.hashExpression(isReadable ? columns : plan.key().columnNames());
+    }
+
+    /**
+     * Returns the sample with which a new job starts, including the identity of the table's storage. For a delete with a
+     * key list, the sample begins with two witnesses: rows that are not listed, and that a load with other keys removes.
+     */
+    public TableSample initialSample(Connection connection, List<String> keyListParts) throws SQLException {
+        List<TableSample.Row> witnesses = List.of();
+        if (plan.isDelete() && !keyListParts.isEmpty()) {
+            Map<RowKey, String> rows = readRowHashes(connection, plan.key().table(), "", "TRUE", ALL_ROWS, CANDIDATES);
+            RowKey last = plan.key().queryLastKey(connection);
+            Map<String, String> unlisted = new LinkedHashMap<>();
+            readRowHashes(connection, last == null ? List.of() : List.of(last))
+                    .forEach((key, value) -> unlisted.put(key.encode(), value));
+            rows.forEach((key, value) -> unlisted.put(key.encode(), value));
+            keyListParts.forEach(part -> part.lines().forEach(unlisted::remove));
+            witnesses = unlisted.entrySet().stream()
+                    .filter(row -> row.getKey().length() <= LONGEST_KEY)
+                    .limit(WITNESSES)
+                    .map(row -> new TableSample.Row(row.getKey(), row.getValue(), row.getValue()))
+                    .toList();
+        }
+        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), witnesses);
+    }
+
+    private boolean isWitness(TableSample.Row row) {
+        return plan.isDelete() && row.before().equals(row.after());
+    }
+
+    /** Returns whether rows of the chunk with this number should be added to the sample of changed rows. */
+    public boolean shouldSampleChunk(TableSample sample, long chunk) {
+        return sample.rows().size() < SAMPLE_SIZE || chunk % CHUNKS_PER_RENEWAL == 0;
+    }
+
+    /** Reads the hashes of a few rows of a chunk, before the chunk is changed. */
+    public Map<RowKey, String> readHashesBeforeChange(Connection connection, ChunkRows rows) throws SQLException {
+        ChangeWithWhereClause matching = plan.matching();
+        boolean isCheap = matching != null
+                && matching.analysis().isUnaffectedByOwnWrites()
+                && !matching.analysis().readsOtherRows();
+        return matching != null && isCheap
+                ? readRowHashes(connection, matching.from(), matching.alias(), matching.where(), rows, ROWS_PER_CHUNK)
+                : readRowHashes(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
+    }
+
+    /**
+     * Adds rows that the current transaction has changed to the sample. If the sample is full, its oldest rows are
+     * dropped, except for the rows of the first chunk.
+     */
+    public TableSample addChangedRowsToSample(Connection connection, TableSample sample, Map<RowKey, String> before)
+            throws SQLException {
+        List<TableSample.Row> changed = new ArrayList<>();
+        List<TableSample.Row> unchanged = new ArrayList<>();
+        Map<RowKey, String> after = readRowHashes(connection, List.copyOf(before.keySet()));
+        before.forEach((key, hashBefore) -> {
+            TableSample.Row row = new TableSample.Row(key.encode(), hashBefore, after.getOrDefault(key, DELETED));
+            if (row.key().length() <= LONGEST_KEY) {
+                (row.before().equals(row.after()) ? unchanged : changed).add(row);
+            }
+        });
+
+        List<TableSample.Row> rows = new ArrayList<>(sample.rows());
+        (samplesUnchangedRows() ? unchanged : changed)
+                .stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
+        while (rows.size() > SAMPLE_SIZE) {
+            rows.remove(ROWS_PER_CHUNK);
+        }
+        return new TableSample(sample.identity(), List.copyOf(rows));
+    }
+
+    /**
+     * Returns whether the job is an {@code INSERT … SELECT}, which does not change its source rows. If the table is later
+     * reloaded with different data, the hashes of those rows differ.
+     */
+    public boolean samplesUnchangedRows() {
+        return !plan.isDelete() && !plan.tables().contains(plan.key().table());
+    }
+
+    /** Returns whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
+    public boolean isReloaded(Connection connection, TableSample sample) throws SQLException {
+        if (hasSameRelfilenode(connection, sample)) {
+            return false;
+        }
+        List<TableSample.Row> changed =
+                sample.rows().stream().filter(row -> !isWitness(row)).toList();
+        Map<RowKey, String> now = readRowHashes(
+                connection,
+                changed.stream().map(row -> RowKey.decode(row.key())).toList());
+        int intact = 0;
+        int reverted = 0;
+        int updatedAgain = 0;
+        for (TableSample.Row row : changed) {
+            String value = now.getOrDefault(RowKey.decode(row.key()), DELETED);
+            intact += row.after().equals(value) ? 1 : 0;
+            reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
+            updatedAgain += List.of(row.before(), row.after(), DELETED).contains(value) ? 0 : 1;
+        }
+        // A third value in an updated column is the application's normal work, and so is no sign of a reload. A job
+        // that
+        // started again because of such values would overwrite them.
+        int withoutSignOfReload = intact + (samplesUnchangedRows() ? 0 : updatedAgain);
+        return !changed.isEmpty() && (withoutSignOfReload == 0 || reverted > withoutSignOfReload);
+    }
+
+    /**
+     * Returns whether most of the next rows of a key list no longer exist, as after a reload with different keys. The
+     * sample of a delete cannot reveal such a reload, because the sampled rows are deleted anyway.
+     */
+    public boolean areUpcomingKeysMissing(Connection connection, TableSample sample, List<RowKey> next)
+            throws SQLException {
+        ChangeWithWhereClause matching = plan.matching();
+        if (matching == null || next.isEmpty() || hasSameRelfilenode(connection, sample)) {
+            return false;
+        }
+        List<RowKey> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
+        int present = readRowHashes(connection, examined).size();
+        // The application may well have deleted the last few listed rows, so for those the witnesses must be gone, too.
+        boolean isMostlyGone = examined.size() >= ROWS_PER_CHUNK
+                ? 2 * present < examined.size()
+                : present == 0 && hasRowsButNoWitness(connection, sample);
+        // The missing rows may have been deleted by cascades or triggers of the job's own deletes.
+        return isMostlyGone && !plan.deleteCascadesToSameTable(connection, dialect);
+    }
+
+    private boolean hasRowsButNoWitness(Connection connection, TableSample sample) throws SQLException {
+        List<RowKey> witnesses = sample.rows().stream()
+                .filter(this::isWitness)
+                .map(row -> RowKey.decode(row.key()))
+                .toList();
+        return readRowHashes(connection, witnesses).isEmpty() && plan.key().queryLastKey(connection) != null;
+    }
+
+    /**
+     * Returns whether the table's OID and relfilenode are unchanged, which rules out a {@code TRUNCATE}. Always false
+     * for a partitioned table, whose relfilenode is always 0.
+     */
+    private boolean hasSameRelfilenode(Connection connection, TableSample sample) throws SQLException {
+        String identity = dialect.tableStorageId(connection, plan.key().table());
+        return !identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity());
+    }
+
+    private Map<RowKey, String> readRowHashes(Connection connection, List<RowKey> keys) throws SQLException {
+        return keys.isEmpty()
+                ? Map.of()
+                : readRowHashes(connection, plan.key().table(), "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
+    }
+
+    private Map<RowKey, String> readRowHashes(
+            Connection connection, String from, String alias, String where, ChunkRows rows, int limit)
+            throws SQLException {
+        TableKey key = plan.key().of(alias);
+        Condition condition = key.chunkCondition(rows);
+        String select = "SELECT " + key.selectList() + ", " + hash + " FROM " + from + " WHERE (" + where + ") AND "
+                + condition.sql() + " LIMIT " + limit;
+        Map<RowKey, String> hashes = new LinkedHashMap<>();
+        try (PreparedStatement statement =
+                        Sql.prepare(connection, select, condition.values().toArray());
+                ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+                hashes.put(key.readKey(row), row.getString(key.columnNames().size() + 1));
+            }
+        }
+        return hashes;
+    }
+}

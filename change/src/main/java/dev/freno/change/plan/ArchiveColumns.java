@@ -1,0 +1,154 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.Sql.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matches a table's columns with the archive table's columns by name, and refuses an archive that would lose values.
+ */
+public final class ArchiveColumns {
+    private static final Set<Integer> WHOLE_NUMBERS =
+            Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
+
+    /** The scale assumed for a {@code NUMERIC} without a precision; higher than any declared scale. */
+    private static final int ANY_SCALE = 10_000;
+
+    /**
+     * Finds a stored column that exists only in an inheriting table, and that a copy from the parent table would lose.
+     */
+    private static final String COLUMN_OF_INHERITING_TABLE = """
+            WITH RECURSIVE child (id) AS (
+              SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass(?)
+              UNION SELECT inhrelid FROM pg_inherits JOIN child ON inhparent = id)
+            SELECT id::regclass || '.' || attname FROM child JOIN pg_attribute ON attrelid = id
+            WHERE attnum > 0 AND NOT attisdropped AND attgenerated = ''
+              AND attname NOT IN (SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?)) LIMIT 1""";
+
+    private ArchiveColumns() {}
+
+    /**
+     * Builds the {@code INSERT … SELECT} that copies all columns to the archive table, without a {@code WHERE} clause.
+     * The statement ends with the source table's name.
+     *
+     * @throws RefusedException if the archive table does not exist, or would lose values
+     */
+    public static String buildInsertSelect(Connection connection, Dialect dialect, String table, String archive)
+            throws SQLException {
+        List<String> writable = dialect.writableColumns(connection, archive);
+        if (writable.isEmpty()) {
+            throw new RefusedException(
+                    Reason.NO_SUCH_TABLE, "there is no table " + archive + ". Create it like " + table + " first");
+        }
+        String lostColumn = dialect instanceof PostgreSqlDialect
+                ? Sql.queryString(connection, COLUMN_OF_INHERITING_TABLE, table, table)
+                : "";
+        if (!lostColumn.isEmpty()) {
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    "a move from " + table + " also deletes rows of the tables that inherit"
+                            + " from it, and would lose " + lostColumn
+                            + ". Move each of these tables in a job of its own");
+        }
+        // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
+        Map<String, ColumnType> types = Sql.readColumnTypes(connection, table);
+        Map<String, ColumnType> archiveTypes = readArchiveColumnTypes(connection, dialect, archive);
+        List<String> stored = dialect.writableColumns(connection, table);
+        Set<String> columns = new LinkedHashSet<>(types.keySet());
+        stored.stream()
+                .filter(invisible -> findColumn(dialect, types.keySet(), invisible) == null)
+                .forEach(columns::add);
+
+        List<String> copied = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        for (String column : columns) {
+            if (findColumn(dialect, writable, column) != null) {
+                copied.add(column);
+                String target = findColumn(dialect, archiveTypes.keySet(), column);
+                checkPrecision(archive, column, types.get(column), target == null ? null : archiveTypes.get(target));
+            } else if (findColumn(dialect, stored, column) != null) {
+                // Report only stored columns as missing from the archive. A generated column can be computed again.
+                missing.add(unquote(column));
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    archive + " has no column " + String.join(", ", missing) + ", which " + unquote(table)
+                            + " has. Add it first: nothing was changed");
+        }
+        String names = String.join(", ", copied);
+        return "INSERT INTO " + dialect.quotedTableName(connection, archive) + " (" + names + ")"
+                + dialect.identityOverrideClause() + " SELECT " + names + " FROM " + table;
+    }
+
+    /** Returns the archive table's column types; empty if the account has no {@code SELECT} privilege on that table. */
+    private static Map<String, ColumnType> readArchiveColumnTypes(
+            Connection connection, Dialect dialect, String archive) throws SQLException {
+        String name = dialect.quotedTableName(connection, archive);
+        return Sql.isStatementAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
+                ? Sql.readColumnTypes(connection, name)
+                : Map.of();
+    }
+
+    /** MySQL and MariaDB compare the names of columns without regard to case. */
+    private static @Nullable String findColumn(Dialect dialect, Collection<String> columns, String column) {
+        return columns.stream()
+                .filter(other -> dialect instanceof PostgreSqlDialect
+                        ? unquote(other).equals(unquote(column))
+                        : other.equalsIgnoreCase(column))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Refuses an archive column with fewer decimal places: servers reject a text that is too long, but silently round
+     * numbers and times.
+     */
+    private static void checkPrecision(
+            String archive, String column, @Nullable ColumnType source, @Nullable ColumnType target) {
+        if (source != null
+                && target != null
+                && decimalPlaces(target) < decimalPlaces(source)
+                && bothTypesHaveDecimalPlaces(source, target)) {
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    "the column " + unquote(column) + " of " + archive
+                            + " would round the values that it gets. Give it the type of the original first:"
+                            + " nothing was changed");
+        }
+    }
+
+    private static boolean bothTypesHaveDecimalPlaces(ColumnType source, ColumnType target) {
+        return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
+    }
+
+    /** Returns how many fractional digits a numeric or time type stores; {@code Integer.MAX_VALUE} for other types. */
+    private static int decimalPlaces(ColumnType type) {
+        return switch (type.sqlType()) {
+            case Types.DATE -> -1;
+            case Types.TIME, Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> type.scale();
+            case Types.DECIMAL, Types.NUMERIC -> type.precision() == 0 ? ANY_SCALE : type.scale();
+            case Types.REAL -> 6;
+            case Types.DOUBLE, Types.FLOAT -> 15;
+            default -> WHOLE_NUMBERS.contains(type.sqlType()) ? 0 : Integer.MAX_VALUE;
+        };
+    }
+
+    private static String unquote(String name) {
+        return name.replaceAll("[`\"]", "");
+    }
+}

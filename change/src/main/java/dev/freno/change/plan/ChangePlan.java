@@ -1,0 +1,206 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableId;
+import dev.freno.change.sql.TableKey;
+import dev.freno.change.sql.TableRowCount;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The execution plan of a {@link ChangeTask}: the statements to run for each chunk, and what they read and change.
+ *
+ * <p>Immutable.
+ *
+ * @param key the key of the table whose rows are split into chunks
+ * @param statements the statements that are executed for each chunk, including the user's condition
+ * @param tables for each statement, the table that the statement writes to
+ * @param readsOtherRows whether the condition or the new values depend on other rows than the changed or copied row
+ */
+public record ChangePlan(
+        TableKey key,
+        List<SqlTemplate> statements,
+        List<String> tables,
+        JobKind kind,
+        RepeatSafety repeatSafety,
+        boolean readsOtherRows) {
+
+    /**
+     * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
+     *
+     * @param from the table with its alias, such as {@code orders o}
+     * @param alias the prefix of the table's columns, such as {@code o.}; empty if the table has no alias
+     * @param condition the user's condition, on which all analysis is based
+     * @param where the condition for SQL that is sent to the server; equivalent to the user's, but can be cheaper
+     * @param statementsWithoutCondition the {@link #statements} without the condition, for rows that are already locked and known to match
+     * @param assignedColumns the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
+     * @param hasChildren whether the job deletes from a table that foreign keys refer to
+     */
+    public record ChangeWithWhereClause(
+            String from,
+            String alias,
+            String condition,
+            String where,
+            List<SqlTemplate> statementsWithoutCondition,
+            Set<String> assignedColumns,
+            ConditionAnalysis analysis,
+            boolean hasChildren) {
+
+        /** Whether the job deletes or moves the matching rows, as opposed to updating them. */
+        public boolean deletesRows() {
+            return assignedColumns.isEmpty();
+        }
+    }
+
+    /**
+     * Builds the plan for a task, using the database's catalog and {@code EXPLAIN}. Changes no row.
+     *
+     * @throws IllegalArgumentException if the task cannot be done in chunks
+     */
+    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
+        ChangePlan plan = planTask(connection, dialect, task);
+        if (!plan.key.isUnique()) {
+            new KeylessTableCheck(connection, dialect, plan).check();
+        }
+        return plan;
+    }
+
+    private static ChangePlan planTask(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
+        if (task instanceof ChangeTask.Statements statementsTask) {
+            return StatementPlanner.plan(connection, dialect, statementsTask);
+        }
+        if (task instanceof ChangeTask.Update update) {
+            TableKey key = TableKey.of(connection, dialect, update.table());
+            String change = "UPDATE " + key.table() + " SET " + SqlTemplate.validateCondition(connection, update.set());
+            SingleTableChange rows = new SingleTableChange(change, key.table(), "", update.where(), update.set());
+            return ConditionPlanner.plan(Planning.of(connection, dialect, key), null, List.of(key.table()), rows);
+        }
+        ChangeTask.Delete delete = (ChangeTask.Delete) task;
+        TableKey key = TableKey.of(connection, dialect, delete.table());
+        String table = key.table();
+        String archive = delete.archive();
+        SingleTableChange rows = new SingleTableChange("DELETE FROM " + table, table, "", delete.where(), null);
+        if (archive == null) {
+            return ConditionPlanner.plan(Planning.of(connection, dialect, key), null, List.of(table), rows);
+        }
+        String copy = ArchiveColumns.buildInsertSelect(connection, dialect, table, archive);
+        return ConditionPlanner.plan(
+                Planning.of(connection, dialect, key),
+                new ConditionPlanner.Copy(copy, "", false),
+                List.of(dialect.quotedTableName(connection, archive), table),
+                rows);
+    }
+
+    /**
+     * Returns the plan for this job with {@code --children-first}; this plan itself if the job deletes no rows that can
+     * have children.
+     *
+     * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
+     */
+    public ChangePlan withChildRowsDeletedFirst(Connection connection, Dialect dialect) throws SQLException {
+        Planning planning = Planning.of(connection, dialect, key);
+        boolean hasChildren = isDelete()
+                && planning.catalog().foreignKeysTo(key.table()).stream()
+                        .anyMatch(foreignKey -> foreignKey.onDelete() != ForeignKey.ReferentialAction.SET_NULL);
+        return hasChildren ? ConditionPlanner.planChildrenFirst(planning, this) : this;
+    }
+
+    /** Describes the rows to change; null if the statements have no single condition, as in an {@code UPDATE} with a join. */
+    public @Nullable ChangeWithWhereClause matching() {
+        return kind instanceof JobKind.WithCondition job ? job.rows() : null;
+    }
+
+    /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
+    public String reasonToCollectKeysFirst() {
+        return kind instanceof JobKind.WithCondition job ? job.rows().analysis().keyListReason() : "";
+    }
+
+    /** Returns this plan for another unique key of the same table. */
+    public ChangePlan withKey(TableKey otherKey) {
+        return new ChangePlan(otherKey, statements, tables, kind, repeatSafety, readsOtherRows);
+    }
+
+    /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */
+    public boolean canRestartFromFirstRow() {
+        return repeatSafety.givesSameResult() && isDelete();
+    }
+
+    /** Whether the job's last statement deletes rows. */
+    public boolean isDelete() {
+        return kind instanceof JobKind.Statements job ? job.endsWithDelete() : !(kind instanceof JobKind.Update);
+    }
+
+    /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */
+    public boolean deleteCascadesToSameTable(Connection connection, Dialect dialect) throws SQLException {
+        Catalog catalog = Catalog.of(connection, dialect);
+        TableId table = catalog.resolveExisting(key.table());
+        return WriteFinder.findWritesOfDelete(catalog, statements.get(0).syntax, table).stream()
+                .anyMatch(write -> !write.isDirect()
+                        && (write.table() == null || (write.event() == TriggerEvent.DELETE && write.mayChange(table))));
+    }
+
+    /** Whether a statement can change only rows of the chunk, each of them once. */
+    public boolean changesOnlyRowsInChunk(int statement) {
+        return !statements.get(statement).tokenEquals(0, "INSERT")
+                && tables.get(statement).equals(key.table());
+    }
+
+    /** Labels the number of rows that a statement has changed with that statement's table and action. */
+    public TableRowCount toTableRowCount(int statement, long rows) {
+        SqlTemplate sql = statements.get(statement);
+        int verb = sql.findKeyword(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
+        TableRowCount.Action action = TableRowCount.Action.UPDATED;
+        if (sql.tokenEquals(verb, "INSERT") || sql.tokenEquals(verb, "REPLACE")) {
+            action = TableRowCount.Action.INSERTED;
+        } else if (sql.tokenEquals(verb, "DELETE")
+                || (verb == sql.tokens.size() && sql.containsKeyword(Set.of("DELETE")))) {
+            action = TableRowCount.Action.DELETED;
+        }
+        return new TableRowCount(tables.get(statement).replace("`", ""), action, rows);
+    }
+
+    /** Returns a row count of zero for each table that the job changes. */
+    public List<TableRowCount> initialTableRowCounts() {
+        return TableRowCount.sum(
+                List.of(),
+                IntStream.range(0, statements.size())
+                        .filter(i -> !statements.get(i).tokenEquals(0, "SET"))
+                        .mapToObj(i -> toTableRowCount(i, 0))
+                        .toList());
+    }
+
+    /**
+     * Selects the columns whose values show whether the job has processed a row, such as an update's assigned columns.
+     */
+    public List<String> columnsToDetectProcessedRows(List<String> columns) {
+        Set<String> mentioned = new HashSet<>();
+        if (kind instanceof JobKind.WithCondition job) {
+            mentioned.addAll(job.rows().assignedColumns());
+        } else if (statements.stream().anyMatch(statement -> new SqlCode(statement).selectsAllColumns())) {
+            return columns;
+        } else {
+            statements.forEach(statement -> mentioned.addAll(Names.findWords(statement.toString())));
+        }
+        return columns.stream()
+                .filter(column -> mentioned.contains(Names.normalize(column)))
+                .toList();
+    }
+
+    /** Builds a {@code SELECT} for the keys of the rows that match a condition. */
+    public String selectKeysSql(String condition) {
+        ChangeWithWhereClause matching = matching();
+        if (matching == null) {
+            throw new IllegalStateException("only the statements say which rows they change");
+        }
+        return "SELECT " + key.of(matching.alias()).selectList() + " FROM " + matching.from() + " WHERE " + condition;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.family.ChildTableTree;
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.sql.TableId;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Refuses {@code --children-first} if deleting child rows before their parent could change the result. For example,
+ * with the condition "tenants that have more than 500 events", a tenant would lose all but 500 events, and then stop
+ * matching.
+ */
+final class ChildrenFirstDeleteCheck {
+    private final Catalog catalog;
+    private final JobEffects effects;
+    private final SqlTokenizer syntax;
+
+    ChildrenFirstDeleteCheck(Planning planning, JobEffects effects, SqlTokenizer syntax) {
+        this.catalog = planning.catalog();
+        this.effects = effects;
+        this.syntax = syntax;
+    }
+
+    /**
+     * Returns the plan's matching rows, and refuses any job but a single {@code DELETE} from a table with a unique key.
+     */
+    static ChangePlan.ChangeWithWhereClause requirePlainDelete(ChangePlan plan) {
+        if (!(plan.kind() instanceof JobKind.Delete delete)) {
+            throw new RefusedException(
+                    Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                    "--children-first is only for a single DELETE from one table."
+                            + (plan.kind() instanceof JobKind.Move
+                                    ? " In a move, the child rows would have no copy: move them first"
+                                    : ""));
+        }
+        if (!plan.key().isUnique()) {
+            throw new RefusedException(
+                    Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                    "--children-first is not possible: "
+                            + plan.key().table().replace("`", "")
+                            + " has no primary key, by which freno could find a parent again. Add one first");
+        }
+        if (delete.rows().analysis().isNondeterministic()) {
+            throw refusalException("the condition is not deterministic");
+        }
+        return delete.rows();
+    }
+
+    /**
+     * Checks the condition and the delete triggers against the tree of child tables.
+     *
+     * @throws RefusedException if the job is unsafe; the message suggests an alternative
+     */
+    void check(ChildTableTree root) throws SQLException {
+        for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
+            refuseIfConditionSeesDelete(catalog.resolveExisting(child.table()));
+        }
+        for (ChildTableTree table : root.tables()) {
+            for (Routine trigger : catalog.triggers(table.table(), TriggerEvent.DELETE)) {
+                String problem = findTriggerProblem(table, trigger);
+                if (!problem.isEmpty()) {
+                    throw new RefusedException(
+                            Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                            "--children-first is not possible: the trigger "
+                                    + trigger.name() + " of " + table.name() + " " + problem
+                                    + ". Delete the child rows with jobs of their own");
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns why a delete trigger makes {@code --children-first} unsafe; empty if the trigger is harmless. For
+     * example, the trigger may read child rows that are already deleted, or raise an error after earlier transactions
+     * have committed the deletion of some children.
+     */
+    private String findTriggerProblem(ChildTableTree table, Routine trigger) throws SQLException {
+        List<ChildTableTree> descendants =
+                table.tables().subList(1, table.tables().size());
+        ExpressionEffects code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        for (Routine routine : code.calledRoutines()) {
+            SqlCode body = SqlCode.ofSource(syntax, routine.source());
+            if (body == null && routine.behavior() == Routine.Behavior.UNKNOWN && !descendants.isEmpty()) {
+                return "may need the child rows, and the account may not read its source";
+            }
+            if (body == null) {
+                continue;
+            }
+            if (body.raisesError()) {
+                return "can raise an error when a family is already half deleted";
+            }
+            // Deleting child rows that are already gone does no harm. Any other use of them does.
+            Set<Catalog.Name> names = body.namesOutsideOfDeleteTargets();
+            for (TableId used : ExpressionEffects.findTables(catalog, names, body, routine.schema())) {
+                for (ChildTableTree child : descendants) {
+                    TableId childId = catalog.resolveExisting(child.table());
+                    if (used.sharesRowsWith(childId)
+                            || ExpressionEffects.behind(catalog, syntax, used).reads().stream()
+                                    .anyMatch(read -> read.table().sharesRowsWith(childId))) {
+                        return "uses " + child.name() + ", whose rows would be gone before the trigger runs";
+                    }
+                }
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Refuses the job if the condition of a parent can become false when its children are deleted: because the condition
+     * reads them, or because a trigger keeps their number in the parent.
+     */
+    private void refuseIfConditionSeesDelete(TableId child) throws SQLException {
+        for (Write write : WriteFinder.findWritesOfDelete(catalog, syntax, child)) {
+            boolean isByTrigger = write.cause().foreignKeys().isEmpty() && !write.isDirect();
+            for (ConditionTerm term : effects.terms()) {
+                boolean isHarmless = write.table() == null
+                        || (write.event() == TriggerEvent.DELETE
+                                && !isByTrigger
+                                && term.staysTrueAfterDeletes()
+                                && term.readsOnlyWhatItNames());
+                List<Read> reads =
+                        write.event() == TriggerEvent.DELETE && !isByTrigger ? term.otherReads() : term.allReads();
+                if (isHarmless || reads.stream().noneMatch(read -> effects.changesColumnOf(read, write))) {
+                    continue;
+                }
+                throw refusalException(
+                        write.isDirect()
+                                ? "the condition " + (term.unknowns().isEmpty() ? "reads " : "may read ")
+                                        + child.displayName() + ", whose rows the job deletes"
+                                : write.cause().describe() + " can change what the condition reads when a row of "
+                                        + child.displayName() + " is deleted");
+            }
+        }
+    }
+
+    private static IllegalArgumentException refusalException(String cause) {
+        return new RefusedException(
+                Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                "--children-first is not possible: " + cause
+                        + ". A parent could stop matching when its family is half deleted. First mark the parents in a column,"
+                        + " or write their keys into a table, and use that in the condition");
+    }
+}

@@ -1,0 +1,130 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.plan.Read.Purpose;
+import dev.freno.change.plan.Read.Rows;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.TableId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that a job reads and writes. A plain statement sees the tables as they were at its start, whereas a chunk
+ * sees the changes of earlier chunks. {@link #findConflict} is the one place that decides whether that matters.
+ *
+ * <p>Immutable.
+ *
+ * @param table the table that is split into chunks
+ * @param terms the terms of the condition of a delete, update or move; empty for any other job
+ * @param reads what the job reads outside of these terms
+ * @param indirect the effects of the functions and views outside of these terms
+ * @param firesTriggers whether any trigger runs, even one that changes no table
+ */
+record JobEffects(
+        TableId table,
+        List<ConditionTerm> terms,
+        List<Read> reads,
+        List<ExpressionEffects> indirect,
+        List<Write> writes,
+        boolean firesTriggers,
+        boolean isPostgres) {
+
+    /** A write of one chunk that can change what a later chunk reads. */
+    record Conflict(Read read, Write write) {}
+
+    /** Returns the first write of this job that a later chunk can see through one of the reads; null if there is none. */
+    @Nullable Conflict findConflict(List<Read> candidates) {
+        for (Read read : candidates) {
+            for (Write write : writes) {
+                if (changesColumnOf(read, write) && mayMeetInRow(read, write)) {
+                    return new Conflict(read, write);
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean mayMeetInTable(Read read, Write write) {
+        TableId written = write.table();
+        if (written != null) {
+            // A stored function of MySQL also sees the rows that the plain INSERT … SELECT has inserted so far.
+            boolean isSeenByPlainStatement = !isPostgres
+                    && read.table() == null
+                    && read.purpose() == Purpose.FILTER
+                    && write.cause().statementEvent() == TriggerEvent.INSERT;
+            return read.mayRead(written) && !isSeenByPlainStatement;
+        }
+        if (write.isDirect() || read.table() == null) {
+            return true;
+        }
+        if (read.rows() != Rows.OF_CHUNK) {
+            // MySQL rejects a statement whose trigger changes a table that the statement reads (error 1442). Only a
+            // condition may be tested in a statement of its own.
+            return isPostgres || read.purpose() == Purpose.CONDITION;
+        }
+        // A trigger with dynamic SQL usually writes an audit log or routes rows to a partition. Assume that it changes
+        // the rows of later chunks only where a key list helps, or where the original rows would be lost.
+        return isPostgres
+                && (read.purpose() == Purpose.CONDITION
+                        || (read.purpose() == Purpose.COPY && write.cause().statementEvent() == TriggerEvent.DELETE));
+    }
+
+    private static boolean mayMeetInColumn(Read read, Write write) {
+        Set<String> written = write.columns();
+        Set<String> named = read.columns();
+        return written == null || named == null || !Collections.disjoint(written, named);
+    }
+
+    private static boolean mayMeetInRow(Read read, Write write) {
+        List<ForeignKey> cascade = write.cause().foreignKeys();
+        if (!cascade.isEmpty() && read.followedKeys().containsAll(cascade)) {
+            return false; // The cascade of one row does not reach the children of another row.
+        }
+        return switch (read.rows()) {
+            // A row that is deleted before its chunk needs no change any more, but it does need its copy.
+            case OF_CHUNK ->
+                !write.isDirect() && (write.event() != TriggerEvent.DELETE || read.purpose() == Purpose.COPY);
+            case COPIES_OF_CHUNK -> !write.isDirect() || write.cause().statementEvent() != TriggerEvent.INSERT;
+            case ANY -> true;
+        };
+    }
+
+    /** Whether the job changes a column that a read includes, even if only in the row that is read. */
+    boolean writesAnyColumnOf(Read read) {
+        return writes.stream().anyMatch(write -> changesColumnOf(read, write));
+    }
+
+    /** Whether a write can change a column that a read includes, in whichever row. */
+    boolean changesColumnOf(Read read, Write write) {
+        return mayMeetInTable(read, write) && mayMeetInColumn(read, write);
+    }
+
+    /** Whether the job depends on other rows than those of the chunked table that it changes or copies. */
+    boolean readsOtherRows() {
+        return terms.stream().anyMatch(ConditionTerm::readsOtherRows)
+                || reads.stream().anyMatch(read -> read.rows() != Rows.OF_CHUNK || !table.equals(read.table()));
+    }
+
+    /** Whether the job's own {@code UPDATE} can change one of these lower-case columns of the chunked table. */
+    boolean mayChangeColumns(List<String> columns) {
+        Set<String> changed = columnsUpdatedIn(table);
+        return changed == null || !Collections.disjoint(changed, columns);
+    }
+
+    /** Returns the columns that the job's own {@code UPDATE} changes in its rows of a table; null for all columns. */
+    @Nullable Set<String> columnsUpdatedIn(TableId updated) {
+        Set<String> columns = new TreeSet<>();
+        for (Write write : writes) {
+            if (write.isDirect() && write.event() == TriggerEvent.UPDATE && write.mayChange(updated)) {
+                if (write.columns() == null) {
+                    return null;
+                }
+                columns.addAll(write.columns());
+            }
+        }
+        return columns;
+    }
+}

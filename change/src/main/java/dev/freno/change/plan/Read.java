@@ -1,0 +1,61 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.TableId;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Data that a job reads.
+ *
+ * @param table null if any table may be read
+ * @param description a clause for messages, such as {@code reads orders} or {@code calls f(), which can read any table}
+ * @param columns a set that includes all columns which are read, in lower case; null for all columns
+ * @param followedKeys the foreign keys by which the rows are found from the row of the chunk, as in
+ *     {@code WHERE items.order_id = orders.id}
+ */
+record Read(
+        @Nullable TableId table,
+        String description,
+        @Nullable Set<String> columns,
+        Purpose purpose,
+        Rows rows,
+        Set<ForeignKey> followedKeys) {
+
+    /** What a job does with the data. */
+    enum Purpose {
+        /** It tests the single condition of a delete, update or move. A key list can evaluate that condition at once. */
+        CONDITION,
+        /** It filters the rows of a job that cannot have a key list. */
+        FILTER,
+        /** It computes new values. */
+        VALUE,
+        /** It copies the rows. */
+        COPY
+    }
+
+    /** Which rows of the table a chunk reads. */
+    enum Rows {
+        /** Only rows that belong to the chunk. */
+        OF_CHUNK,
+        /** Only the copies of the chunk's rows, as in {@code NOT EXISTS (SELECT 1 FROM archive a WHERE a.id = orders.id)}. */
+        COPIES_OF_CHUNK,
+        ANY
+    }
+
+    static Read of(TableId table, @Nullable Set<String> columns, Purpose purpose, Rows rows) {
+        return new Read(table, "reads " + table.displayName(), columns, purpose, rows, Set.of());
+    }
+
+    static Read ofUnknownTable(ExpressionEffects.Unknown unknown, Purpose purpose) {
+        return new Read(null, unknown.description(), null, purpose, Rows.ANY, Set.of());
+    }
+
+    Read following(Set<ForeignKey> keys) {
+        return new Read(table, description, columns, purpose, rows, Set.copyOf(keys));
+    }
+
+    boolean mayRead(TableId other) {
+        return table == null || table.sharesRowsWith(other);
+    }
+}

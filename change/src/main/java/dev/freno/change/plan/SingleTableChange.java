@@ -1,0 +1,112 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableKey;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.QueryBody;
+import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.SqlParser;
+import dev.freno.change.syntax.SqlStatement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code DELETE} or {@code UPDATE} of one table, split at its {@code WHERE}.
+ *
+ * <p>Immutable.
+ *
+ * @param statementHead the statement up to its {@code WHERE}
+ * @param from the table, with its alias if it has one
+ * @param alias the prefix of the {@code {chunk}}, such as {@code o.}; can be empty
+ * @param where the condition without the {@code {chunk}}
+ * @param set the assignments of an {@code UPDATE}; null for a {@code DELETE}
+ */
+public record SingleTableChange(
+        String statementHead,
+        String from,
+        String alias,
+        String where,
+        @Nullable String set) {
+    private static final String[] UNSUPPORTED_CLAUSES = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
+
+    /**
+     * Splits a statement that changes only the table to which its {@code {chunk}} applies. A {@code DELETE} with a join
+     * is rewritten to {@code DELETE FROM t WHERE key IN (SELECT …)}.
+     *
+     * @return null for other statements, such as an {@code UPDATE} with a join
+     */
+    public static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
+        int tokenCount = statement.tokens.size();
+        int where = statement.findKeyword(0, "WHERE");
+        int set = statement.findKeyword(0, "SET");
+        boolean isDelete = statement.tokenEquals(0, "DELETE");
+        boolean isUpdate = statement.tokenEquals(0, "UPDATE") && statement.findKeyword(set, "FROM") == tokenCount;
+        int chunk = statement.chunkPlaceholderIndexes().get(0);
+        if (where == tokenCount
+                || chunk < where
+                || !(isDelete || isUpdate)
+                || statement.findKeyword(0, UNSUPPORTED_CLAUSES) < tokenCount) {
+            return null;
+        }
+        String alias = statement.tokens.get(chunk).tableAliasPrefix();
+        String from = buildFromClause(statement);
+        String condition =
+                statement.of(statement.textOfTokenRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
+        boolean isJoin = from.contains("(") || new ParsedQuery(statement, 0).sources.size() > 1;
+        if (!isJoin) {
+            String values = isDelete ? null : statement.textOfTokenRange(set + 1, where);
+            return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition, values);
+        }
+        List<String> aliasedKeyColumns = key.of(alias).columnNames();
+        String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
+                + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
+        String verb = statement.textOfTokenRange(0, new ParsedQuery(statement, 0).tokenIndexAfterModifiers());
+        return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
+    }
+
+    /**
+     * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
+     * SELECT}.
+     */
+    public static String buildFromClause(SqlTemplate statement) {
+        int start = new ParsedQuery(statement, 0).sources.get(0).start();
+        int first = statement.isPostgres() && statement.tokenEquals(start, "ONLY") ? start + 1 : start;
+        int end = statement.findKeyword(first, statement.tokenEquals(0, "DELETE") ? "WHERE" : "SET");
+        int using = statement.syntax.isPostgres ? statement.findKeyword(first, "USING") : end;
+        return using < end
+                ? statement.textOfTokenRange(first, using) + ", " + statement.textOfTokenRange(using + 1, end)
+                : statement.textOfTokenRange(first, end);
+    }
+
+    /**
+     * Whether the second statement deletes the rows that the first one copies, and each of them must be inserted. With
+     * {@code ON CONFLICT} or {@code ON DUPLICATE KEY UPDATE}, the user has said what happens to an existing copy.
+     */
+    public static boolean isCopyThenDelete(SqlTemplate copy, SqlTemplate delete) {
+        return (copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE"))
+                && delete.tokenEquals(0, "DELETE")
+                && SqlParser.parse(copy) instanceof SqlStatement.Insert insert
+                && insert.upsert() == null
+                && selectsSameRows(insert, SqlParser.parse(delete));
+    }
+
+    /** Whether an {@code INSERT … SELECT} and a {@code DELETE} have the same text from their tables to the end of the condition. */
+    static boolean selectsSameRows(SqlStatement.Insert insert, SqlStatement other) {
+        QueryBody.Select select = insert.source().select();
+        return select != null
+                && other instanceof SqlStatement.Delete delete
+                && !tablesAndCondition(delete).isEmpty()
+                && tablesAndCondition(select).equals(tablesAndCondition(delete));
+    }
+
+    private static List<String> tablesAndCondition(RowSelection query) {
+        Expression where = query.where();
+        return where == null || query.from().isEmpty()
+                ? List.of()
+                : where.span()
+                        .source()
+                        .normalizedTokens(
+                                query.from().get(0).span().start(), where.span().end());
+    }
+}

@@ -1,0 +1,64 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.TableId;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change that a job makes to a table, by one of its statements or as a consequence.
+ *
+ * @param table null if the table is unknown, as with dynamic SQL in a trigger
+ * @param columns the columns that an update changes, in lower case, including generated columns and those that
+ *     {@code ON UPDATE} or a trigger sets; null for all columns
+ */
+record Write(
+        @Nullable TableId table,
+        TriggerEvent event,
+        @Nullable Set<String> columns,
+        Cause cause) {
+
+    /** What makes a change. */
+    enum Origin {
+        STATEMENT,
+        FOREIGN_KEY,
+        TRIGGER,
+        FUNCTION
+    }
+
+    /**
+     * The chain of events that leads to a change.
+     *
+     * @param origin what follows first from the statement
+     * @param name the name of that foreign key, trigger or function
+     * @param statementEvent what the statement itself does
+     * @param foreignKeys the foreign keys from the statement's table to the changed table; empty if the chain has
+     *     any other link
+     */
+    record Cause(Origin origin, String name, TriggerEvent statementEvent, List<ForeignKey> foreignKeys) {
+        static Cause statement(TriggerEvent event) {
+            return new Cause(Origin.STATEMENT, "", event, List.of());
+        }
+
+        /** Names the origin for a message, such as {@code the trigger count_replies}. */
+        String describe() {
+            return switch (origin) {
+                case STATEMENT -> "the job";
+                case FOREIGN_KEY -> "the foreign key " + name;
+                case TRIGGER -> "the trigger " + name;
+                case FUNCTION -> "the function " + name + "()";
+            };
+        }
+    }
+
+    /** Whether a statement makes the change itself. */
+    boolean isDirect() {
+        return cause.origin() == Origin.STATEMENT;
+    }
+
+    boolean mayChange(TableId other) {
+        return table == null || table.sharesRowsWith(other);
+    }
+}

@@ -1,0 +1,209 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.plan.Write.Cause;
+import dev.freno.change.plan.Write.Origin;
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Catalog.ColumnDefinition;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.ForeignKey.ReferentialAction;
+import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.sql.TableId;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds all changes that follow from a statement: those of generated columns, {@code ON UPDATE}, foreign keys, triggers,
+ * rules, and the routines that these call. Confined to a thread.
+ */
+final class WriteFinder {
+    private final Catalog catalog;
+    private final SqlTokenizer syntax;
+
+    /** Whether the job runs with {@code --children-first}, and so deletes child rows even without a cascade. */
+    private final boolean deletesChildren;
+
+    private final List<Write> writes = new ArrayList<>();
+
+    /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
+    private final Set<List<?>> visited = new HashSet<>();
+
+    private boolean firesTriggers;
+
+    WriteFinder(Catalog catalog, SqlTokenizer syntax, boolean deletesChildren) {
+        this.catalog = catalog;
+        this.syntax = syntax;
+        this.deletesChildren = deletesChildren;
+    }
+
+    /** Returns what deleting rows of a table changes, beginning with that table itself. */
+    static List<Write> findWritesOfDelete(Catalog catalog, SqlTokenizer syntax, TableId table) throws SQLException {
+        WriteFinder finder = new WriteFinder(catalog, syntax, false);
+        finder.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
+        return finder.writes;
+    }
+
+    List<Write> writes() {
+        return List.copyOf(writes);
+    }
+
+    /** Whether any trigger runs, even one that changes no table. */
+    boolean firesTriggers() {
+        return firesTriggers;
+    }
+
+    /** Adds an insert or a delete, and its consequences. With {@code REPLACE}, the statement's event differs from it. */
+    void addStatement(TableId table, TriggerEvent event, TriggerEvent statementEvent) throws SQLException {
+        addChange(table, event, null, Cause.statement(statementEvent));
+    }
+
+    /**
+     * Adds an update, and its consequences.
+     *
+     * @param kept the columns that are assigned their own value, which keeps {@code ON UPDATE} from setting them
+     */
+    void addUpdate(TableId table, Set<String> assigned, Set<String> kept, TriggerEvent statementEvent)
+            throws SQLException {
+        addChange(table, TriggerEvent.UPDATE, assigned, kept, Cause.statement(statementEvent));
+    }
+
+    /** Adds the changes of a function that a statement calls. */
+    void addFunction(Routine function) throws SQLException {
+        addRoutine(function, new Cause(Origin.FUNCTION, function.name(), TriggerEvent.UPDATE, List.of()));
+    }
+
+    private void addChange(TableId table, TriggerEvent event, @Nullable Set<String> assigned, Cause cause)
+            throws SQLException {
+        addChange(table, event, assigned, Set.of(), cause);
+    }
+
+    private void addChange(
+            TableId table, TriggerEvent event, @Nullable Set<String> assigned, Set<String> kept, Cause cause)
+            throws SQLException {
+        // MySQL and MariaDB fire no triggers for the changes of a foreign key.
+        boolean isCascade = !cause.foreignKeys().isEmpty() && !deletesChildren;
+        List<Routine> triggers = isCascade && !syntax.isPostgres ? List.of() : catalog.triggers(table.name(), event);
+        Set<String> columns = assigned == null ? null : addImplicitColumns(table, assigned, kept, triggers);
+        writes.add(new Write(table, event, columns, cause));
+        if (!visited.add(Arrays.asList(table, event, columns, cause.origin(), cause.statementEvent(), triggers))) {
+            return;
+        }
+        if (table.kind() != TableId.Kind.TABLE) {
+            addChangeOfUnderlyingTables(table, event, cause);
+        }
+        if (event != TriggerEvent.INSERT) {
+            for (ForeignKey key : catalog.foreignKeysTo(table.name())) {
+                addReferentialAction(key, event, columns, cause);
+            }
+        }
+        for (Routine trigger : triggers) {
+            firesTriggers = true;
+            addRoutine(
+                    trigger,
+                    cause.origin() == Origin.STATEMENT
+                            ? new Cause(Origin.TRIGGER, trigger.name(), cause.statementEvent(), List.of())
+                            : new Cause(cause.origin(), cause.name(), cause.statementEvent(), List.of()));
+        }
+    }
+
+    /** Adds the columns that change together with the assigned ones. Returns null if any column can change. */
+    private @Nullable Set<String> addImplicitColumns(
+            TableId table, Set<String> assigned, Set<String> kept, List<Routine> triggers) throws SQLException {
+        Set<String> changed = new TreeSet<>(assigned);
+        for (Routine trigger : triggers) {
+            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER) {
+                SqlCode body = SqlCode.ofSource(syntax, trigger.source());
+                Set<String> columns = body == null ? null : body.assignedColumnsOfRow();
+                if (columns == null) {
+                    return null;
+                }
+                changed.addAll(columns);
+            }
+        }
+        List<ColumnDefinition> columns = catalog.columns(table);
+        // A generated column can depend on another generated column, so repeat until nothing is added.
+        for (boolean hasGrown = true; hasGrown; ) {
+            hasGrown = false;
+            for (ColumnDefinition column : columns) {
+                String name = Names.normalize(column.name());
+                if ((column.isSetOnUpdate() && !kept.contains(name)) || mentionsAny(column.generation(), changed)) {
+                    hasGrown |= changed.add(name);
+                }
+            }
+        }
+        return changed;
+    }
+
+    private boolean mentionsAny(String expression, Set<String> columns) {
+        SqlCode code = SqlCode.ofBody(syntax, expression);
+        return code == null || !Collections.disjoint(code.words(), columns);
+    }
+
+    private void addChangeOfUnderlyingTables(TableId view, TriggerEvent event, Cause cause) throws SQLException {
+        ExpressionEffects definition = ExpressionEffects.behind(catalog, syntax, view);
+        if (!definition.unknowns().isEmpty()) {
+            writes.add(new Write(null, event, null, cause));
+        }
+        for (ExpressionEffects.IndirectRead read : definition.reads()) {
+            addChange(read.table(), event, null, cause);
+        }
+    }
+
+    private void addReferentialAction(ForeignKey key, TriggerEvent event, @Nullable Set<String> columns, Cause cause)
+            throws SQLException {
+        boolean isDelete = event == TriggerEvent.DELETE;
+        ReferentialAction action = isDelete ? key.onDelete() : key.onUpdate();
+        if (deletesChildren && isDelete && action == ReferentialAction.RESTRICT) {
+            action = ReferentialAction.CASCADE;
+        }
+        boolean changesKey =
+                isDelete || columns == null || !Collections.disjoint(columns, Names.normalize(key.parentColumns()));
+        if (action == ReferentialAction.RESTRICT || !changesKey) {
+            return;
+        }
+        List<ForeignKey> chain = new ArrayList<>(cause.foreignKeys());
+        if (cause.origin() == Origin.STATEMENT || !chain.isEmpty()) {
+            chain.add(key);
+        }
+        Cause next = cause.origin() == Origin.STATEMENT
+                ? new Cause(Origin.FOREIGN_KEY, key.name(), cause.statementEvent(), chain)
+                : new Cause(cause.origin(), cause.name(), cause.statementEvent(), chain);
+        TableId child = catalog.resolve(key.child());
+        boolean deletes = isDelete && action == ReferentialAction.CASCADE;
+        TriggerEvent childEvent = deletes ? TriggerEvent.DELETE : TriggerEvent.UPDATE;
+        if (child == null) {
+            writes.add(new Write(null, childEvent, null, next));
+        } else {
+            addChange(child, childEvent, deletes ? null : Names.normalize(key.columns()), next);
+        }
+    }
+
+    private void addRoutine(Routine first, Cause cause) throws SQLException {
+        for (Routine routine :
+                ExpressionEffects.ofRoutine(catalog, syntax, first).calledRoutines()) {
+            if (!visited.add(List.of(routine, cause.origin(), cause.statementEvent()))) {
+                continue;
+            }
+            SqlCode body = SqlCode.ofBody(syntax, routine.source());
+            if (body != null) {
+                for (SqlCode.Change change : body.changes()) {
+                    for (TableId table :
+                            ExpressionEffects.findTables(catalog, Set.of(change.table()), body, routine.schema())) {
+                        addChange(table, change.event(), change.columns(), cause);
+                    }
+                }
+            } else if (routine.behavior() == Routine.Behavior.UNKNOWN
+                    || routine.behavior() == Routine.Behavior.AS_IN_SOURCE) {
+                writes.add(new Write(null, TriggerEvent.UPDATE, null, cause));
+            }
+        }
+    }
+}

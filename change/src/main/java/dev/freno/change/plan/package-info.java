@@ -1,0 +1,12 @@
+/**
+ * Finds out what a job reads and changes, and refuses jobs that would have another result in chunks than as one
+ * statement. Nothing here changes a row.
+ *
+ * <p>{@code DELETE FROM orders WHERE created < '2021-01-01'} reads only the row itself, so each chunk can test the
+ * condition alone. {@code DELETE FROM orders WHERE total < (SELECT AVG(total) FROM orders)} raises the average with each
+ * chunk, so its plan demands a key list.
+ */
+@NullMarked
+package dev.freno.change.plan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,418 @@
+package dev.freno.change.script;
+
+import dev.freno.change.cost.ChunkCostProbe;
+import dev.freno.change.cost.ReversedJoin;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.NotInRewriter;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.UniqueKeyFinder;
+import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.ParsedQuery.FromItem;
+import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a statement without {@code {chunk}} into a task that can run in chunks. Generates equivalent tasks, best
+ * first, and returns the first task that can be planned against the database's catalog.
+ */
+final class ChunkedStatementRewriter {
+    private final Connection connection;
+    private final Dialect dialect;
+    private final boolean childrenFirst;
+
+    /** A task that can run in chunks, together with its plan and the warnings about its cost. */
+    record PlannedTask(ChangeTask task, ChangePlan plan, List<String> warnings) {}
+
+    ChunkedStatementRewriter(Connection connection, boolean childrenFirst) throws SQLException {
+        this.childrenFirst = childrenFirst;
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+    }
+
+    /**
+     * Returns the possible ways to run a statement in chunks, best first. The statement's {@code WITH} clause must
+     * already be inlined, and the statement must have passed the {@link StatementSafetyChecks}.
+     *
+     * @throws RefusedException if the statement cannot be split into chunks
+     * @throws SQLException if the database rejects the statement itself
+     */
+    List<ChangeTask> findChunkingCandidates(SqlTemplate statement) throws SQLException {
+        validate(statement);
+        List<ChangeTask> tasks = candidatesForValidatedStatement(statement);
+        if (tasks.isEmpty()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
+                    "freno finds no table in this statement that it could split into chunks");
+        }
+        return tasks;
+    }
+
+    private List<ChangeTask> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
+        if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
+            ParsedQuery change = qualifyAssignments(new ParsedQuery(statement, 0));
+            ParsedQuery exact = withoutAntiJoins(change, true);
+            List<ChangeTask> tasks = candidatesForDeleteOrUpdate(exact);
+            // Release 1.3.0 rewrote anti-joins on date columns, too, and saved its checkpoints under that text.
+            ParsedQuery earlier = withoutAntiJoins(change, false);
+            List<ChangeTask> earlierTasks = earlier.sql.toString().equals(exact.sql.toString())
+                    ? List.of()
+                    : candidatesForDeleteOrUpdate(earlier);
+            return tasks.stream()
+                    .map(task -> earlierTasks.isEmpty() ? task : task.withCheckpointOf(earlierTasks.get(0)))
+                    .toList();
+        }
+        ParsedQuery query = findMainQuery(statement);
+        if (query == null) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
+                    "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
+        }
+
+        List<ChangeTask> tasks = new ArrayList<>(chunkingCandidatesPerTable(
+                query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
+        // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
+        ParsedQuery inner = query.startsWithKeyword("SELECT") ? query.subquery(query.sources.get(0)) : null;
+        while (inner != null && !inner.sources.isEmpty()) {
+            tasks.addAll(chunkingCandidatesPerTable(inner, inner.sources));
+            inner = inner.subquery(inner.sources.get(0));
+        }
+        return tasks;
+    }
+
+    /**
+     * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
+     * executes both statements in one transaction.
+     */
+    ChangeTask createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
+        validate(copy);
+        validate(delete);
+        ParsedQuery deleted = singleTableQuery(delete);
+        ParsedQuery copied = singleTableQuery(copy);
+        if (deleted == null || copied == null) {
+            throw new IllegalStateException("not a move: " + copy);
+        }
+        // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
+        FromItem source = deleted.sources.get(0);
+        String rows = deleted.sql.textOfTokenRange(source.start(), deleted.tail);
+        copied = new ParsedQuery(
+                copy.of(copied.sql.replaceTokens(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
+        return new ChangeTask.Statements(
+                null, List.of(copied.withChunkPlaceholder(source), deleted.withChunkPlaceholder(source)));
+    }
+
+    /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
+    static boolean isCopyAndDelete(SqlTemplate copy, SqlTemplate delete) {
+        ParsedQuery copied =
+                copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE") ? singleTableQuery(copy) : null;
+        ParsedQuery deleted = delete.tokenEquals(0, "DELETE") ? singleTableQuery(delete) : null;
+        return copied != null && deleted != null && fromAndWhereTokens(copied).equals(fromAndWhereTokens(deleted));
+    }
+
+    private static List<String> fromAndWhereTokens(ParsedQuery query) {
+        List<String> words =
+                new ArrayList<>(query.sql.normalizedTokens(query.sources.get(0).start(), query.where));
+        words.addAll(query.hasWhere() ? query.sql.normalizedTokens(query.where + 1, query.tail) : List.of("TRUE"));
+        return words;
+    }
+
+    /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
+    private static @Nullable ParsedQuery singleTableQuery(SqlTemplate statement) {
+        ParsedQuery query = findMainQuery(statement);
+        if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
+            return null;
+        }
+        return query.startsWithKeyword("DELETE")
+                ? SingleTableRewriter.withoutJoin(query, query.sources.get(0))
+                : SingleTableRewriter.withoutAlias(query);
+    }
+
+    /**
+     * Returns the query that selects a statement's rows: the statement itself, the {@code SELECT} of an {@code INSERT},
+     * or the {@code DELETE} or {@code UPDATE} in a {@code WITH} statement. Null if there is no such query, as in
+     * {@code INSERT … VALUES}.
+     */
+    static @Nullable ParsedQuery findMainQuery(SqlTemplate statement) {
+        boolean isInsert = statement.tokenEquals(0, "INSERT") || statement.tokenEquals(0, "REPLACE");
+        Set<String> verbs = isInsert ? Set.of("SELECT") : Set.of("DELETE", "UPDATE");
+        int end = isInsert ? statement.findKeyword(0, "VALUES", "SET") : statement.tokens.size();
+        ParsedQuery query = IntStream.range(0, end)
+                .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, verbs))
+                .mapToObj(i -> new ParsedQuery(statement, i))
+                .findFirst()
+                .orElse(null);
+        return query == null || query.sources.isEmpty() ? null : query;
+    }
+
+    /**
+     * Uses {@code EXPLAIN} to let the database check a statement's syntax, names and privileges without executing it.
+     */
+    void validate(SqlTemplate statement) throws SQLException {
+        ServerCheck.requireValid(connection, statement);
+    }
+
+    private List<ChangeTask> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {
+        List<FromItem> targets = query.changedTables();
+        if (query.tail < query.end
+                || targets.stream().anyMatch(target -> target.table().isEmpty())) {
+            return List.of();
+        }
+        if (targets.size() != 1) {
+            return targets.isEmpty() ? List.of() : chunkingCandidatesPerTable(query, query.sources);
+        }
+        List<ChangeTask> tasks = new ArrayList<>();
+        ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
+        boolean isUpdateWithJoin = query.sources.size() > 1 && query.startsWithKeyword("UPDATE");
+        if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin(single))) {
+            ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
+                    ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
+                    : single;
+            tasks.add(SingleTableRewriter.toChangeTask(simple)
+                    .withCheckpointOf(SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(simple))));
+        }
+        if (query.sources.size() > 1) {
+            // Release 1.3.0 ran a MySQL UPDATE with several assignments only as a join. That form stays the first
+            // choice, so that such jobs keep their checkpoints.
+            boolean prefersJoin = isUpdateWithJoin
+                    && !query.sql.isPostgres()
+                    && query.splitAtCommas(query.assignments()).size() > 1;
+            tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
+        }
+        return tasks;
+    }
+
+    /**
+     * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
+     */
+    private ParsedQuery withoutAntiJoins(ParsedQuery query, boolean skipsDateColumns) throws SQLException {
+        ParsedQuery result = query;
+        for (int i = query.sources.size() - 1;
+                i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
+                i--) {
+            FromItem source = result.sources.get(i);
+            if (source.join() == ParsedQuery.JoinType.LEFT
+                    && !result.changedTables().contains(source)) {
+                SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
+                        result,
+                        source,
+                        UniqueKeyFinder.findColumns(connection, dialect, source.table()),
+                        skipsDateColumns ? findDateColumns(result, source) : List.of());
+                // Validate the rewritten statement. The rewrite moves the left-joined table into a NOT EXISTS subquery,
+                // so an unqualified column of that table elsewhere in the statement no longer resolves.
+                result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
+            }
+        }
+        return result;
+    }
+
+    /** Returns the quoted names of the date columns of a table or a derived table. */
+    private List<String> findDateColumns(ParsedQuery query, FromItem source) throws SQLException {
+        String select = "SELECT * FROM " + query.sql.textOfTokenRange(source.start(), source.end()) + " LIMIT 0";
+        List<String> dates = new ArrayList<>();
+        try (PreparedStatement statement = connection.prepareStatement(select);
+                ResultSet empty = statement.executeQuery()) {
+            ResultSetMetaData columns = empty.getMetaData();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                if (columns.getColumnType(i) == Types.DATE || columns.getColumnType(i) == Types.TIMESTAMP) {
+                    dates.add("`" + columns.getColumnLabel(i).replace("`", "``") + "`");
+                }
+            }
+        } catch (SQLException unreadable) {
+            // The account may read only some columns, or the subquery is LATERAL. Any column can then be a date.
+            rethrowIfRetryable(unreadable);
+            return query.sql.tokens.stream().map(token -> token.text()).toList();
+        }
+        return dates;
+    }
+
+    private Set<String> rowIdentifierColumns(FromItem table) throws SQLException {
+        Set<String> identifiers = new HashSet<>();
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table.table());
+        if (key.size() == 1) {
+            identifiers.add(key.get(0).replaceAll("[`\"]", ""));
+        }
+        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            identifiers.add("ctid");
+        }
+        return identifiers;
+    }
+
+    /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
+    private boolean isSetClauseIndependentOfJoin(ParsedQuery withoutJoin) throws SQLException {
+        SqlTemplate sql = withoutJoin.sql;
+        return (sql.isPostgres() || areAssignmentsIndependentOfEachOther(withoutJoin))
+                && isValid(sql.of(sql.replaceTokens(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+    }
+
+    /**
+     * Returns whether no new value reads a column that an earlier assignment can change, directly or as a generated
+     * column. In a single-table {@code UPDATE}, MySQL lets each assignment see the results of the earlier ones.
+     */
+    private boolean areAssignmentsIndependentOfEachOther(ParsedQuery update) throws SQLException {
+        SqlTemplate sql = update.sql;
+        List<TokenRange> assignments = update.splitAtCommas(update.assignments());
+        if (assignments.size() == 1) {
+            return true;
+        }
+        String table = dialect.quotedTableName(connection, update.sources.get(0).table());
+        Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        Sql.queryRows(connection, "SHOW COLUMNS FROM " + table)
+                .forEach(column -> changed.add(column.getOrDefault("field", "")));
+        dialect.writableColumns(connection, table).forEach(column -> changed.remove(sql.unquoteIdentifier(column)));
+        for (TokenRange assignment : assignments) {
+            List<String> column = sql.qualifiedNameAt(assignment.start());
+            if (IntStream.range(assignment.start() + 2 * column.size(), assignment.end())
+                    .anyMatch(i -> sql.qualifiedNameAt(i).stream().anyMatch(changed::contains))) {
+                return false;
+            }
+            changed.add(column.get(column.size() - 1));
+        }
+        return true;
+    }
+
+    private boolean isValid(SqlTemplate statement) throws SQLException {
+        try {
+            validate(statement);
+            return true;
+        } catch (SQLException unknownColumn) {
+            rethrowIfRetryable(unknownColumn);
+            return false;
+        }
+    }
+
+    private static List<ChangeTask> chunkingCandidatesPerTable(ParsedQuery query, List<FromItem> sources) {
+        return sources.stream()
+                .filter(source -> !source.table().isEmpty())
+                .<ChangeTask>map(source ->
+                        new ChangeTask.Statements(source.table(), List.of(query.withChunkPlaceholder(source))))
+                .toList();
+    }
+
+    /**
+     * Adds the table's name or alias to each unqualified column in the {@code SET} clause of a multi-table
+     * {@code UPDATE}. MySQL resolves such columns itself, but freno's planner needs the qualifier.
+     */
+    private ParsedQuery qualifyAssignments(ParsedQuery query) throws SQLException {
+        SqlTemplate sql = query.sql;
+        if (!query.startsWithKeyword("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
+            return query;
+        }
+        SqlTemplate qualified = sql;
+        List<TokenRange> assignments = query.splitAtCommas(query.assignments());
+        for (int i = assignments.size() - 1; i >= 0; i--) {
+            int at = assignments.get(i).start();
+            List<String> name = sql.qualifiedNameAt(at);
+            for (FromItem source : name.size() == 1 ? query.sources : List.<FromItem>of()) {
+                if (!source.table().isEmpty()
+                        && dialect.writableColumns(connection, source.table()).stream()
+                                .anyMatch(
+                                        column -> sql.unquoteIdentifier(column).equalsIgnoreCase(name.get(0)))) {
+                    qualified = sql.of(qualified.replaceTokens(
+                            at, at + 1, source.qualifier() + "." + sql.textOfTokenRange(at, at + 1)));
+                    break;
+                }
+            }
+        }
+        return new ParsedQuery(qualified, 0);
+    }
+
+    /**
+     * Returns the first task that can be planned, or a cheaper form of it. If none can be planned, throws the error of
+     * the first task.
+     */
+    PlannedTask planFirstUsableCandidate(SqlTemplate statement, List<ChangeTask> tasks) throws SQLException {
+        RefusedException firstRefusal = null;
+        for (ChangeTask task : tasks) {
+            try {
+                return chooseDirectionOfJoin(statement, task, planTask(task));
+            } catch (RefusedException refused) {
+                firstRefusal = firstRefusal == null ? refused : firstRefusal;
+            }
+        }
+        throw Objects.requireNonNull(firstRefusal);
+    }
+
+    /** Replaces a task whose chunks read too many rows by a {@link ReversedJoin}, if that one's chunks do not. */
+    private PlannedTask chooseDirectionOfJoin(SqlTemplate statement, ChangeTask task, ChangePlan plan)
+            throws SQLException {
+        PlannedTask usual = new PlannedTask(task, plan, ChunkCostProbe.findWarnings(connection, plan));
+        if (usual.warnings().isEmpty() || plan.statements().size() > 1) {
+            return usual;
+        }
+        for (ChangeTask reversed : ReversedJoin.findTasks(connection, statement, plan)) {
+            try {
+                ChangePlan other = planTask(reversed);
+                if (ReversedJoin.canShareCheckpoint(plan, other)
+                        && ChunkCostProbe.findWarnings(connection, other).isEmpty()) {
+                    return new PlannedTask(reversed.withCheckpointOf(task), other, List.of());
+                }
+            } catch (RefusedException refused) {
+                // This form would have another result, for example because a trigger changes the other table.
+            }
+        }
+        return usual;
+    }
+
+    /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */
+    ChangePlan planTask(ChangeTask task) throws SQLException {
+        ChangePlan plan = ChangePlan.of(connection, dialect, task);
+        return childrenFirst ? plan.withChildRowsDeletedFirst(connection, dialect) : plan;
+    }
+
+    /** Rethrows a retryable error, such as a lost connection or a timeout, which does not prove the statement wrong. */
+    static void rethrowIfRetryable(SQLException failure) throws SQLException {
+        if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
+            throw failure;
+        }
+    }
+
+    /** Returns equivalent statements to suggest in place of a refused statement; empty if there is no suggestion. */
+    List<String> suggestAlternative(SqlTemplate statement) throws SQLException {
+        String byKeys = rewriteSelfJoinByKeys(statement);
+        return byKeys == null ? CteInliner.rewriteAsInsertAndDelete(statement) : List.of(byKeys);
+    }
+
+    /**
+     * Rewrites a {@code DELETE} whose targets are several aliases of one table as a statement that deletes the same
+     * rows by their keys; null for other statements.
+     */
+    private @Nullable String rewriteSelfJoinByKeys(SqlTemplate statement) throws SQLException {
+        if (!statement.tokenEquals(0, "DELETE")) {
+            return null;
+        }
+        ParsedQuery query = new ParsedQuery(statement, 0);
+        List<FromItem> targets = query.changedTables();
+        if (targets.size() < 2
+                || targets.stream().map(FromItem::table).distinct().count() > 1) {
+            return null;
+        }
+        String table = targets.get(0).table();
+        List<String> key = UniqueKeyFinder.findColumns(connection, dialect, table);
+        return targets.stream()
+                .map(target -> "(" + String.join(", ", key) + ") IN (SELECT * FROM (SELECT DISTINCT "
+                        + key.stream()
+                                .map(column -> target.qualifier() + "." + column)
+                                .collect(Collectors.joining(", "))
+                        + " FROM " + query.fromClause() + " WHERE " + query.whereCondition() + ") AS found)")
+                .collect(Collectors.joining(" OR ", "DELETE FROM " + table + " WHERE ", ""));
+    }
+}

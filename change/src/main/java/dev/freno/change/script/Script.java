@@ -1,0 +1,93 @@
+package dev.freno.change.script;
+
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.SqlTemplate;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * The validated input of {@code freno change}, as a list of jobs that {@link ScriptRun} runs in order.
+ *
+ * <p>Immutable.
+ *
+ * @param finalStatements the side statements after the last job
+ * @param notices messages for the user, to print before the first job
+ * @param firstValues the values of the user variables that are set before the first job, as computed during validation
+ */
+public record Script(
+        List<Job> jobs, List<SideStatement> finalStatements, List<String> notices, List<String> firstValues) {
+    /** Connects the validation of a script to the command that runs it. */
+    public interface Listener {
+        Listener NONE = new Listener() {};
+
+        /**
+         * Called before each statement is checked.
+         *
+         * @throws CancellationException to stop the validation
+         */
+        default void onStatement(int number, int statements) {}
+
+        /**
+         * Returns the user's command line with other arguments in place of the script, for advice. Without arguments,
+         * returns the command line with its own {@code --file}, or an empty string if the script is not from a file.
+         */
+        default String commandWith(List<String> arguments) {
+            return arguments.isEmpty() ? "" : "freno change " + String.join(" ", arguments);
+        }
+    }
+
+    /**
+     * One job of a script: a single statement, a move (copy and delete), or all statements that contain
+     * {@code {chunk}}.
+     *
+     * @param settings the {@code SET} and {@code COMMIT} statements between the previous job and this job
+     * @param sideStatements the side statements between the previous job and this job
+     * @param identity a hash of the script up to and including this job, from which the job's name is derived. A later
+     *     statement can thus be corrected without repeating this job. Empty if the name is derived from the whole
+     *     input, as in earlier releases
+     * @param sql the job's statements, abbreviated for messages
+     * @param warnings warnings for the user, such as a table scan in every chunk
+     */
+    public record Job(
+            ChangeTask task,
+            List<SqlTemplate> settings,
+            List<SideStatement> sideStatements,
+            String identity,
+            String sql,
+            List<String> warnings) {}
+
+    /**
+     * Validates the whole input without changing any row. If the input is refused, any suggested replacement is
+     * validated in the same way before it is shown to the user.
+     *
+     * @param input the command's options, or statements with or without {@code {chunk}}; each text can hold several
+     *     statements
+     * @throws RefusedException if the input cannot run in chunks
+     * @throws SQLException if the database rejects a statement as written
+     */
+    public static Script validate(ChangeTask input, JobConnectionFactory sessions) throws SQLException {
+        return validate(input, false, sessions);
+    }
+
+    /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
+    public static Script validate(ChangeTask input, boolean childrenFirst, JobConnectionFactory sessions)
+            throws SQLException {
+        return validate(input, childrenFirst, sessions, Listener.NONE);
+    }
+
+    /** Validates the whole input without changing any row, and reports its progress. */
+    public static Script validate(
+            ChangeTask input, boolean childrenFirst, JobConnectionFactory sessions, Listener listener)
+            throws SQLException {
+        ScriptPlanner planner = new ScriptPlanner(sessions, childrenFirst, false, listener);
+        try {
+            return planner.plan(input);
+        } catch (RefusedException refusal) {
+            throw planner.script().size() == 0
+                    ? refusal
+                    : new ScriptAdvisor(sessions, childrenFirst, listener).addAdvice(refusal, planner.script());
+        }
+    }
+}

@@ -1,0 +1,440 @@
+package dev.freno.change.script;
+
+import dev.freno.change.checkpoint.JobsTable;
+import dev.freno.change.cost.ChunkCostProbe;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.UncopiedChildRowsException;
+import dev.freno.change.script.Script.Job;
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.ParsedQuery;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Converts the input of {@code freno change} into jobs. If the input is refused, the suggested replacement SQL is not
+ * yet validated. An instance is used once, by one thread.
+ */
+final class ScriptPlanner {
+    private static final Pattern CLOCK =
+            Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
+
+    private final PlanningSession session;
+    private final boolean childrenFirst;
+    private final boolean isAdvice;
+    private final Script.Listener listener;
+    private final List<Job> jobs = new ArrayList<>();
+    private final CopyBeforeDeleteCheck copies = new CopyBeforeDeleteCheck();
+
+    /** The tables from which the script's earlier jobs delete rows. */
+    private final Set<String> purgedTables = new HashSet<>();
+
+    /** The settings and the side statements since the previous job. */
+    private final List<SqlTemplate> pendingSettings = new ArrayList<>();
+
+    private final List<SideStatement> pendingSideStatements = new ArrayList<>();
+
+    private ScriptText script = new ScriptText(List.of(), List.of(), false);
+    private List<SqlTemplate> statements = List.of();
+    private List<StatementKind> kinds = List.of();
+    private final List<String> firstValues = new ArrayList<>();
+    private int appliedSettings;
+    private int currentStatement = -1;
+    private String identity = "";
+    private int hashedStatements;
+
+    /**
+     * Creates a planner for one input of {@code freno change}.
+     *
+     * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
+     */
+    ScriptPlanner(JobConnectionFactory sessions, boolean childrenFirst, boolean isAdvice, Script.Listener listener) {
+        this.session = new PlanningSession(sessions);
+        this.childrenFirst = childrenFirst;
+        this.isAdvice = isAdvice;
+        this.listener = listener;
+    }
+
+    Script plan(ChangeTask input) throws SQLException {
+        try (session) {
+            if (input instanceof ChangeTask.Statements given) {
+                useScript(ScriptText.parse(SqlTokenizer.of(connection()), given.text()));
+                planStatements(given);
+            } else {
+                planJobFromCliOptions(input);
+            }
+        }
+        return new Script(
+                List.copyOf(jobs), List.copyOf(pendingSideStatements), noticesForUser(), List.copyOf(firstValues));
+    }
+
+    /** Checks a script that freno is about to suggest. */
+    void plan(ScriptText suggested) throws SQLException {
+        try (session) {
+            useScript(suggested);
+            planStatements(new ChangeTask.Statements(null, suggested.texts()));
+        }
+    }
+
+    /** Returns the statements of the input; none if the input could not be split into statements. */
+    ScriptText script() {
+        return script;
+    }
+
+    /** Returns the index of the single statement whose job is being planned; -1 at any other time. */
+    int currentStatement() {
+        return currentStatement;
+    }
+
+    private void useScript(ScriptText text) {
+        script = text;
+        statements = text.statements();
+        kinds = statements.stream().map(StatementKind::of).toList();
+    }
+
+    private List<String> noticesForUser() {
+        List<String> notices = new ArrayList<>();
+        if (kinds.contains(StatementKind.BEGIN)) {
+            notices.add("The script has a transaction, but each chunk is committed by itself.");
+        }
+        long readersOfClock = jobs.stream()
+                .filter(job ->
+                        CLOCK.matcher(String.join(" ", job.task().text())).find())
+                .count();
+        if (readersOfClock > 1) {
+            notices.add("Note: each chunk reads the clock again, so a later statement can match rows that were too new"
+                    + " for an earlier one. A fixed time avoids that.");
+        }
+        return List.copyOf(notices);
+    }
+
+    private Connection connection() throws SQLException {
+        return session.connection();
+    }
+
+    private void planJobFromCliOptions(ChangeTask input) throws SQLException {
+        CliOptionsToSql form = new CliOptionsToSql(connection(), input);
+        List<SqlTemplate> plain = form.asStatements();
+        useScript(ScriptText.of(plain, false));
+        statements = plain;
+        SqlTemplate last = plain.get(plain.size() - 1);
+        if (form.whereHasTrailingClauses()) {
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT,
+                    "--where takes only a condition, without ORDER BY, LIMIT or a semicolon",
+                    toSqlStrings(plain));
+        }
+        new ScriptCheck(script, kinds, session).checkSyntax();
+        if (form.hasAlias()) {
+            planJob(0, plain.size());
+            return;
+        }
+        ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(input);
+        jobs.add(new Job(input, List.of(), List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
+    }
+
+    private void planStatements(ChangeTask.Statements input) throws SQLException {
+        new ScriptCheck(script, kinds, session).check();
+        if (!kinds.contains(StatementKind.CHANGE)) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT, "there is no DELETE, UPDATE or INSERT … SELECT to run", List.of());
+        }
+        if (statements.stream()
+                .anyMatch(statement -> !statement.chunkPlaceholderIndexes().isEmpty())) {
+            planChunkPlaceholderJob(input);
+            return;
+        }
+        if (input.table() != null) {
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT,
+                    "--table is only for statements with " + SqlTemplate.CHUNK,
+                    toSqlStrings(statements));
+        }
+        int next = 0;
+        while (next < statements.size()) {
+            listener.onStatement(next + 1, statements.size());
+            int end = next + (isStartOfInsertDeletePair(next) ? 2 : 1);
+            if (kinds.get(next) == StatementKind.CHANGE) {
+                planJob(next, end);
+            } else {
+                planOtherStatement(next);
+            }
+            next = end;
+        }
+    }
+
+    /** Adds a setting or a side statement to those that precede the next job. */
+    private void planOtherStatement(int index) throws SQLException {
+        StatementKind kind = kinds.get(index);
+        SqlTemplate statement = statements.get(index);
+        if (kind == StatementKind.SETTING || kind == StatementKind.COMMIT) {
+            pendingSettings.add(statement);
+        } else if (kind.isSideStatement()) {
+            applyPendingSettings();
+            if (kind == StatementKind.QUERY) {
+                checkQuery(index);
+            }
+            pendingSideStatements.add(new SideStatement(
+                    statement, kind == StatementKind.QUERY, script.quote(index), List.copyOf(pendingSettings)));
+        }
+    }
+
+    private void checkQuery(int index) throws SQLException {
+        try {
+            session.requireFitsSettings(script.written().get(index));
+            SideStatement.requireOnlyReads(connection(), statements.get(index));
+        } catch (RefusedException refused) {
+            throw new RefusedException(refused.reason(), script.formatRefusal(refused.explanation(), index));
+        }
+        ServerCheck.requireValid(connection(), script, index);
+    }
+
+    private void addJob(ChangeTask task, String jobIdentity, List<SqlTemplate> changes, List<String> warnings) {
+        jobs.add(new Job(
+                task,
+                List.copyOf(pendingSettings),
+                List.copyOf(pendingSideStatements),
+                jobIdentity,
+                abbreviateStatements(changes),
+                warnings));
+        pendingSettings.clear();
+        pendingSideStatements.clear();
+        appliedSettings = 0;
+        currentStatement = -1;
+    }
+
+    private boolean isStartOfInsertDeletePair(int first) {
+        return first + 1 < statements.size()
+                && kinds.get(first) == StatementKind.CHANGE
+                && kinds.get(first + 1) == StatementKind.CHANGE
+                && ChunkedStatementRewriter.isCopyAndDelete(
+                        CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
+    }
+
+    /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
+    private void planJob(int start, int end) throws SQLException {
+        applyPendingSettings();
+        checkTextAsWritten(start, end);
+        if (isAdvice && (jobs.isEmpty() || !pendingSettings.isEmpty())) {
+            LoopAdvice.requireSimpleStatements(connection(), statements, start);
+        }
+        currentStatement = end - start == 1 ? start : -1;
+        SqlTemplate first = CteInliner.inline(statements.get(start));
+        SqlTemplate last = CteInliner.inline(statements.get(end - 1));
+        ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
+        ChangeTask task = null;
+        ChangePlan plan = null;
+        List<String> warnings = List.of();
+        try {
+
+            for (SqlTemplate statement : statements.subList(start, end)) {
+                CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
+            }
+            List<ChangeTask> splits = end - start == 2
+                    ? List.of(splitter.createArchiveMoveTask(first, last))
+                    : splitter.findChunkingCandidates(last);
+            task = splits.get(0);
+            ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(last, splits);
+            task = split.task();
+            plan = split.plan();
+            warnings = split.warnings();
+            DuplicateUpsertCheck.check(connection(), first);
+        } catch (UncopiedChildRowsException children) {
+            // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
+            // an earlier statement of the script deletes from the child table. The job checks again when it starts.
+            if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
+                throw children;
+            }
+        } catch (RefusedException refused) {
+            List<String> alternative = splitter.suggestAlternative(last);
+            throw new RefusedException(
+                    refused.reason(),
+                    script.formatRefusal(refused.explanation(), start),
+                    alternative.isEmpty() ? List.of() : script.replace(start, end, alternative));
+        } catch (SQLException refused) {
+            throw ServerCheck.addStatement(refused, script, start);
+        }
+        if (plan != null) {
+            requireCheckpoint(plan);
+        }
+        if (end - start == 1) {
+            CopyBeforeDeleteCheck.UnsafeDelete remedy = copies.checkStatement(connection(), last);
+            if (remedy != null) {
+                throw new RefusedException(
+                        Reason.LOSES_DATA,
+                        script.formatRefusal(remedy.cause(), start),
+                        remedy.delete() == null ? List.of() : script.replace(start, end, List.of(remedy.delete())));
+            }
+        }
+        if (last.tokenEquals(0, "DELETE")) {
+            new ParsedQuery(last, 0)
+                    .changedTables()
+                    .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
+        }
+        addJob(Objects.requireNonNull(task), hashStatementsUpTo(end), statements.subList(start, end), warnings);
+    }
+
+    private void checkTextAsWritten(int start, int end) throws SQLException {
+        for (int i = start; i < end; i++) {
+            try {
+                if (kinds.get(i) == StatementKind.CHANGE) {
+                    session.requireFitsSettings(script.written().get(i));
+                    ServerCheck.requireValid(connection(), script, i);
+                }
+            } catch (RefusedException refused) {
+                throw new RefusedException(refused.reason(), script.formatRefusal(refused.explanation(), i));
+            }
+        }
+    }
+
+    /**
+     * Plans all statements with {@code {chunk}} as one job, which runs all of the statements in each chunk's
+     * transaction.
+     */
+    private void planChunkPlaceholderJob(ChangeTask.Statements input) throws SQLException {
+        List<SqlTemplate> changes = IntStream.range(0, kinds.size())
+                .filter(i -> kinds.get(i) == StatementKind.CHANGE)
+                .mapToObj(statements::get)
+                .toList();
+        List<String> plain =
+                statements.stream().map(ScriptPlanner::withoutChunkPlaceholders).toList();
+        // Pass SET LOCAL statements on to the job unchanged, as release 1.2.0 did, so that the job keeps its checkpoint
+        // name.
+        boolean isAsGiven = statements.stream()
+                .allMatch(statement -> changes.contains(statement)
+                        || (statement.isPostgres()
+                                && statement.tokenEquals(0, "SET")
+                                && statement.tokenEquals(1, "LOCAL")));
+        int first = statements.indexOf(changes.get(0));
+        int end = statements.indexOf(changes.get(changes.size() - 1)) + 1;
+        if (!isAsGiven && end - first > changes.size()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED_STATEMENT,
+                    "statements with {chunk} run in one transaction, with nothing between them",
+                    plain);
+        }
+        for (int i = 0; i < first && !isAsGiven; i++) {
+            planOtherStatement(i);
+        }
+        applyPendingSettings();
+        boolean hasByteOrderMark = input.text().get(0).startsWith("\uFEFF");
+        ChangeTask task = isAsGiven && !hasByteOrderMark
+                ? input
+                : new ChangeTask.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
+        checkTextAsWritten(first, end);
+        try {
+            ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(task);
+            SqlTemplate last = changes.get(0).of(plain.get(end - 1));
+            String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
+            addJob(task, identity, changes, warnings(plan, last));
+        } catch (RefusedException refused) {
+            throw new RefusedException(refused.reason(), refused.explanation(), plain);
+        } catch (SQLException refused) {
+            // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
+            if (!"42702".equals(refused.getSQLState())) {
+                throw refused;
+            }
+            throw new RefusedException(
+                    Reason.MALFORMED_INPUT, SqlFailure.of(refused).message(), plain);
+        }
+        for (int i = end; i < statements.size(); i++) {
+            planOtherStatement(i);
+        }
+    }
+
+    private static String withoutChunkPlaceholders(SqlTemplate statement) {
+        SqlTemplate sql = statement;
+        List<Integer> chunks = statement.chunkPlaceholderIndexes();
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (int i = chunks.size() - 1; i >= 0; i--) {
+            int at = chunks.get(i);
+            sql = sql.of(
+                    sql.tokenEquals(at - 1, "AND")
+                            ? sql.replaceTokens(at - 1, at + 1, "")
+                            : sql.replaceTokens(at, at + 1, "true"));
+        }
+        return sql.toString();
+    }
+
+    /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
+    private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
+        List<String> warnings = new ArrayList<>(ChunkCostProbe.findWarnings(connection(), plan));
+        if (StatementSafetyChecks.containsBatchLimit(plain)) {
+            warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
+                    + " loop, remove it");
+        }
+        return warnings;
+    }
+
+    /**
+     * Refuses a job that would change rows twice after a restart, if the account cannot save a checkpoint. The job
+     * itself would detect that only when it starts, which is too late for suggested SQL, and for a later statement of a
+     * script.
+     */
+    private void requireCheckpoint(ChangePlan plan) throws SQLException {
+        // An UPDATE such as SET state = 'new' WHERE state = 'old' can run without a checkpoint, because the updated
+        // rows no longer match its condition.
+        boolean mayBeAccepted = !plan.repeatSafety().guardCondition().isEmpty();
+        if (plan.repeatSafety().processesNoRowTwice() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
+            return;
+        }
+        String obstacle = JobsTable.findAccessProblem(
+                connection(), Dialect.of(connection()), plan.key().table());
+        if (!obstacle.isEmpty()) {
+            throw new RefusedException(
+                    Reason.NEEDS_CHECKPOINT, "this job needs a checkpoint, but " + obstacle, List.of());
+        }
+    }
+
+    /**
+     * Returns a hash of the script's statements before the index {@code end}, which must not decrease between calls.
+     * The hashes are chained, so that a long script is not hashed again for each job.
+     */
+    private String hashStatementsUpTo(int end) {
+        for (; hashedStatements < end; hashedStatements++) {
+            String text = identity + "\n" + statements.get(hashedStatements);
+            identity = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                    .toString();
+        }
+        return identity;
+    }
+
+    private void applyPendingSettings() throws SQLException {
+        List<String> values =
+                session.applySettings(List.copyOf(pendingSettings.subList(appliedSettings, pendingSettings.size())));
+        appliedSettings = pendingSettings.size();
+        if (jobs.isEmpty()) {
+            firstValues.addAll(values);
+        }
+    }
+
+    private String unqualifiedName(String table) {
+        List<String> name = statements.get(0).of(table).qualifiedNameAt(0);
+        return name.isEmpty() ? "" : name.get(name.size() - 1).toLowerCase(Locale.ROOT);
+    }
+
+    private static List<String> toSqlStrings(List<SqlTemplate> statements) {
+        return statements.stream().map(SqlTemplate::toString).toList();
+    }
+
+    private static String abbreviateStatements(List<SqlTemplate> statements) {
+        return ScriptText.abbreviate(String.join("; ", toSqlStrings(statements)));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.freno.change.script;
+
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlTemplate;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.util.regex.Pattern;
+
+/** Handles the user variables of MySQL and MariaDB, such as {@code @cutoff}, which are local to one connection. */
+final class UserVariables {
+    private static final Pattern CONSTANT = Pattern.compile("NULL|-?[\\d.]++([eE][-+]?\\d++)?|X'\\p{XDigit}*+'"
+            + "|CONVERT\\(X'\\p{XDigit}*+' USING \\w++\\) COLLATE \\w++");
+
+    private UserVariables() {}
+
+    /**
+     * Returns the user variable that begins at a token, including its {@code @}; empty for any other token, including a
+     * system variable such as {@code @@sql_mode}.
+     */
+    static String variableAtToken(SqlTemplate statement, int token) {
+        if (statement.isPostgres()
+                || !statement.tokenEquals(token, "@")
+                || statement.tokenEquals(token - 1, "@")
+                || statement.tokenEquals(token + 1, "@")
+                || token + 1 == statement.tokens.size()) {
+            return "";
+        }
+        int nameTokens = Math.max(1, 2 * statement.qualifiedNameAt(token + 1).size() - 1);
+        return statement.textOfTokenRange(token, token + 1 + nameTokens);
+    }
+
+    /** Reads a user variable, and returns an SQL literal with the same value, type and collation. */
+    static String readAsLiteral(Connection connection, String variable) throws SQLException {
+        String query = "SELECT %1$s, HEX(%1$s), CHARSET(%1$s), COLLATION(%1$s)".replace("%1$s", variable);
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            row.next();
+            if (row.getString(2) == null) {
+                return "NULL";
+            }
+            return switch (row.getMetaData().getColumnType(1)) {
+                case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.DECIMAL -> row.getString(1);
+                case Types.DOUBLE, Types.FLOAT, Types.REAL ->
+                    row.getString(1).matches(".*[eE].*") ? row.getString(1) : row.getString(1) + "e0";
+                default ->
+                    row.getString(3).equals("binary")
+                            ? "X'" + row.getString(2) + "'"
+                            : "CONVERT(X'" + row.getString(2) + "' USING " + row.getString(3) + ") COLLATE "
+                                    + row.getString(4);
+            };
+        }
+    }
+
+    /**
+     * Verifies that a saved variable value is a plain SQL literal. Other accounts can write to {@code freno_jobs}, and
+     * could otherwise inject SQL into the job.
+     */
+    static String requireLiteral(String saved) {
+        if (!CONSTANT.matcher(saved).matches()) {
+            throw new IllegalStateException("freno_jobs has a damaged value for a variable of this script: " + saved);
+        }
+        return saved;
+    }
+
+    /** Refuses a statement that uses a user variable which the script has not set, and which would be {@code NULL}. */
+    static void requireVariablesAreSet(Connection connection, SqlTemplate statement, String earlierSettings)
+            throws SQLException {
+        for (int i = 0; i < statement.tokens.size(); i++) {
+            String variable = variableAtToken(statement, i);
+            if (!variable.isEmpty()
+                    && !Pattern.compile("(?i)" + Pattern.quote(variable) + "(?![\\w$])")
+                            .matcher(earlierSettings)
+                            .find()
+                    && Sql.queryString(connection, "SELECT " + variable + " IS NULL")
+                            .equals("1")) {
+                throw new RefusedException(
+                        Reason.PROBABLE_MISTAKE,
+                        variable + " is not set, so it would be NULL in each chunk. Put SET " + variable
+                                + " = … before this statement");
+            }
+        }
+    }
+}

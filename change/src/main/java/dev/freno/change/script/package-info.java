@@ -1,0 +1,23 @@
+/**
+ * Converts SQL scripts, as users paste them, into tasks that can run in chunks. The entry point is
+ * {@link dev.freno.change.script.Script}. For example, this MySQL script becomes one job:
+ *
+ * <pre>{@code
+ * SET @cutoff = NOW() - INTERVAL 90 DAY;
+ * DELETE l FROM task_lines l JOIN tasks t ON t.id = l.task_id WHERE t.ended < @cutoff;
+ * }</pre>
+ *
+ * <p>Each connection of the job sets {@code @cutoff} to a value that was computed once, and the job deletes the rows of
+ * {@code task_lines} that match this condition:
+ *
+ * <pre>{@code
+ * EXISTS (SELECT 1 FROM tasks t WHERE (t.id = task_lines.task_id) AND (t.ended < @cutoff))
+ * }</pre>
+ *
+ * <p>A class that refuses a statement can suggest a replacement, but never prints the suggestion. {@code Script} first
+ * validates the suggestion like a user's input, and only then passes it on as advice.
+ */
+@NullMarked
+package dev.freno.change.script;
+
+import org.jspecify.annotations.NullMarked;

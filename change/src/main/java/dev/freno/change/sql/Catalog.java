@@ -1,0 +1,140 @@
+package dev.freno.change.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads tables, foreign keys, triggers, views and routines from the database's catalog. MySQL and MariaDB show an account
+ * only the objects on which it has privileges, so an empty result proves nothing there; see {@link #missingGrantSql}.
+ *
+ * <p>Uses one connection, and keeps some of the results, so an instance must not outlive the planning of one job. Not
+ * thread-safe.
+ */
+public interface Catalog {
+    /** The kind of statement that fires a trigger. */
+    enum TriggerEvent {
+        INSERT,
+        UPDATE,
+        DELETE
+    }
+
+    /**
+     * A name as it occurs in SQL text, in lower case and without quotes.
+     *
+     * @param schema empty if the name is not qualified
+     */
+    record Name(String schema, String name) {}
+
+    /**
+     * A column, and how it gets a value that no statement assigns.
+     *
+     * @param name the unquoted name
+     * @param generation the expression of a generated column; otherwise empty
+     * @param defaultValue the expression that {@code DEFAULT} stands for; empty if there is none
+     * @param isSetOnUpdate whether each update changes the column, as with {@code ON UPDATE CURRENT_TIMESTAMP}
+     */
+    record ColumnDefinition(String name, String generation, String defaultValue, boolean isSetOnUpdate) {}
+
+    /**
+     * A function that PostgreSQL calls although the SQL has no {@code name(…)}.
+     *
+     * @param spelling the operator's sign, or the function's name in attribute notation; empty for a cast
+     */
+    record ImplicitCall(Syntax syntax, String spelling, Routine routine) {
+        /** The syntax that leads to the call. */
+        public enum Syntax {
+            OPERATOR,
+            EXPLICIT_CAST,
+            /** A cast that the server may insert into any expression. */
+            AUTOMATIC_CAST,
+            /** {@code o.is_small} for {@code is_small(o)}. */
+            ATTRIBUTE
+        }
+    }
+
+    /**
+     * A unique or exclusion constraint that PostgreSQL checks only at the end of a statement or transaction.
+     *
+     * @param columns the quoted columns
+     * @param types the SQL types of the columns; empty for an exclusion constraint
+     */
+    record DeferrableConstraint(String name, List<String> columns, List<String> types) {}
+
+    static Catalog of(Connection connection, Dialect dialect) {
+        return dialect instanceof PostgreSqlDialect
+                ? new PostgreSqlCatalog(connection, dialect)
+                : new MySqlCatalog(connection);
+    }
+
+    /** Resolves a name as the session would; null if there is no such table or view. */
+    @Nullable TableId resolve(String table) throws SQLException;
+
+    /** Resolves a name that must exist, because the server has accepted a statement with that name. */
+    default TableId resolveExisting(String table) throws SQLException {
+        TableId id = resolve(table);
+        if (id == null) {
+            throw new RefusedException(RefusedException.Reason.NO_SUCH_TABLE, "there is no table " + table);
+        }
+        return id;
+    }
+
+    /**
+     * Returns each table or view that one of the names in a view or routine can refer to.
+     *
+     * @param schemas the schemas in which an unqualified name is looked up, besides those of the session
+     */
+    List<TableId> findTables(Collection<Name> names, Set<String> schemas) throws SQLException;
+
+    /** Returns the canonical names of all tables in the same schema as the given table. */
+    List<String> tablesInSameSchema(String table) throws SQLException;
+
+    /** Returns the columns of a table or view, in the order of their definition. */
+    List<ColumnDefinition> columns(TableId table) throws SQLException;
+
+    /** Returns the foreign keys that reference the given table, including self-references. */
+    List<ForeignKey> foreignKeysTo(String table) throws SQLException;
+
+    /** Returns the triggers and PostgreSQL rules that fire on an {@code INSERT}, {@code UPDATE} or {@code DELETE} on a table. */
+    List<Routine> triggers(String table, TriggerEvent event) throws SQLException;
+
+    /**
+     * Returns each built-in or stored routine that a name before a parenthesis can call. A name is left out only if it
+     * is certainly no routine, such as the keyword {@code IN}.
+     */
+    List<Routine> routines(Collection<Name> names) throws SQLException;
+
+    /**
+     * Returns the user-defined operators and casts, and the functions that attribute notation can call.
+     *
+     * @param attributes the names that follow a dot, and are not known to be columns
+     */
+    default List<ImplicitCall> implicitCalls(Set<String> attributes) throws SQLException {
+        return List.of();
+    }
+
+    /** Returns the conditions of the row level security policies that apply to the session's role on a table. */
+    default List<String> rowSecurityConditions(TableId table) throws SQLException {
+        return List.of();
+    }
+
+    default List<DeferrableConstraint> deferrableConstraints(TableId table) throws SQLException {
+        return List.of();
+    }
+
+    /** Whether {@code ROWNUM} and {@code sequence.nextval} are calls, as they are with MariaDB's {@code sql_mode=ORACLE}. */
+    default boolean hasOracleSyntax() throws SQLException {
+        return false;
+    }
+
+    /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
+    @Nullable String viewDefinition(TableId view) throws SQLException;
+
+    /** Returns the {@code GRANT} that the account needs to see all foreign keys to a table; empty if no grant is missing. */
+    default String missingGrantSql(String table) throws SQLException {
+        return "";
+    }
+}

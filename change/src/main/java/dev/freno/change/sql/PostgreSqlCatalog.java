@@ -1,0 +1,211 @@
+package dev.freno.change.sql;
+
+import dev.freno.change.sql.ForeignKey.ReferentialAction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads PostgreSQL's system catalogs, which every role can read completely. */
+final class PostgreSqlCatalog implements Catalog {
+    /** A recursive {@code WITH} query that lists a table, its partitions, and the tables that inherit from it. */
+    static final String PARTS = """
+            WITH RECURSIVE part (id) AS (
+              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+            """;
+
+    /**
+     * Lists the foreign keys that reference a table, without the copies that partitions inherit ({@code conparentid}).
+     */
+    private static final String FOREIGN_KEYS = PARTS + """
+            , found AS (SELECT oid AS id, c.conname, c.conrelid, c.confrelid, c.conkey, c.confkey, c.confdeltype,
+                c.confupdtype, c.conparentid
+              FROM pg_constraint c WHERE contype = 'f' AND confrelid IN (SELECT id FROM part))
+            SELECT conname, conrelid::regclass::text AS child, confrelid::regclass::text AS parent,
+              confdeltype, confupdtype,
+              (SELECT string_agg(quote_ident(attname), chr(10) ORDER BY array_position(conkey, attnum))
+                FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)) AS columns,
+              (SELECT string_agg(quote_ident(attname), chr(10) ORDER BY array_position(confkey, attnum))
+                FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)) AS parent_columns
+            FROM found WHERE conparentid NOT IN (SELECT id FROM found) ORDER BY 2, 1""";
+
+    /** A foreign table whose server names another database or a file cannot show rows of this database. */
+    private static final String TABLES = """
+            SELECT c.oid::regclass::text AS name, lower(relname) AS relname, lower(nspname) AS nspname,
+                pg_table_is_visible(c.oid) AS is_visible, relkind = 'v' AS is_view,
+                EXISTS (SELECT 1 FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver
+                    WHERE ftrelid = c.oid AND NOT EXISTS (SELECT 1 FROM unnest(srvoptions || ftoptions) o
+                        WHERE o LIKE 'filename=%' OR o LIKE 'dbname=%' AND o <> 'dbname=' || current_database())) AS is_proxy,
+                (WITH RECURSIVE part (id) AS (SELECT c.oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+                    SELECT string_agg(id::regclass::text, chr(10)) FROM part) AS storage
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND\s""";
+
+    private static final String COLUMNS = """
+            SELECT attname, attgenerated <> '' AS is_generated,
+                CASE WHEN attidentity <> '' THEN 'nextval()' ELSE pg_get_expr(adbin, adrelid) END AS expression
+            FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
+            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
+
+    private static final String POLICIES = """
+            SELECT pg_get_expr(polqual, polrelid) FROM pg_policy
+            WHERE polrelid = to_regclass(?) AND polqual IS NOT NULL AND row_security_active(polrelid)
+                AND EXISTS (SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)""";
+
+    private static final String DEFERRABLE_CONSTRAINTS = PARTS + """
+            SELECT conname, contype, string_agg(quote_ident(attname), chr(10) ORDER BY attnum) AS columns,
+                string_agg(format_type(atttypid, atttypmod), chr(10) ORDER BY attnum) AS types
+            FROM pg_constraint c JOIN pg_attribute ON attrelid = conrelid AND attnum > 0 AND NOT attisdropped
+                AND (attnum = ANY (conkey) OR 0 = ANY (conkey))
+            WHERE conrelid IN (SELECT id FROM part) AND condeferrable AND contype IN ('p', 'u', 'x') AND conparentid = 0
+            GROUP BY c.oid, conname, contype""";
+
+    private final Connection connection;
+    private final CatalogQueries queries;
+    private final Dialect dialect;
+    private final PostgreSqlRoutines routines;
+    private final Map<String, @Nullable TableId> resolvedTables = new HashMap<>();
+
+    PostgreSqlCatalog(Connection connection, Dialect dialect) {
+        this.connection = connection;
+        this.queries = new CatalogQueries(connection);
+        this.dialect = dialect;
+        this.routines = new PostgreSqlRoutines(queries);
+    }
+
+    private String canonicalName(String table) throws SQLException {
+        TableId id = resolve(table);
+        return id == null ? "" : id.name();
+    }
+
+    @Override
+    public @Nullable TableId resolve(String table) throws SQLException {
+        if (!resolvedTables.containsKey(table)) {
+            String name = dialect.quotedTableName(connection, table);
+            List<Map<String, String>> rows =
+                    name.isEmpty() ? List.of() : queries.rows(TABLES + "c.oid = to_regclass(?)", name);
+            resolvedTables.put(table, rows.isEmpty() ? null : toTableId(rows.get(0)));
+        }
+        return resolvedTables.get(table);
+    }
+
+    private static TableId toTableId(Map<String, String> row) {
+        String name = row.getOrDefault("name", "");
+        TableId.Kind kind = "t".equals(row.get("is_view"))
+                ? TableId.Kind.VIEW
+                : "t".equals(row.get("is_proxy")) ? TableId.Kind.PROXY : TableId.Kind.TABLE;
+        return new TableId(name, name, kind, Set.copyOf(lines(row, "storage")));
+    }
+
+    private static List<String> lines(Map<String, String> row, String column) {
+        return row.getOrDefault(column, "").lines().toList();
+    }
+
+    @Override
+    public List<TableId> findTables(Collection<Name> names, Set<String> schemas) throws SQLException {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        // Schemas without USAGE are left out, because to_regclass fails for their tables.
+        String select = TABLES + "lower(relname) = ANY (string_to_array(?, chr(10)))"
+                + " AND has_schema_privilege(n.oid, 'USAGE') AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
+        List<TableId> tables = new ArrayList<>();
+        for (Map<String, String> row :
+                queries.rows(select, names.stream().map(Name::name).collect(Collectors.joining("\n")))) {
+            String schema = row.getOrDefault("nspname", "");
+            String name = row.getOrDefault("relname", "");
+            boolean isInSearchPath = "t".equals(row.get("is_visible")) || schemas.contains(schema);
+            if (names.contains(new Name(schema, name)) || (isInSearchPath && names.contains(new Name("", name)))) {
+                tables.add(toTableId(row));
+            }
+        }
+        return tables;
+    }
+
+    @Override
+    public List<ColumnDefinition> columns(TableId table) throws SQLException {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (Map<String, String> row : queries.rows(COLUMNS, table.name())) {
+            boolean isGenerated = "t".equals(row.get("is_generated"));
+            String expression = row.getOrDefault("expression", "");
+            columns.add(new ColumnDefinition(
+                    row.getOrDefault("attname", ""),
+                    isGenerated ? expression : "",
+                    isGenerated ? "" : expression,
+                    false));
+        }
+        return columns;
+    }
+
+    @Override
+    public List<String> tablesInSameSchema(String table) throws SQLException {
+        String select = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition"
+                + " AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?)) ORDER BY 1";
+        return queries.column(select, canonicalName(table));
+    }
+
+    @Override
+    public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
+        List<ForeignKey> keys = new ArrayList<>();
+        for (Map<String, String> row : queries.rows(FOREIGN_KEYS, canonicalName(table))) {
+            keys.add(new ForeignKey(
+                    row.getOrDefault("conname", ""),
+                    row.getOrDefault("child", ""),
+                    row.getOrDefault("columns", "").lines().toList(),
+                    row.getOrDefault("parent", ""),
+                    row.getOrDefault("parent_columns", "").lines().toList(),
+                    parseReferentialAction(row.getOrDefault("confdeltype", "")),
+                    parseReferentialAction(row.getOrDefault("confupdtype", ""))));
+        }
+        return keys;
+    }
+
+    private static ReferentialAction parseReferentialAction(String letter) {
+        return switch (letter) {
+            case "c" -> ReferentialAction.CASCADE;
+            case "n", "d" -> ReferentialAction.SET_NULL;
+            default -> ReferentialAction.RESTRICT;
+        };
+    }
+
+    @Override
+    public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
+        return routines.findTriggers(canonicalName(table), event);
+    }
+
+    @Override
+    public List<Routine> routines(Collection<Name> names) throws SQLException {
+        return routines.findByName(names);
+    }
+
+    @Override
+    public List<ImplicitCall> implicitCalls(Set<String> attributes) throws SQLException {
+        return routines.findImplicitCalls(attributes);
+    }
+
+    @Override
+    public List<String> rowSecurityConditions(TableId table) throws SQLException {
+        return queries.column(POLICIES, table.name());
+    }
+
+    @Override
+    public List<DeferrableConstraint> deferrableConstraints(TableId table) throws SQLException {
+        return queries.rows(DEFERRABLE_CONSTRAINTS, table.name()).stream()
+                .map(row -> new DeferrableConstraint(
+                        row.getOrDefault("conname", ""),
+                        lines(row, "columns"),
+                        "x".equals(row.get("contype")) ? List.of() : lines(row, "types")))
+                .toList();
+    }
+
+    @Override
+    public String viewDefinition(TableId view) throws SQLException {
+        return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", view.name());
+    }
+}

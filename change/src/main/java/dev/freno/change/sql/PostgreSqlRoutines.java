@@ -1,0 +1,217 @@
+package dev.freno.change.sql;
+
+import dev.freno.change.sql.Catalog.ImplicitCall;
+import dev.freno.change.sql.Catalog.Name;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.Routine.Behavior;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Classifies PostgreSQL's functions, operators, casts and triggers by {@code pg_proc}.
+ *
+ * <p>A function in SQL or PL/pgSQL is judged by its source, because the server does not enforce its declaration. Any
+ * other function depends only on its row if it is {@code IMMUTABLE}, or {@code STABLE} and {@code PARALLEL SAFE}. The
+ * stable built-in functions that read a table, such as {@code table_to_xml}, are not parallel safe.
+ *
+ * <p>Not thread-safe.
+ */
+final class PostgreSqlRoutines {
+    /**
+     * The columns that describe a function {@code p}. Objects from OID 16384 on were created after {@code initdb}. A
+     * {@code BEGIN ATOMIC} body is not stored in {@code prosrc}. The defaults of parameters can call functions, and
+     * {@code SET search_path} names the schemas of the tables.
+     */
+    private static final String FUNCTION = """
+            proname, prokind, provolatile, proparallel, p.oid < 16384 AS is_built_in,
+            (SELECT lower(nspname) FROM pg_namespace n WHERE n.oid = pronamespace) AS nspname,
+            CASE WHEN p.oid >= 16384 AND prolang IN (SELECT oid FROM pg_language WHERE lanname IN ('sql', 'plpgsql'))
+                    AND NOT (provolatile = 'i' AND EXISTS (SELECT 1 FROM pg_depend
+                        WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e'))
+                THEN concat_ws(chr(10) || ';',
+                    CASE prosrc WHEN '' THEN substring(pg_get_functiondef(p.oid) FROM '(?:BEGIN ATOMIC|\\mRETURN\\M).*')
+                        ELSE prosrc END,
+                    pg_get_expr(proargdefaults, 0),
+                    (SELECT string_agg(c, ';') FROM unnest(proconfig) c WHERE c LIKE 'search_path=%')) END AS source
+            """;
+
+    /** Finds functions by name, and also the functions that a user-defined aggregate of that name calls. */
+    private static final String BY_NAME = """
+            WITH named AS (SELECT oid AS id, lower(proname) AS called FROM pg_proc
+                WHERE proname = ANY (string_to_array(?, chr(10))::name[])
+                    OR oid >= 16384 AND lower(proname) = ANY (string_to_array(?, chr(10))))
+            SELECT called,\s""" + FUNCTION + """
+            FROM (SELECT id, called FROM named UNION SELECT unnest(ARRAY[aggtransfn, aggfinalfn])::oid, called
+                FROM named JOIN pg_aggregate ON aggfnoid = id WHERE id >= 16384) used JOIN pg_proc p ON p.oid = id""";
+
+    private static final String OPERATORS_AND_CASTS = "SELECT syntax, spelling, " + FUNCTION + """
+            FROM (SELECT 'OPERATOR' AS syntax, oprname::text AS spelling, oprcode::oid AS id FROM pg_operator WHERE oid >= 16384
+                UNION SELECT CASE castcontext WHEN 'e' THEN 'EXPLICIT_CAST' ELSE 'AUTOMATIC_CAST' END, '', castfunc
+                FROM pg_cast WHERE oid >= 16384) used JOIN pg_proc p ON p.oid = id""";
+
+    /** Finds the functions that accept a whole row as their only argument. */
+    private static final String ATTRIBUTES =
+            "SELECT 'ATTRIBUTE' AS syntax, lower(proname) AS spelling, " + FUNCTION + """
+            FROM pg_proc p JOIN pg_type t ON t.oid = proargtypes[0]
+            WHERE lower(proname) = ANY (string_to_array(?, chr(10))) AND pronargs - pronargdefaults <= 1
+                AND (typtype IN ('c', 'd') OR typname IN ('record', 'any', 'anyelement', 'anynonarray', 'anycompatible',
+                    'anycompatiblenonarray'))""";
+
+    /** In {@code tgtype}, the bit 1 stands for {@code FOR EACH ROW}, and 2 for {@code BEFORE}. */
+    private static final String TRIGGERS = PostgreSqlCatalog.PARTS
+            + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row,"
+            + " quote_ident(split_part(encode(tgargs, 'escape'), chr(92) || '000', 1)) AS first_argument, " + FUNCTION
+            + """
+            FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
+            WHERE tgrelid IN (SELECT id FROM part) AND NOT tgisinternal AND tgenabled <> 'D' AND tgtype & ? <> 0""";
+
+    private static final String RULES = PostgreSqlCatalog.PARTS + """
+            SELECT rulename, substring(pg_get_ruledef(oid) FROM '\\m(?:WHERE|DO)\\M.*') AS source FROM pg_rewrite
+            WHERE ev_class IN (SELECT id FROM part) AND ev_type::text = ?""";
+
+    /** The functions that are harmless, although their declaration does not show it. */
+    private static final Map<String, Behavior> EXCEPTIONS = new HashMap<>();
+
+    static {
+        declare(
+                Behavior.ROW_ONLY,
+                "age current_schema current_schemas inet_client_addr inet_server_addr inet_server_port pg_trigger_depth");
+        declare(
+                Behavior.CLOCK,
+                "clock_timestamp statement_timestamp timeofday pg_sleep pg_sleep_for pg_relation_size"
+                        + " pg_total_relation_size pg_table_size pg_indexes_size pg_database_size");
+        declare(
+                Behavior.RANDOM,
+                "random random_normal array_sample array_shuffle gen_random_uuid gen_random_bytes gen_salt uuidv4 uuidv7"
+                        + " uuid_generate_v1 uuid_generate_v1mc uuid_generate_v4 uuid_generate_v7 pgp_sym_encrypt"
+                        + " pgp_sym_encrypt_bytea pgp_pub_encrypt pgp_pub_encrypt_bytea");
+        declare(Behavior.CALL_ORDER, "nextval setval currval lastval setseed set_config");
+    }
+
+    /** Trigger functions in C that only set the column which their first argument names. */
+    private static final Set<String> COLUMN_SETTING_TRIGGERS =
+            Set.of("moddatetime", "insert_username", "tsvector_update_trigger", "tsvector_update_trigger_column");
+
+    /** Trigger functions in C that change no table. */
+    private static final Set<String> HARMLESS_TRIGGERS = Set.of(
+            "suppress_redundant_updates_trigger", "triggered_change_notification", "lo_manage", "insert_blocker");
+
+    private final CatalogQueries queries;
+    private final Map<String, List<Map<String, String>>> functionsByName = new HashMap<>();
+    private @Nullable List<ImplicitCall> operatorsAndCasts;
+
+    PostgreSqlRoutines(CatalogQueries queries) {
+        this.queries = queries;
+    }
+
+    private static void declare(Behavior behavior, String names) {
+        for (String name : names.split(" ", -1)) {
+            EXCEPTIONS.put(name, behavior);
+        }
+    }
+
+    /** Returns all overloads in all schemas. {@code pg_proc} is complete, so a name that it lacks is a keyword or a type. */
+    List<Routine> findByName(Collection<Name> names) throws SQLException {
+        Set<String> plainNames = names.stream().map(Name::name).collect(Collectors.toSet());
+        List<String> missing = plainNames.stream()
+                .filter(name -> !functionsByName.containsKey(name))
+                .toList();
+        if (!missing.isEmpty()) {
+            String list = String.join("\n", missing);
+            Map<String, List<Map<String, String>>> found = queries.rows(BY_NAME, list, list).stream()
+                    .collect(Collectors.groupingBy(row -> row.getOrDefault("called", "")));
+            missing.forEach(name -> functionsByName.put(name, found.getOrDefault(name, List.of())));
+        }
+        return plainNames.stream()
+                .sorted()
+                .flatMap(name -> functionsByName.getOrDefault(name, List.of()).stream())
+                .map(PostgreSqlRoutines::toFunction)
+                .distinct()
+                .toList();
+    }
+
+    List<ImplicitCall> findImplicitCalls(Set<String> attributes) throws SQLException {
+        if (operatorsAndCasts == null) {
+            operatorsAndCasts = toImplicitCalls(queries.rows(OPERATORS_AND_CASTS)).stream()
+                    .filter(call -> call.routine().behavior() != Behavior.ROW_ONLY)
+                    .toList();
+        }
+        List<ImplicitCall> calls = new ArrayList<>(operatorsAndCasts);
+        if (!attributes.isEmpty()) {
+            calls.addAll(toImplicitCalls(queries.rows(ATTRIBUTES, String.join("\n", attributes))));
+        }
+        return calls;
+    }
+
+    private static List<ImplicitCall> toImplicitCalls(List<Map<String, String>> rows) {
+        return rows.stream()
+                .map(row -> new ImplicitCall(
+                        ImplicitCall.Syntax.valueOf(row.getOrDefault("syntax", "")),
+                        row.getOrDefault("spelling", ""),
+                        toFunction(row)))
+                .toList();
+    }
+
+    List<Routine> findTriggers(String table, TriggerEvent event) throws SQLException {
+        int triggerTypeBit = event == TriggerEvent.INSERT ? 4 : event == TriggerEvent.DELETE ? 8 : 16;
+        String ruleType = event == TriggerEvent.INSERT ? "3" : event == TriggerEvent.DELETE ? "4" : "2";
+        List<Routine> triggers = new ArrayList<>();
+        for (Map<String, String> row : queries.rows(TRIGGERS, table, triggerTypeBit)) {
+            String function = row.getOrDefault("proname", "");
+            String source = row.getOrDefault("source", "");
+            if (source.isEmpty() && COLUMN_SETTING_TRIGGERS.contains(function)) {
+                source = "NEW." + row.get("first_argument") + " := NULL; RETURN NEW";
+            } else if (source.isEmpty() && HARMLESS_TRIGGERS.contains(function)) {
+                source = "RETURN NEW";
+            }
+            triggers.add(new Routine(
+                    row.getOrDefault("tgname", ""),
+                    row.getOrDefault("nspname", ""),
+                    "t".equals(row.get("is_before_row")) ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
+                    source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
+                    source.isEmpty() ? null : source));
+        }
+        for (Map<String, String> row : queries.rows(RULES, table, ruleType)) {
+            triggers.add(new Routine(
+                    row.getOrDefault("rulename", ""),
+                    "",
+                    Routine.Kind.OTHER_TRIGGER,
+                    Behavior.AS_IN_SOURCE,
+                    row.getOrDefault("source", "")));
+        }
+        return triggers;
+    }
+
+    private static Routine toFunction(Map<String, String> row) {
+        String source = row.getOrDefault("source", "");
+        boolean isAggregate = Set.of("a", "w").contains(row.getOrDefault("prokind", ""));
+        return new Routine(
+                row.getOrDefault("proname", ""),
+                row.getOrDefault("nspname", ""),
+                isAggregate ? Routine.Kind.AGGREGATE : Routine.Kind.FUNCTION,
+                source.isEmpty() ? behaviorByDeclaration(row) : Behavior.AS_IN_SOURCE,
+                source.isEmpty() ? null : source);
+    }
+
+    private static Behavior behaviorByDeclaration(Map<String, String> row) {
+        Behavior exception = EXCEPTIONS.get(row.getOrDefault("proname", ""));
+        if (exception != null) {
+            return exception;
+        }
+        String volatility = row.getOrDefault("provolatile", "");
+        if (volatility.equals("i") || (volatility.equals("s") && "s".equals(row.get("proparallel")))) {
+            return Behavior.ROW_ONLY;
+        }
+        // Only a volatile function can write a table.
+        return volatility.equals("s") || "t".equals(row.get("is_built_in"))
+                ? Behavior.UNKNOWN_RESULT
+                : Behavior.UNKNOWN;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.freno.change.sql;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Code that the server runs on behalf of a statement: a function, a procedure, a trigger or a PostgreSQL rule.
+ *
+ * <p>Immutable.
+ *
+ * @param schema the schema in which the unqualified table names of the source are looked up
+ * @param source the body if the behavior is {@link Behavior#AS_IN_SOURCE}; otherwise null
+ */
+public record Routine(
+        String name,
+        String schema,
+        Kind kind,
+        Behavior behavior,
+        @Nullable String source) {
+
+    /** How a routine is called. */
+    public enum Kind {
+        FUNCTION,
+        /** An aggregate or window function, whose result depends on several rows of the query that calls it. */
+        AGGREGATE,
+        /** A trigger that runs before each row, and so can change the values that are stored. */
+        BEFORE_ROW_TRIGGER,
+        OTHER_TRIGGER
+    }
+
+    /** What the result of a routine depends on, apart from its arguments. */
+    public enum Behavior {
+        /** Only the arguments, the session's settings and the start of the transaction, as with {@code now()}. */
+        ROW_ONLY,
+        /** The time of the call, as with {@code clock_timestamp()}. */
+        CLOCK,
+        /** Chance, as with {@code random()}. The order of the calls does not matter. */
+        RANDOM,
+        /** The calls before this one, as with {@code nextval()}. */
+        CALL_ORDER,
+        /** Whatever the routine's source reads and writes. */
+        AS_IN_SOURCE,
+        /** A built-in function that writes no table, but whose result may depend on anything. */
+        UNKNOWN_RESULT,
+        /** A routine that may read and write any table, because freno cannot read its source. */
+        UNKNOWN
+    }
+
+    /** Describes a function whose source is not needed, or not available. */
+    public static Routine withoutSource(String name, Behavior behavior) {
+        return new Routine(name, "", Kind.FUNCTION, behavior, null);
+    }
+}

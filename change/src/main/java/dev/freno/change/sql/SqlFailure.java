@@ -1,0 +1,93 @@
+package dev.freno.change.sql;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLNonTransientException;
+import java.util.Set;
+
+/**
+ * A database error, classified by whether retrying the statement can succeed.
+ *
+ * <p>Immutable.
+ */
+public record SqlFailure(Kind kind, SQLException cause) {
+    /** The category of a database error, which determines whether and how the statement is retried. */
+    public enum Kind {
+        /** A lock conflict, deadlock or serialization failure. Retried without limit. */
+        BUSY,
+        /** A statement timeout. Retried with fewer rows or a longer timeout. */
+        SLOW,
+        /** A transient error, such as a lost connection. Retried a limited number of times. */
+        PASSING,
+        /** A permanent error, such as wrong SQL or a missing privilege. Not retried. */
+        FINAL
+    }
+
+    /**
+     * The SQLSTATE prefixes of errors that a retry cannot fix. PostgreSQL's driver has no exception classes for these
+     * errors. 53100 is a full disk, whose remaining space the job must not use up, and 45000 is a {@code SIGNAL} from a
+     * MySQL trigger.
+     */
+    private static final Set<String> PERMANENT_STATES =
+            Set.of("0A", "21", "22", "23", "28", "3D", "3F", "42", "45", "53100", "P0");
+
+    /** MySQL's error codes for a full disk and a full table. */
+    private static final Set<Integer> FULL_IN_MYSQL = Set.of(1021, 1114);
+
+    /** MySQL's error code for {@code EXPLAIN} of a query on a view without the {@code SHOW VIEW} privilege. */
+    public static final int NO_EXPLAIN_IN_MYSQL = 1345;
+
+    /** MySQL's error codes for an exceeded connection limit, which is transient but has a syntax error's SQLSTATE. */
+    private static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1203, 1226);
+
+    /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
+    public static final String SERIALIZATION_FAILURE = "40001";
+
+    /** The SQLSTATEs of a serialization failure, a deadlock and a lock timeout. */
+    private static final Set<String> BUSY = Set.of(SERIALIZATION_FAILURE, "40P01", "55P03");
+
+    private static final Set<Integer> BUSY_IN_MYSQL = Set.of(1020, 1205, 1213);
+
+    /**
+     * The SQLSTATEs of a statement that was cancelled or timed out: 57014 on PostgreSQL, 70100 on MySQL and MariaDB.
+     */
+    private static final Set<String> SLOW = Set.of("57014", "70100");
+
+    private static final int SLOW_IN_MYSQL = 3024;
+
+    /** PostgreSQL's {@code foreign_key_violation}, and its {@code restrict_violation} since version 18. */
+    private static final Set<String> FOREIGN_KEY_STATES = Set.of("23503", "23001");
+
+    private static final Set<Integer> ROW_IS_REFERENCED_IN_MYSQL = Set.of(1217, 1451);
+
+    /** Classifies an exception by its SQLSTATE, its vendor error code and its Java class. */
+    public static SqlFailure of(SQLException cause) {
+        return new SqlFailure(kind(cause, String.valueOf(cause.getSQLState()), cause.getErrorCode()), cause);
+    }
+
+    private static Kind kind(SQLException cause, String state, int code) {
+        if (BUSY.contains(state) || BUSY_IN_MYSQL.contains(code)) {
+            return Kind.BUSY;
+        }
+        if (SLOW.contains(state) || code == SLOW_IN_MYSQL) {
+            return Kind.SLOW;
+        }
+        boolean isPermanent = PERMANENT_STATES.stream().anyMatch(state::startsWith)
+                || FULL_IN_MYSQL.contains(code)
+                || code == NO_EXPLAIN_IN_MYSQL
+                || (cause instanceof SQLNonTransientException
+                        && !(cause instanceof SQLNonTransientConnectionException));
+        return isPermanent && !CONNECTION_LIMIT_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;
+    }
+
+    /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */
+    public String message() {
+        return String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
+    }
+
+    /** Returns whether a statement has tried to delete or change a row that a child row refers to, or the reverse. */
+    public boolean isForeignKeyViolation() {
+        return FOREIGN_KEY_STATES.contains(String.valueOf(cause.getSQLState()))
+                || ROW_IS_REFERENCED_IN_MYSQL.contains(cause.getErrorCode());
+    }
+}

@@ -1,0 +1,26 @@
+/**
+ * Parses a statement into a typed tree. The entry point is {@link dev.freno.change.syntax.SqlParser}. This
+ * statement becomes the tree below it:
+ *
+ * <pre>{@code
+ * DELETE FROM orders o WHERE o.paid AND NOT EXISTS (SELECT 1 FROM items i WHERE i.order_id = o.id)
+ *
+ * Delete
+ *   from:  Table orders, alias o
+ *   where: Expression, with the name o.paid and one subquery
+ *            Query
+ *              Select
+ *                from:  Table items, alias i
+ *                where: Expression, with the names i.order_id and o.id
+ * }</pre>
+ *
+ * <p>The grammar is closed at the level of clauses: each token becomes part of a node, or the statement is refused. A
+ * clause that the tree has no place for, such as {@code FOR PORTION OF} or one that a future server adds, therefore
+ * cannot reach a chunk unnoticed. Expressions stay lists of tokens, in which subqueries, calls and names are located.
+ *
+ * <p>Each node has the range of its tokens, so that a rewrite can keep the rest of the user's text as it is.
+ */
+@NullMarked
+package dev.freno.change.syntax;
+
+import org.jspecify.annotations.NullMarked;

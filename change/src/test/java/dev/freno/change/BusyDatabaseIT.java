@@ -1,0 +1,308 @@
+package dev.freno.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.Sql;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.StandaloneServer;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On MariaDB. */
+class BusyDatabaseIT extends BusyDatabaseContract {
+    private StandaloneServer standalone;
+
+    @BeforeAll
+    void start(TestInfo test) {
+        standalone = StandaloneServer.start(test.getTags());
+    }
+
+    @AfterAll
+    void stop() {
+        standalone.close();
+    }
+
+    @Override
+    DatabaseServer server() {
+        return standalone.server();
+    }
+
+    @Override
+    void resetSchema() {
+        server().execute(
+                        "DROP DATABASE IF EXISTS busy",
+                        "CREATE DATABASE busy",
+                        "DROP USER IF EXISTS busy_job",
+                        "CREATE USER busy_job IDENTIFIED BY 'secret'");
+    }
+
+    @Override
+    Connection selectSchema(Connection connection) throws SQLException {
+        connection.setCatalog("busy");
+        return connection;
+    }
+
+    /** The catalog hid the foreign key from such an account, and the cascade deleted rows without a copy. */
+    @Test
+    void move_withRightsOnSingleTables_isRefusedUntilTheAccountSeesAllTables() throws SQLException {
+        createCartsAndOrders();
+        executeSql(
+                "CREATE TABLE old_carts (id INT)",
+                "INSERT INTO orders VALUES (1, 900)",
+                "GRANT ALL ON carts TO busy_job",
+                "GRANT ALL ON old_carts TO busy_job");
+        ChangeTask move = new ChangeTask.Delete("carts", "true", "old_carts");
+        String grant = "GRANT SELECT ON `busy`.* TO 'busy_job'@'%'";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
+                .withMessageEndingWith(grant);
+        executeSql(grant);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
+                .withMessageContaining("would delete rows of orders without a copy");
+    }
+
+    @Test
+    void move_whenAHiddenTriggerDeletesRows_losesNone() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE old_counters LIKE counters",
+                "CREATE TRIGGER forget AFTER DELETE ON counters FOR EACH ROW DELETE FROM numbers WHERE n = OLD.id",
+                "GRANT SELECT, INSERT, DELETE ON busy.* TO busy_job");
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> runToEnd(createJob(
+                        new ChangeTask.Delete("counters", "true", "old_counters"), connectionsForAccount(JOB))))
+                .withMessageContaining("deletes further rows");
+
+        assertThat(countRows("numbers")).isEqualTo(1_000);
+    }
+
+    /** Texts were cut to the width of the archive, and the originals were deleted. */
+    @Test
+    void move_withoutStrictMode_cutsNoText() throws SQLException {
+        executeSql(
+                "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
+                "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
+                "INSERT INTO notes VALUES (1, 'a long text')");
+        ChangeJob job = createJob(new ChangeTask.Delete("notes", "true", "old_notes"), () -> {
+            Connection lenient = connect();
+            Sql.execute(lenient, "SET sql_mode = ''");
+            return lenient;
+        });
+
+        assertThatRuntimeException().isThrownBy(() -> runToEnd(job)).withMessageContaining("a copy would differ");
+
+        assertThat(countRows("notes")).isOne();
+    }
+
+    /** The missing right was retried for a minute, as if it were a lost connection. */
+    @Test
+    void statements_onAViewThatTheAccountMayNotExplain_nameTheGrant() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
+        ChangeTask task = new ChangeTask.Statements(
+                null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
+
+        String grant = "GRANT SHOW VIEW ON `busy`.* TO 'busy_job'@'%'";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(task, connectionsForAccount(JOB))))
+                .withMessageEndingWith(grant);
+        executeSql(grant);
+        assertThat(runToEnd(createJob(task, connectionsForAccount(JOB))).changed())
+                .isEqualTo(8);
+    }
+
+    /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
+    @Test
+    void delete_byAHiddenFunctionOnItsOwnTable_deletesWhatThePlainStatementWould() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
+                "GRANT SELECT, DELETE, EXECUTE ON busy.* TO busy_job");
+
+        assertThat(runToEnd(createJob(
+                                new ChangeTask.Delete("counters", "id <= 250 AND how_many() > 950", null),
+                                connectionsForAccount(JOB)))
+                        .changed())
+                .isEqualTo(250);
+    }
+
+    /** By default, freno looks for MariaDB's foreign keys only in the database of the job's table. */
+    @Test
+    void childrenFirst_whenTheChildIsInAnotherDatabase_deletesItsRows() throws SQLException {
+        executeSql(
+                "CREATE DATABASE busy_other",
+                "CREATE TABLE busy_other.uses (n INT, FOREIGN KEY (n) REFERENCES busy.numbers (n))",
+                "INSERT INTO busy_other.uses VALUES (1), (1), (2)");
+        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofMillis(50), 0, true);
+        try (ChangeJob job =
+                new ChangeJob(new ChangeTask.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
+            runToEnd(job);
+
+            assertThat(countRows("busy_other.uses")).isOne();
+        } finally {
+            executeSql("DROP DATABASE busy_other");
+        }
+    }
+
+    /** InnoDB allows such a foreign key. The job deleted the prices of a product that stayed. */
+    @Test
+    void childrenFirst_whenAForeignKeyRefersToColumnsThatAreNotUnique_refuses() throws SQLException {
+        executeSql(
+                "/*!80400 SET restrict_fk_on_non_standard_key = OFF */",
+                "CREATE TABLE products (id INT PRIMARY KEY, sku INT, KEY (sku))",
+                "CREATE TABLE prices (sku INT, FOREIGN KEY (sku) REFERENCES products (sku))",
+                "INSERT INTO products VALUES (1, 7), (2, 7)",
+                "INSERT INTO prices VALUES (7)");
+
+        try (ChangeJob job = createChildrenFirstJob("products", "id = 1")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("not unique");
+        }
+
+        assertThat(countRows("prices")).isOne();
+    }
+
+    /** In a {@code NOT NULL} column, {@code IS NULL} is true for a zero date, so those rows were copied twice. */
+    @Test
+    void keyless_whenTheIndexHasZeroDates_copiesEachRowOnce() throws SQLException {
+        executeSql(
+                "SET sql_mode = ''",
+                "CREATE TABLE samples (taken DATETIME NOT NULL, KEY (taken))",
+                "CREATE TABLE old_samples (taken DATETIME)",
+                "INSERT INTO samples VALUES ('0000-00-00'), ('2020-01-01')");
+        ChangeTask task = new ChangeTask.Statements(
+                "samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
+
+        runToEnd(createJob(task, () -> {
+            Connection lenient = connect();
+            Sql.execute(lenient, "SET sql_mode = ''");
+            return lenient;
+        }));
+
+        assertThat(countRows("old_samples")).isEqualTo(2);
+    }
+
+    @Test
+    void moveKeepsTheAutoIncrementKeyZero() throws SQLException {
+        executeSql(
+                "CREATE TABLE users (id INT PRIMARY KEY AUTO_INCREMENT)",
+                "CREATE TABLE old_users LIKE users",
+                "INSERT INTO users VALUES (5)",
+                "UPDATE users SET id = 0");
+
+        runToEnd(createJob(new ChangeTask.Delete("users", "true", "old_users")));
+
+        assertThat(countRows("old_users WHERE id = 0")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT"})
+    void moveKeepsTimesInTheHourThatOccursTwice(String key) throws SQLException {
+        executeSql(
+                "REPLACE INTO mysql.time_zone VALUES (9999, 'N')",
+                "REPLACE INTO mysql.time_zone_name VALUES ('Autumn', 9999)",
+                "REPLACE INTO mysql.time_zone_transition_type VALUES (9999, 0, 3600, 0, 'CET'), (9999, 1, 7200, 1, 'CEST')",
+                "REPLACE INTO mysql.time_zone_transition VALUES (9999, 1743296400, 1), (9999, 1761440400, 0)",
+                "CREATE TABLE events (" + key + ", at TIMESTAMP NULL)",
+                "CREATE TABLE old_events LIKE events",
+                "SET time_zone = '+00:00'",
+                "INSERT INTO events VALUES (1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'), (3, '2025-10-26 03:30')");
+        JobConnectionFactory inLocalTime = () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET time_zone = 'Autumn'");
+            return connection;
+        };
+
+        runToEnd(createJob(new ChangeTask.Delete("events", "at < '2025-10-26 04:00'", "old_events"), inLocalTime));
+
+        assertThat(countRows("old_events WHERE (id, at) IN ((1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'))"))
+                .isEqualTo(2);
+        assertThat(countRows("events WHERE id = 3"))
+                .as("the condition is in local time")
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT"})
+    void moveWithReplaceCountsAnOverwrittenRowOnce(String key) throws SQLException {
+        executeSql(
+                "CREATE TABLE events (" + key + ", n INT)",
+                "CREATE TABLE old_events (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO events SELECT n, n FROM numbers WHERE n <= 50",
+                "INSERT INTO old_events VALUES (7, 0)");
+        ChangeTask task = new ChangeTask.Statements(
+                "events",
+                List.of(
+                        "REPLACE INTO old_events SELECT * FROM events WHERE {chunk}",
+                        "DELETE FROM events WHERE {chunk}"));
+
+        assertThat(runToEnd(createJob(task)).changed()).isEqualTo(50);
+
+        assertThat(countRows("old_events WHERE n = id")).isEqualTo(50);
+    }
+
+    @Test
+    void administratorsJobWritesNothingWhileTheServerIsReadOnly() throws SQLException {
+        createCounters();
+        ChangeJob job = createJob(INCREMENT);
+        runOneChunk(job);
+        executeSql("SET GLOBAL read_only = 1");
+        try {
+            assertThatThrownBy(() -> runOneChunk(job)).hasMessageContaining("read_only");
+            assertThat(countRows("counters WHERE n = 1")).isEqualTo(CHUNK_ROWS);
+        } finally {
+            executeSql("SET GLOBAL read_only = 0");
+        }
+
+        runToEnd(job);
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROW", "STATEMENT"})
+    void purgeHoldsNoLockOnRowsThatDoNotMatch(String binlogFormat) throws SQLException {
+        executeSql(
+                "CREATE TABLE events (id INT PRIMARY KEY, old INT)",
+                "INSERT INTO events SELECT n, n % 2 FROM numbers",
+                "SET innodb_lock_wait_timeout = 1");
+        AtomicInteger updates = new AtomicInteger();
+        JobConnectionFactory writingBeforeEachCommit = () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET binlog_format = " + binlogFormat);
+            return (Connection) Proxy.newProxyInstance(
+                    Connection.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("commit")) {
+                            executeSql("UPDATE events SET old = old + 2 WHERE id = 50");
+                            updates.incrementAndGet();
+                        }
+                        return method.invoke(connection, arguments);
+                    });
+        };
+
+        runToEnd(createJob(new ChangeTask.Delete("events", "old = 1", null), writingBeforeEachCommit));
+
+        assertThat(countRows("events")).isEqualTo(500);
+        assertThat(updates.get()).isGreaterThan(10);
+    }
+}

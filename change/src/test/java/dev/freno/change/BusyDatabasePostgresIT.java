@@ -1,0 +1,312 @@
+package dev.freno.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** On PostgreSQL. */
+@Tag("slow")
+class BusyDatabasePostgresIT extends BusyDatabaseContract {
+    private PostgresCluster lab;
+
+    @BeforeAll
+    void start() {
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+        server().execute("CREATE ROLE busy_job LOGIN PASSWORD 'secret'");
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Override
+    DatabaseServer server() {
+        return lab.primary();
+    }
+
+    @Override
+    void resetSchema() {
+        server().execute(
+                        "DROP SCHEMA IF EXISTS busy CASCADE",
+                        "CREATE SCHEMA busy",
+                        "GRANT USAGE ON SCHEMA busy TO PUBLIC");
+    }
+
+    @Override
+    Connection selectSchema(Connection connection) throws SQLException {
+        connection.setSchema("busy");
+        return connection;
+    }
+
+    /** After one purge by the superuser, the backup and the jobs of the application's role were denied. */
+    @Test
+    void checkpointTable_thatAnotherRoleHasCreated_isUsable() throws SQLException {
+        createCounters();
+        executeSql("ALTER TABLE counters OWNER TO busy_job");
+        runOneChunk(createJob(INCREMENT));
+
+        runToEnd(createJob(INCREMENT, connectionsForAccount(JOB)));
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    /** One tenant's run continued the job of another, whose next run then changed its first rows again. */
+    @Test
+    void update_ofTwoTenants_isTwoJobs() throws SQLException {
+        createCounters();
+        executeSql(
+                "GRANT ALL ON counters TO busy_job",
+                "GRANT CREATE ON SCHEMA busy TO busy_job",
+                "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY tenants ON counters USING (id % 2 = current_setting('app.tenant')::int)");
+        runOneChunk(createJob(INCREMENT, asTenant(0)));
+
+        runToEnd(createJob(INCREMENT, asTenant(1)));
+        runToEnd(createJob(INCREMENT, asTenant(0)));
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    private JobConnectionFactory asTenant(int tenant) {
+        return () -> {
+            Connection connection = connectionsForAccount(JOB).open();
+            Sql.execute(connection, "SET app.tenant = " + tenant);
+            return connection;
+        };
+    }
+
+    /** Each run copied the rows again, deleted none, and reported that they were moved. */
+    @Test
+    void deleteAndMove_whenAPolicyKeepsTheRows_reportThat() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE old_counters (LIKE counters)",
+                "GRANT ALL ON counters, old_counters TO busy_job",
+                "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY reading ON counters FOR SELECT USING (true)");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(
+                        new ChangeTask.Delete("counters", "true", "old_counters"), connectionsForAccount(JOB))))
+                .withMessageContaining("100 rows of counters were copied, but 0 deleted");
+        assertThat(runToEnd(createJob(new ChangeTask.Delete("counters", "id <= 7", null), connectionsForAccount(JOB)))
+                        .kept())
+                .isEqualTo(7);
+
+        assertThat(countRows("old_counters")).isZero();
+    }
+
+    /** Only the trigger's own body was searched for the name of the table. */
+    @Test
+    void move_whenAFunctionOfATriggerDeletesRows_isRefused() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE old_counters (LIKE counters)",
+                "CREATE FUNCTION drop_next(n INT) RETURNS void LANGUAGE sql AS 'DELETE FROM counters WHERE id = $1 + 500'",
+                "CREATE FUNCTION gone() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM drop_next(OLD.id); RETURN NULL; END'",
+                "CREATE TRIGGER gone AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION gone()");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("counters", "true", "old_counters"))))
+                .withMessageContaining("the trigger gone");
+    }
+
+    /** The trigger fails like one that updates a counter which the application updates all the time. */
+    @Test
+    void deleteThatKeepsFailingInRepeatableReadLocksItsRowsInstead() throws Exception {
+        createUsers("id INT PRIMARY KEY", "CASCADE");
+        executeSql(
+                "CREATE FUNCTION conflict() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+                        + " IF current_setting('transaction_isolation') <> 'read committed' THEN RAISE serialization_failure; END IF; RETURN NULL; END $$",
+                "CREATE TRIGGER conflict AFTER DELETE ON users FOR EACH ROW EXECUTE FUNCTION conflict()");
+
+        runAgainst(createJob(new ChangeTask.Delete("users", WITHOUT_ACTIVE_SUB, null)), REACTIVATE);
+
+        assertThat(countRows("freno_jobs")).as("it needs no key list").isOne();
+        assertThat(countRows("users")).isOne();
+        assertThat(countRows("subs WHERE active = 1")).isOne();
+    }
+
+    /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */
+    @Test
+    void keyless_whenTheTableIsPartitioned_movesEachRowOnceInSmallTransactions() throws SQLException {
+        executeSql(
+                "CREATE TABLE samples (part INT, n INT) PARTITION BY LIST (part)",
+                "CREATE TABLE samples_0 PARTITION OF samples FOR VALUES IN (0)",
+                "CREATE TABLE samples_1 PARTITION OF samples DEFAULT",
+                "CREATE TABLE old_samples (part INT, n INT)",
+                "INSERT INTO samples SELECT n % 2, n FROM numbers",
+                "ANALYZE samples");
+        ChangeJob job = createJob(new ChangeTask.Delete("samples", "n % 3 > 0", "old_samples"));
+
+        long moved = 0;
+        for (boolean isLast = false; !isLast; moved = countRows("old_samples")) {
+            isLast = runOneChunk(job).isLast();
+            assertThat(countRows("old_samples") - moved).isLessThanOrEqualTo(CHUNK_ROWS);
+        }
+
+        assertThat(countRows("samples")).isEqualTo(333).isEqualTo(countRows("samples WHERE n % 3 = 0"));
+        assertThat(moved).isEqualTo(667).isEqualTo(countRows("(SELECT DISTINCT n FROM old_samples) rows"));
+    }
+
+    @Test
+    void keyless_whenATriggerKeepsRows_endsAndReportsThem() throws SQLException {
+        executeSql(
+                "CREATE TABLE samples AS SELECT n FROM numbers WHERE n <= 200",
+                "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN IF OLD.n <= 3 THEN RETURN NULL; END IF; RETURN OLD; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON samples FOR EACH ROW EXECUTE FUNCTION keep()");
+
+        assertThat(runToEnd(createJob(new ChangeTask.Delete("samples", "true", null)))
+                        .kept())
+                .isEqualTo(3);
+
+        assertThat(countRows("samples")).isEqualTo(3);
+    }
+
+    /** Only the triggers of the partitioned table were examined, so the kept tenant lost most of its orders. */
+    @Test
+    void childrenFirst_whenATriggerOfAPartitionKeepsRows_refuses() throws SQLException {
+        executeSql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY) PARTITION BY LIST (id)",
+                "CREATE TABLE all_tenants PARTITION OF tenants DEFAULT",
+                "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
+                "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON all_tenants FOR EACH ROW EXECUTE FUNCTION keep()",
+                "INSERT INTO tenants VALUES (1)",
+                "INSERT INTO orders SELECT 1 FROM numbers");
+
+        try (ChangeJob job = createChildrenFirstJob("tenants", "true")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("trigger keep");
+        }
+
+        assertThat(countRows("orders")).isEqualTo(1_000);
+    }
+
+    /** The counter was only named in a function that the trigger calls, and the tenant kept half of its orders. */
+    @Test
+    void childrenFirst_whenAFunctionOfATriggerUpdatesATestedCounter_refuses() throws SQLException {
+        executeSql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
+                "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
+                "CREATE FUNCTION count_down(INT) RETURNS void LANGUAGE sql"
+                        + " AS 'UPDATE tenants SET placed = placed - 1 WHERE id = $1'",
+                "CREATE FUNCTION gone() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN PERFORM count_down(OLD.tenant); RETURN NULL; END'",
+                "CREATE TRIGGER gone AFTER DELETE ON orders FOR EACH ROW EXECUTE FUNCTION gone()",
+                "INSERT INTO tenants VALUES (1, 1000)",
+                "INSERT INTO orders SELECT 1 FROM numbers");
+
+        try (ChangeJob job = createChildrenFirstJob("tenants", "placed > 500")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> runToEnd(job)).withMessageContaining("half deleted");
+        }
+
+        assertThat(countRows("orders")).isEqualTo(1_000);
+    }
+
+    /** A primary key does not cover inheriting tables. Rows were changed because a row with their key matched. */
+    @Test
+    void keyList_whenAnInheritingTableRepeatsAKey_changesNoRowThatDoesNotMatch() throws SQLException {
+        createCounters();
+        executeSql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
+        String belowAverage = "n < (SELECT AVG(n) FROM counters) AND id < 9";
+
+        for (ChangeTask task : List.of(
+                new ChangeTask.Delete("counters", belowAverage, null),
+                new ChangeTask.Update("counters", "n = -1", belowAverage))) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> runToEnd(createJob(task)))
+                    .withMessageContaining("same key");
+        }
+
+        assertThat(countRows("more_counters WHERE n = 7")).isOne();
+    }
+
+    /** Two rows with one key were listed for different chunks, and both chunks updated both rows. */
+    @Test
+    void update_alongAnIndexWhenAnInheritingTableRepeatsAKey_changesEachRowOnce() throws SQLException {
+        executeSql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT, day INT)",
+                "CREATE TABLE more_counters () INHERITS (counters)",
+                "INSERT INTO counters SELECT n, 0, n FROM numbers",
+                "INSERT INTO more_counters VALUES (100, 0, 100)",
+                "CREATE INDEX ON counters (day)",
+                "CREATE INDEX ON more_counters (day)",
+                "ANALYZE counters, more_counters");
+        ChangeJob job = createJob(new ChangeTask.Update("counters", "n = n + 1", "day <= 150"), () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET enable_seqscan = off");
+            return connection;
+        });
+
+        for (StepResult step = job.runNextStep();
+                !(step instanceof StepResult.ChunkDone done && done.isLast());
+                step = job.runNextStep()) {
+            if (step instanceof StepResult.Failed failed && failed.failure().kind() != SqlFailure.Kind.BUSY) {
+                throw failed.failure().cause();
+            }
+        }
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(151);
+    }
+
+    /** The rows of the inheriting table were deleted, and their copies lacked its own column. */
+    @Test
+    void move_whenAnInheritingTableHasMoreColumns_isRefused() throws SQLException {
+        executeSql(
+                "CREATE TABLE events (day INT)",
+                "CREATE TABLE old_events (day INT)",
+                "CREATE TABLE payments (amount INT) INHERITS (events)",
+                "INSERT INTO payments VALUES (1, 50)");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("events", "true", "old_events"))))
+                .withMessageContaining("payments.amount");
+    }
+
+    @Test
+    void copyForWhichTheServerReportsNoRowsResumesAtItsCheckpoint() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE history (LIKE counters)",
+                "CREATE TABLE history_part () INHERITS (history)",
+                "CREATE FUNCTION route() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO history_part VALUES (NEW.*); RETURN NULL; END'",
+                "CREATE TRIGGER route BEFORE INSERT ON history FOR EACH ROW EXECUTE FUNCTION route()");
+        ChangeTask task = new ChangeTask.Statements(
+                "counters", List.of("INSERT INTO history SELECT * FROM counters WHERE {chunk}"));
+        assertThat(runOneChunk(createJob(task)).changed()).isZero();
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("history")).isEqualTo(1_000);
+    }
+
+    /** A table that is rewritten after a snapshot was taken looks empty in that snapshot. */
+    @Test
+    void deleteIsRepeatedIfATableOfItsConditionIsRewrittenWhileItWaits() throws Exception {
+        createCounters();
+        ChangeJob job = createJob(new ChangeTask.Delete(
+                "counters", "NOT EXISTS (SELECT 1 FROM numbers WHERE numbers.n = counters.id)", null));
+        runOneChunk(job);
+
+        runAgainst(job, "ALTER TABLE numbers ALTER n TYPE BIGINT");
+
+        assertThat(countRows("counters")).isEqualTo(1_000);
+    }
+}

@@ -1,0 +1,354 @@
+package dev.freno.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.freno.change.chunk.MatchingKeys;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.TransactionRunner;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Tests stopped, repeated and abandoned jobs. No row may be changed twice or skipped silently. */
+abstract class CheckpointContract extends ConcurrentWritesFixture {
+    static final ChangeTask INCREMENT = new ChangeTask.Update("counters", "n = n + 1", "true");
+
+    private static final String FIRST_300 =
+            "id IN (SELECT id FROM (SELECT id FROM counters ORDER BY id LIMIT 300) oldest)";
+
+    void createCounters() throws SQLException {
+        executeSql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT)", "INSERT INTO counters SELECT n, 0 FROM numbers");
+    }
+
+    /** Regression: freno advised rerunning a job without a checkpoint, and the rerun updated the first rows twice. */
+    @Test
+    void update_withoutTheRightToCreateACheckpoint_isRefusedUnlessItIsSafeToRepeat() throws SQLException {
+        createCounters();
+        executeSql("GRANT SELECT, UPDATE ON counters TO busy_job");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(INCREMENT, connectionsForAccount(JOB))))
+                .withMessageContainingAll("CREATE TABLE IF NOT EXISTS freno_jobs", "GRANT");
+        assertThat(countRows("counters WHERE n = 0")).isEqualTo(1_000);
+
+        assertThat(runToEnd(createJob(
+                                new ChangeTask.Update("counters", "n = n + 1", "n = 0"), connectionsForAccount(JOB)))
+                        .changed())
+                .isEqualTo(1_000);
+        assertThat(runToEnd(createJob(new ChangeTask.Update("counters", "n = id", "true"), connectionsForAccount(JOB)))
+                        .changed())
+                .isEqualTo(1_000);
+    }
+
+    /**
+     * Regression: a job without a checkpoint was refused only after it had committed chunks, when it reached the first
+     * row that still matched after the update.
+     */
+    @Test
+    void update_withoutACheckpointAfterWhichOnlyLateRowsStillMatch_isRefusedBeforeAnyChange() throws SQLException {
+        executeSql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT, state VARCHAR(9))",
+                "INSERT INTO counters SELECT n, 1000 - n, 'old' FROM numbers",
+                "GRANT SELECT, UPDATE ON counters TO busy_job");
+
+        for (ChangeTask task : List.of(
+                new ChangeTask.Update("counters", "n = n + 500", "n < 1000"),
+                new ChangeTask.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> runToEnd(createJob(task, connectionsForAccount(JOB))))
+                    .withMessageContaining("GRANT");
+            assertThat(countRows("counters WHERE n = 1000 - id")).isEqualTo(1_000);
+        }
+
+        runToEnd(createJob(
+                new ChangeTask.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
+                connectionsForAccount(JOB)));
+        assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
+    }
+
+    /** Regression: after a table rewrite, the job refused to resume, and the advised restart updated rows twice. */
+    @Test
+    void resume_afterTheTableWasRewritten_continues() throws SQLException {
+        createCounters();
+        runOneChunk(createJob(INCREMENT));
+        executeSql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
+        executeSql(isPostgres() ? "VACUUM FULL counters" : "OPTIMIZE TABLE counters");
+
+        runToEnd(createJob(INCREMENT));
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(notices).containsOnlyOnce("Created the table freno_jobs, in which jobs keep their checkpoints.");
+    }
+
+    /** Regression: after TRUNCATE and a reload, the resumed job skipped the first rows and exited with status 0. */
+    @Test
+    void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
+        createCounters();
+        runOneChunk(createJob(INCREMENT));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(INCREMENT)))
+                .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
+    }
+
+    /** Regression: a job that had changed no rows yet did not detect a reload, and skipped the first rows. */
+    @Test
+    void resume_afterANewLoadBeforeAnyRowWasChanged_startsAtTheFirstRow() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", "n > 0");
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 1 FROM numbers");
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("counters WHERE n = 2")).isEqualTo(1_000);
+    }
+
+    /** Regression: if the first checkpoint write failed, each retry waited for a concurrent run that did not exist. */
+    @Test
+    void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {
+        createCounters();
+        executeSql("DELETE FROM counters WHERE id > 150");
+        for (int failing = 1; failing <= 8; failing++) {
+            ChangeJob job = createJob(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
+            int failures = 0;
+            for (StepResult step = job.runNextStep();
+                    !(step instanceof StepResult.ChunkDone done && done.isLast());
+                    step = job.runNextStep()) {
+                failures += step instanceof StepResult.Failed ? 1 : 0;
+                assertThat(failures).isLessThan(2);
+            }
+            job.markResultShownToUser();
+
+            assertThat(failures).isOne();
+            assertThat(countRows("counters WHERE n = " + failing)).isEqualTo(150);
+        }
+    }
+
+    /** Returns connections that break at the given commit, either before or after the server has committed. */
+    private JobConnectionFactory failingAtCommit(int number, boolean isCommitted) {
+        AtomicInteger commits = new AtomicInteger();
+        return () -> {
+            Connection connection = connect();
+            return (Connection) Proxy.newProxyInstance(
+                    Connection.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("commit") && commits.incrementAndGet() == number) {
+                            if (isCommitted) {
+                                connection.commit();
+                            }
+                            connection.close();
+                            throw new SQLException("the connection is lost", "08006");
+                        }
+                        try {
+                            return method.invoke(connection, arguments);
+                        } catch (InvocationTargetException failed) {
+                            throw failed.getCause();
+                        }
+                    });
+        };
+    }
+
+    /** Regression: a duplicate command, started while the first run was working, deleted another 300 rows. */
+    @Test
+    void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
+        ChangeJob second = createJob(task);
+        runToEnd(createJob(task));
+
+        assertThat(second.runNextStep())
+                .isInstanceOfSatisfying(
+                        StepResult.JobReady.class,
+                        ready -> assertThat(ready.isDone()).isTrue());
+        assertThat(runToEnd(createJob(task)).changed())
+                .as("a command that is typed afterwards")
+                .isEqualTo(300);
+        assertThat(countRows("counters")).isEqualTo(400);
+    }
+
+    /** Regression: a nightly job with the date in its condition left an abandoned key list behind each night. */
+    @Test
+    void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
+        createCounters();
+        ChangeTask abandoned = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
+        runOneChunk(createJob(abandoned));
+        ChangeTask purge = new ChangeTask.Delete("counters", "id > 900", null);
+        runToEnd(createJob(purge));
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isOne();
+        executeSql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
+
+        runToEnd(createJob(purge));
+
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isZero();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(abandoned)))
+                .withMessageContaining("for a week");
+    }
+
+    /** Regression: the next run reported the job as done, and left the key list in freno_jobs. */
+    @Test
+    void keyList_ofAJobThatWasStoppedAfterItsLastChunk_isRemovedByTheNextRun() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
+        ChangeJob stopped = createJob(task);
+        while (countRows("counters WHERE n = 1") < 300) {
+            runOneChunk(stopped);
+        }
+
+        ChangeJob next = createJob(task);
+        assertThat(next.runNextStep())
+                .isInstanceOfSatisfying(
+                        StepResult.JobReady.class,
+                        ready -> assertThat(ready.isDone()).isFalse());
+        runToEnd(next);
+
+        assertThat(countRows("freno_jobs WHERE name LIKE '% keys %'")).isZero();
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(300);
+    }
+
+    /** Regression: a key list of ten million keys, each of two UUIDs, caused an OutOfMemoryError. */
+    @Test
+    void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {
+        createCounters();
+        TransactionRunner transactions = new TransactionRunner(this::connect);
+        transactions.connect();
+        try {
+            ChangePlan plan = ChangePlan.of(
+                    transactions.connection(),
+                    transactions.dialect(),
+                    new ChangeTask.Delete("counters", FIRST_300, null));
+            ChangeTask advised = new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null);
+            assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
+                            .reasonToCollectKeysFirst())
+                    .isEmpty();
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> MatchingKeys.read(transactions, plan, plan.matching(), List.of(), 500))
+                    .withMessageContainingAll("too many for a key list", "into a table of their own");
+        } finally {
+            transactions.disconnect();
+        }
+    }
+
+    /** Regression: after a reload, the job resumed its old key list, skipped rows, and exited with status 0. */
+    @Test
+    void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
+    }
+
+    @Test
+    void resume_ofSeveralDeletesAfterANewLoad_looksAtTheFirstRowsAgain() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Statements(
+                null,
+                List.of(
+                        "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE {chunk})",
+                        "DELETE FROM counters WHERE {chunk}"));
+        runOneChunk(createJob(task));
+        executeSql("INSERT INTO counters VALUES (1, 0)");
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("counters")).isZero();
+    }
+
+    /** Regression: a second run deleted the keys of the skipped rows, and then hung when it tried to report them. */
+    @Test
+    void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
+        ChangeJob first = createJob(task);
+        ChangeJob second = createJob(task);
+        runOneChunk(first);
+        executeSql("INSERT INTO counters SELECT -n, 0 FROM numbers");
+        assertThat(runToEnd(first).kept()).isEqualTo(200);
+
+        assertThat(runToEnd(second).kept()).isEqualTo(200);
+        assertThat(second.sqlToChangeSkippedRows()).contains("101", "300");
+    }
+
+    /** Regression: reload detection compared only keys, so it missed a reload with the same keys and other values. */
+    @Test
+    void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
+        createCounters();
+        executeSql("CREATE TABLE copies (id INT, n INT)");
+        ChangeTask task = new ChangeTask.Statements(
+                "counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
+    }
+
+    /**
+     * Regression: a reload with other keys went undetected, because the sampled rows were still absent. The job resumed
+     * its old key list, and deleted nothing.
+     */
+    @Test
+    void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
+    }
+
+    @Test
+    void resumedUpdateKeepsTheNewerValuesOfTheApplication() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Update("counters", "n = 5", "true");
+        runOneChunk(createJob(task));
+        executeSql("UPDATE counters SET n = 9 WHERE n = 5");
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("counters WHERE n = 9")).isEqualTo(CHUNK_ROWS);
+        assertThat(countRows("counters WHERE n = 5")).isEqualTo(1_000 - CHUNK_ROWS);
+    }
+
+    @Test
+    void deleteWithOneListedRowLeftNoticesALoadWithOtherKeys() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300.replace("300", "101"), null);
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("loaded again");
+    }
+
+    @Test
+    void deleteResumesIfTheApplicationHasDeletedItsLastListedRow() throws SQLException {
+        createCounters();
+        ChangeTask task = new ChangeTask.Delete("counters", FIRST_300.replace("300", "101"), null);
+        runOneChunk(createJob(task));
+        executeSql("DELETE FROM counters WHERE id <= 101");
+
+        assertThat(runToEnd(createJob(task)).changed()).isEqualTo(CHUNK_ROWS);
+    }
+}

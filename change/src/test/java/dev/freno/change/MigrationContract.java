@@ -1,0 +1,97 @@
+package dev.freno.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.freno.change.plan.ChangeTask;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests jobs whose tables are altered between two chunks. */
+interface MigrationContract {
+    ChangeTask MOVE = new ChangeTask.Delete("carts", "true", "old_carts");
+
+    ConcurrentWritesFixture database();
+
+    private ChangeJob startJob(ChangeTask task) throws SQLException {
+        database()
+                .executeSql(
+                        "CREATE TABLE carts (id INT PRIMARY KEY, n INT)",
+                        "CREATE TABLE old_carts (id INT, n INT)",
+                        "INSERT INTO carts SELECT n, 0 FROM numbers");
+        ChangeJob job = database().createJob(task);
+        ConcurrentWritesFixture.runOneChunk(job);
+        return job;
+    }
+
+    private void addNotes() throws SQLException {
+        database().executeSql("ALTER TABLE carts ADD note INT", "UPDATE carts SET note = id");
+    }
+
+    @Test
+    default void moveCopiesAColumnThatIsAddedWhileItRuns() throws SQLException {
+        ChangeJob job = startJob(MOVE);
+        database().executeSql("ALTER TABLE old_carts ADD note INT");
+        addNotes();
+
+        assertThat(ConcurrentWritesFixture.runToEnd(job).changed()).isEqualTo(1_000);
+
+        assertThat(database().countRows("old_carts WHERE note = id")).isEqualTo(900);
+    }
+
+    @Test
+    default void moveStopsIfTheArchiveLacksANewColumn() throws SQLException {
+        ChangeJob job = startJob(MOVE);
+        addNotes();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("old_carts has no column note");
+
+        assertThat(database().countRows("carts")).isEqualTo(900);
+    }
+
+    @Test
+    default void moveThatListsItsColumnsStopsAtANewColumn() throws SQLException {
+        ChangeJob job = startJob(new ChangeTask.Statements(
+                "carts",
+                List.of(
+                        "INSERT INTO old_carts (id, n) SELECT id, n FROM carts WHERE {chunk}",
+                        "DELETE FROM carts WHERE {chunk}")));
+        database().executeSql("ALTER TABLE old_carts ADD note INT");
+        addNotes();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("the new column note");
+
+        assertThat(database().countRows("carts")).isEqualTo(900);
+    }
+
+    @Test
+    default void moveStopsAtANewChildTable() throws SQLException {
+        ChangeJob job = startJob(MOVE);
+        database()
+                .executeSql(
+                        "CREATE TABLE items (cart INT, FOREIGN KEY (cart) REFERENCES carts (id) ON DELETE CASCADE)",
+                        "INSERT INTO items SELECT id FROM carts");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("without a copy");
+
+        assertThat(database().countRows("items")).isEqualTo(900);
+    }
+
+    @Test
+    default void updateChangesEachRowOnceAcrossAMigration() throws SQLException {
+        ChangeJob job = startJob(new ChangeTask.Update("carts", "n = n + 1", "true"));
+        addNotes();
+
+        ConcurrentWritesFixture.runToEnd(job);
+
+        assertThat(database().countRows("carts WHERE n = 1")).isEqualTo(1_000);
+        assertThat(database().notices).anyMatch(notice -> notice.startsWith("Planned the job again"));
+    }
+}

@@ -1,0 +1,116 @@
+package dev.freno.change.cost;
+
+import dev.freno.change.sql.Sql;
+import dev.freno.lab.Eventually;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On PostgreSQL. */
+@Tag("slow")
+class CostPostgresIT extends CostContract {
+    private PostgresCluster lab;
+
+    @BeforeAll
+    void start() {
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        Connection connection = lab.primary().connect();
+        connection.setClientInfo("ApplicationName", "cost");
+        return connection;
+    }
+
+    /** A session reports its counters when it ends, so this method first waits for the end of the test's sessions. */
+    @Override
+    long countRowsRead() throws SQLException {
+        try (Connection connection = lab.primary().connect()) {
+            Eventually.eventually(
+                    "the end of all sessions",
+                    () -> Sql.queryString(
+                                    connection, "SELECT pid FROM pg_stat_activity WHERE application_name = 'cost'")
+                            .isEmpty());
+            return Long.parseLong(Sql.queryString(
+                    connection,
+                    "SELECT (SELECT SUM(seq_tup_read) FROM pg_stat_user_tables)"
+                            + " + (SELECT SUM(idx_tup_read) FROM pg_stat_user_indexes)"));
+        }
+    }
+
+    @Override
+    String analyzeCommand() {
+        return "ANALYZE";
+    }
+
+    @Override
+    void dropAdvisedIndex() throws SQLException {
+        executeSql("DROP INDEX links_unindexed_idx");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM visits v USING (SELECT url, max(id) AS id FROM visits GROUP BY url HAVING count(*) > 1) g"
+                        + " WHERE v.url = g.url AND v.id <> g.id",
+                "DELETE FROM visits WHERE id NOT IN (SELECT DISTINCT ON (url) id FROM visits ORDER BY url, id DESC)",
+                "DELETE FROM visits WHERE ctid NOT IN (SELECT min(ctid) FROM visits GROUP BY url)",
+                "WITH r AS (SELECT id, row_number() OVER (PARTITION BY mail ORDER BY id) AS n FROM visits)"
+                        + " UPDATE visits SET score = n FROM r WHERE r.id = visits.id",
+                "DELETE FROM links USING links l LEFT JOIN replies r ON r.id = l.reply WHERE r.kind = 4 AND links.id = l.id",
+                "UPDATE links l SET kind = r.kind FROM replies r WHERE r.id = l.reply",
+            })
+    void joinReadsAboutAsMuchAsThePlainStatement(String sql) throws SQLException {
+        assertCheapWithoutWarning(sql);
+    }
+
+    @Test
+    void groupsOfAnExpressionAreFoundThroughItsIndex() throws SQLException {
+        executeSql("CREATE INDEX visits_lower ON visits (lower(mail))", "ANALYZE visits");
+        assertCheapWithoutWarning(
+                "DELETE FROM visits WHERE id NOT IN (SELECT min(id) FROM visits GROUP BY lower(mail))");
+    }
+
+    @Test
+    void indexIsAdvisedOnTheColumnThatPointsToTheChangedTable() throws SQLException {
+        assertAdvisedIndexHelps(
+                "UPDATE replies r SET kind = 9 FROM links l JOIN visits v ON v.id = l.id WHERE l.unindexed = r.id"
+                        + " AND v.score = 0",
+                "links",
+                "unindexed");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM links WHERE ctid = ANY(ARRAY(SELECT ctid FROM links WHERE reply < 9 LIMIT 9))"
+                        + " | DELETE FROM links WHERE reply < 9",
+                "WITH b AS MATERIALIZED (SELECT ctid FROM links WHERE kind = 0 AND reply < 9 LIMIT 9) UPDATE links SET kind = 1"
+                        + " WHERE kind = 0 AND ctid IN (SELECT ctid FROM b) | UPDATE links SET kind = 1 WHERE kind = 0 AND reply < 9",
+                "WITH b AS (SELECT id FROM links WHERE reply < 9 ORDER BY id LIMIT 9 FOR UPDATE SKIP LOCKED)"
+                        + " DELETE FROM links l USING b WHERE l.id = b.id | DELETE FROM links WHERE reply < 9",
+                "DELETE FROM links WHERE (tableoid, ctid) IN (SELECT tableoid, ctid FROM links WHERE reply < 9 FETCH FIRST 9 ROWS ONLY)"
+                        + " | DELETE FROM links WHERE reply < 9",
+                "DELETE FROM links WHERE id = ANY (SELECT id FROM links LIMIT 9) AND kind = 0 | DELETE FROM links WHERE kind = 0",
+                "DELETE FROM links WHERE id IN (SELECT l.id FROM links l WHERE NOT EXISTS (SELECT FROM replies WHERE id = l.reply)"
+                        + " LIMIT 9) | DELETE FROM links WHERE NOT EXISTS (SELECT FROM replies WHERE id = links.reply)",
+            })
+    void suggestionForALoopOfPostgresqlHasNoScaffolding(String loop, String simple) {
+        assertSuggestion(loop, simple);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.freno.change.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.Routine.Behavior;
+import dev.freno.change.sql.Sql;
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.StandaloneServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On MariaDB. */
+class EffectsIT extends EffectsContract {
+    private StandaloneServer standalone;
+
+    @BeforeAll
+    void start(TestInfo test) {
+        standalone = StandaloneServer.start(test.getTags());
+        standalone.server().execute("SET GLOBAL log_bin_trust_function_creators = 1");
+    }
+
+    @AfterAll
+    void stop() {
+        standalone.close();
+    }
+
+    @Override
+    void resetSchema() {
+        for (String sql :
+                List.of("DROP DATABASE IF EXISTS crm", "DROP DATABASE IF EXISTS shop", "CREATE DATABASE shop")) {
+            standalone.server().execute(sql);
+        }
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        Connection opened = standalone.server().connect();
+        opened.setCatalog("shop");
+        return opened;
+    }
+
+    @Override
+    String skipExistingRows(String table) {
+        return "ON DUPLICATE KEY UPDATE id = " + table + ".id";
+    }
+
+    @Override
+    void createFunction(String name, String query) throws SQLException {
+        execute("CREATE FUNCTION " + name + "() RETURNS INT READS SQL DATA RETURN (" + query + ")");
+    }
+
+    @Override
+    void createTriggerOnPrices(String column, String value) throws SQLException {
+        execute("CREATE TRIGGER touch BEFORE UPDATE ON prices FOR EACH ROW SET NEW." + column + " = " + value);
+    }
+
+    private boolean isMariaDb() throws SQLException {
+        return connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+    }
+
+    @Test
+    void viewWithStraightJoinIsSeenToReadTheTable() throws SQLException {
+        execute(
+                "CREATE TABLE shops (id INT PRIMARY KEY)",
+                "INSERT INTO shops VALUES (1)",
+                "CREATE VIEW usual AS SELECT AVG(o.total) AS mean FROM shops s STRAIGHT_JOIN orders o");
+        assertDeletesHalfOfTheOrders("total < (SELECT mean FROM usual)");
+    }
+
+    @Test
+    void columnWithOnUpdateCountsAsWritten() throws SQLException {
+        execute(
+                "CREATE TABLE prices (id INT, changed DATETIME NOT NULL ON UPDATE CURRENT_TIMESTAMP, closed DATETIME,"
+                        + " cents INT, PRIMARY KEY (id, changed))",
+                "INSERT INTO prices SELECT id, '2020-01-01', NULL, 5 FROM orders");
+        assertThat(plan("UPDATE prices SET closed = changed WHERE true")
+                        .repeatSafety()
+                        .givesSameResult())
+                .isFalse();
+        assertThat(plan("UPDATE prices SET cents = 1, changed = changed WHERE true")
+                        .reasonToCollectKeysFirst())
+                .isEmpty();
+        assertSameAsPlain("UPDATE prices SET cents = cents * 100 WHERE true", "SELECT cents FROM prices ORDER BY id");
+    }
+
+    /** Regression: on MariaDB, only the job's own database was searched for child tables. */
+    @Test
+    void cascadeIntoAnotherDatabaseIsNamed() throws SQLException {
+        execute(
+                "CREATE DATABASE crm",
+                "CREATE TABLE crm.calls (order_id INT, FOREIGN KEY (order_id) REFERENCES shop.orders (id) ON DELETE CASCADE)",
+                "INSERT INTO crm.calls SELECT id FROM orders");
+        assertThat(plan("DELETE FROM orders WHERE id < (SELECT COUNT(*) FROM crm.calls)")
+                        .reasonToCollectKeysFirst())
+                .contains("crm.calls");
+        run("DELETE FROM orders WHERE id <= 4");
+        assertThat(notices).anyMatch(notice -> notice.startsWith("crm.calls: 4 rows will be deleted"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RAND(7) * 100", "LAST_INSERT_ID(total)", "CONNECTION_ID()", "counted()"})
+    void newValueThatDependsOnTheSessionOrTheOrderOfRowsIsRefused(String value) throws SQLException {
+        execute("CREATE FUNCTION counted() RETURNS INT NO SQL BEGIN SET @n = COALESCE(@n, 0) + 1; RETURN @n; END");
+        ChangeTask update = new ChangeTask.Update("orders", "total = " + value, "true");
+        assertThat(catchThrowableOfType(
+                                RefusedException.class, () -> ChangePlan.of(connection, Dialect.of(connection), update))
+                        .reason())
+                .isEqualTo(Reason.UNKNOWN_EFFECTS);
+    }
+
+    @Test
+    void comparingAVariableIsNoAssignment() throws SQLException {
+        assertThat(validate("SET @mode = 1", "UPDATE orders SET total = IF(id > 1, @mode = 1, 2) WHERE true")
+                        .jobs())
+                .hasSize(1);
+    }
+
+    /** MariaDB shows such a trigger without its source, and MySQL does not show it at all. */
+    @Test
+    void rowWhoseKeyAHiddenTriggerChangesIsUpdatedOnce() throws SQLException {
+        execute(
+                "CREATE TABLE prices (id INT, changed DATETIME, cents INT, PRIMARY KEY (id, changed))",
+                "INSERT INTO prices SELECT id, '2020-01-01', 5 FROM orders",
+                "CREATE USER IF NOT EXISTS pricing IDENTIFIED BY 'secret'",
+                "GRANT SELECT, UPDATE ON shop.* TO pricing");
+        createTriggerOnPrices("changed", "NOW()");
+
+        run(new ChangeTask.Update("prices", "cents = cents * 100", "true"), false, () -> {
+            Connection opened = standalone
+                    .server()
+                    .connect(new DatabaseAccount("pricing", "secret"), "&allowPublicKeyRetrieval=true");
+            opened.setCatalog("shop");
+            return opened;
+        });
+
+        assertThat(countRows("prices WHERE cents = 500")).isEqualTo(100);
+    }
+
+    @Test
+    void clockAndChanceAreAcceptedAsNewValues() throws SQLException {
+        run(
+                "UPDATE orders SET note = UUID(), total = RAND() * 9 + RAND(id) + YEAR(NOW()) + YEAR(SYSDATE()) WHERE true");
+        assertThat(countRows("(SELECT DISTINCT note FROM orders) notes")).isEqualTo(100);
+    }
+
+    /** Returns null if the server rejects a query, as it does for the wrong number or type of arguments. */
+    private @Nullable List<String> queryUnlessRejected(String select) throws SQLException {
+        try {
+            return Sql.queryColumn(connection, select);
+        } catch (SQLException rejected) {
+            if (!connection.isValid(60)) {
+                throw rejected;
+            }
+            return null;
+        }
+    }
+
+    /**
+     * Calls each function that the server lists with zero to three arguments. A function that freno takes for row-only
+     * must return one value for each row, and the same value in a later statement and in the reverse order of rows.
+     */
+    @Test
+    void eachFunctionOfTheServerThatCountsAsRowOnlyBehavesSo() throws SQLException {
+        Set<String> names = new TreeSet<>(Sql.queryColumn(
+                connection,
+                isMariaDb()
+                        ? "SELECT LOWER(`function`) FROM information_schema.sql_functions"
+                                + " UNION SELECT LOWER(word) FROM information_schema.keywords"
+                        : "SELECT LOWER(name) FROM mysql.help_topic"
+                                + " UNION SELECT LOWER(word) FROM information_schema.keywords"));
+        names.removeIf(name -> !name.matches("\\w+"));
+        execute("DELETE FROM orders WHERE id > 3", "SET timestamp = 1700000000", "SET sql_mode = ''");
+        Catalog catalog = Catalog.of(connection, Dialect.of(connection));
+        Set<String> confirmed = new TreeSet<>();
+        for (String name : names) {
+            List<Routine> routines = catalog.routines(List.of(new Catalog.Name("", name)));
+            if (!routines.stream().allMatch(routine -> routine.behavior() == Behavior.ROW_ONLY)) {
+                continue;
+            }
+            boolean isAggregate = routines.stream().anyMatch(routine -> routine.kind() == Routine.Kind.AGGREGATE);
+            for (int arguments = 0; arguments <= 3 && !isAggregate; arguments++) {
+                String call = name + "(" + String.join(", ", Collections.nCopies(arguments, "total")) + ")";
+                String select = "SELECT HEX(" + call + ") FROM orders";
+                List<String> values = queryUnlessRejected(select + " ORDER BY id");
+                if (values != null) {
+                    assertThat(values).as(call).hasSize(3);
+                    assertThat(Sql.queryColumn(connection, select + " WHERE id >= 2 ORDER BY id DESC"))
+                            .as(call)
+                            .containsExactly(values.get(2), values.get(1));
+                    confirmed.add(name);
+                }
+            }
+        }
+        assertThat(confirmed).hasSizeGreaterThan(120).contains("concat", "now", "md5");
+        assertThat(catalog.routines(List.of(new Catalog.Name("", "load_file"))))
+                .extracting(Routine::behavior)
+                .containsExactly(Behavior.UNKNOWN);
+    }
+}

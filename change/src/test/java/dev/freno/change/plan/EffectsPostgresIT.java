@@ -1,0 +1,215 @@
+package dev.freno.change.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.Routine.Behavior;
+import dev.freno.change.sql.Sql;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.TestClusterConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On PostgreSQL. */
+class EffectsPostgresIT extends EffectsContract {
+    private PostgresCluster lab;
+
+    @BeforeAll
+    void start() {
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Override
+    void resetSchema() {
+        lab.primary().execute("DROP SCHEMA IF EXISTS shop CASCADE; CREATE SCHEMA shop");
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        Connection opened = lab.primary().connect();
+        opened.setSchema("shop");
+        return opened;
+    }
+
+    @Override
+    String skipExistingRows(String table) {
+        return "ON CONFLICT DO NOTHING";
+    }
+
+    @Override
+    void createFunction(String name, String query) throws SQLException {
+        execute("CREATE FUNCTION " + name + "() RETURNS INT STABLE LANGUAGE sql AS $$" + query + "$$");
+    }
+
+    @Override
+    void createTriggerOnPrices(String column, String value) throws SQLException {
+        execute(
+                "CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW." + column + " = " + value
+                        + "; RETURN NEW; END'",
+                "CREATE TRIGGER touch BEFORE UPDATE ON prices FOR EACH ROW EXECUTE FUNCTION touch()");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '^',
+            value = {
+                "CREATE VIEW usual AS SELECT avg(total) AS mean FROM ONLY orders | total < (SELECT mean FROM usual)",
+                "CREATE OPERATOR <<< (FUNCTION = is_small, RIGHTARG = int) | <<< total",
+                "CREATE FUNCTION is_cheap(orders) RETURNS bool STABLE LANGUAGE sql AS 'SELECT is_small($1.total)' | orders.is_cheap",
+                "SELECT 1 | (total).is_small",
+                "CREATE TYPE size AS (is_little bool); CREATE FUNCTION to_size(int) RETURNS size STABLE LANGUAGE sql"
+                        + " AS 'SELECT is_small($1)'; CREATE CAST (int AS size) WITH FUNCTION to_size | (total::size).is_little",
+                "CREATE FUNCTION liar(n int) RETURNS bool IMMUTABLE LANGUAGE sql RETURN is_small(n) | liar(total)",
+                "SELECT 1 | total < (xpath('//avg/text()', query_to_xml('SELECT avg(total) FROM orders', true, true, '')))[1]::text::numeric",
+            })
+    void tableBehindOtherSyntaxIsSeenToBeRead(String definition, String condition) throws SQLException {
+        execute(
+                "CREATE FUNCTION is_small(int) RETURNS bool STABLE LANGUAGE sql AS 'SELECT $1 < avg(total) FROM orders'",
+                definition);
+        assertThat(plan("DELETE FROM orders WHERE " + condition).reasonToCollectKeysFirst())
+                .isNotEmpty();
+    }
+
+    @Test
+    void partitionAndItsParentShareRowsButTwoPartitionsDoNot() throws SQLException {
+        execute(
+                "CREATE TABLE events (id INT PRIMARY KEY, n INT) PARTITION BY RANGE (id)",
+                "CREATE TABLE early PARTITION OF events FOR VALUES FROM (0) TO (50)",
+                "CREATE TABLE late PARTITION OF events FOR VALUES FROM (50) TO (999)");
+        assertThat(plan("DELETE FROM early WHERE n < (SELECT avg(n) FROM events)")
+                        .reasonToCollectKeysFirst())
+                .isNotEmpty();
+        assertThat(plan("DELETE FROM early WHERE n < (SELECT avg(n) FROM late)").reasonToCollectKeysFirst())
+                .isEmpty();
+        assertRefused(Reason.CHANGES_ROW_TWICE, "INSERT INTO late SELECT id + 50, n FROM events");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE orders SET total = nextval('numbers') WHERE true",
+                "DELETE FROM orders WHERE nextval('numbers') % 2 = 0",
+                "UPDATE orders SET note = txid_current() WHERE true",
+                "UPDATE orders SET note = (SELECT gen_random_uuid()) WHERE true",
+                "UPDATE orders SET total = counted() WHERE true",
+                "DELETE FROM orders WHERE counted() < 50",
+                "INSERT INTO old_orders SELECT nextval('numbers'), total, note FROM orders",
+                "INSERT INTO old_orders (id) SELECT largest(id) FROM orders",
+                "INSERT INTO old_orders (id) SELECT o.count FROM orders o",
+            })
+    void statementThatDependsOnTheOrderOrTheNumberOfChunksIsRefused(String statement) throws SQLException {
+        execute(
+                "CREATE SEQUENCE numbers",
+                "CREATE TABLE counter AS SELECT 0 AS n",
+                "CREATE FUNCTION counted() RETURNS int LANGUAGE sql AS 'UPDATE counter SET n = n + 1 RETURNING n'",
+                "CREATE AGGREGATE largest (int) (SFUNC = int4larger, STYPE = int)");
+        assertRefused(
+                statement.startsWith("INSERT INTO old_orders (id)") ? Reason.NEEDS_ALL_ROWS : Reason.UNKNOWN_EFFECTS,
+                statement);
+    }
+
+    @Test
+    void sequenceCanFillAColumnAsItsDefault() throws SQLException {
+        execute("CREATE SEQUENCE numbers START 500", "ALTER TABLE orders ALTER total SET DEFAULT nextval('numbers')");
+        run("UPDATE orders SET total = DEFAULT WHERE true");
+        assertThat(countRows("(SELECT DISTINCT total FROM orders WHERE total >= 500) numbered"))
+                .isEqualTo(100);
+    }
+
+    @Test
+    void clockChanceAndSetReturningFunctionsAreAcceptedAsNewValues() throws SQLException {
+        run("UPDATE orders SET note = gen_random_uuid(), total = random() * 9 + extract(year FROM age(now()))"
+                + " + length(clock_timestamp()::text) WHERE true");
+        assertThat(countRows("(SELECT DISTINCT note FROM orders) notes")).isEqualTo(100);
+        assertSameAsPlain(
+                "INSERT INTO old_orders (id) SELECT id * 10 + generate_series(1, 3) FROM orders",
+                "SELECT id FROM old_orders ORDER BY id");
+    }
+
+    @Test
+    void moveInOneStatementIsRefusedIfACascadeWouldLoseChildren() throws SQLException {
+        createItems();
+        String move =
+                "WITH gone AS (DELETE FROM orders WHERE id %s RETURNING *) INSERT INTO old_orders SELECT * FROM gone";
+        assertRefused(Reason.UNCOPIED_CHILD_ROWS, move.formatted("> 0"));
+
+        assertThat(validate("WITH gone AS (DELETE FROM orders WHERE id > 0 RETURNING id)"
+                                + " INSERT INTO old_orders (id) SELECT id FROM gone")
+                        .jobs())
+                .as("noting the keys is no move")
+                .hasSize(1);
+
+        ChangeTask childless = validate(move.formatted("<= 70")).jobs().get(0).task();
+        run(childless, false);
+        assertThat(countRows("old_orders")).isEqualTo(70);
+    }
+
+    /** Regression: the first chunk collided with the unchanged rows of the second, and the job stopped. */
+    @Test
+    void updateThatNeedsADeferredUniqueCheckIsRefusedFirst() throws SQLException {
+        execute("ALTER TABLE orders ADD UNIQUE (total) DEFERRABLE");
+        assertRefused(Reason.NEEDS_ALL_ROWS, "UPDATE orders SET total = total + 1 WHERE true");
+        assertSameAsPlain("UPDATE orders SET total = total + 1000 WHERE true", "SELECT * FROM orders ORDER BY id");
+    }
+
+    /** Regression: the job deleted in descending order of keys, and stopped at a parent with a higher key than its child. */
+    @Test
+    void treeIsDeletedFromItsLeavesWhateverTheKeysAre() throws SQLException {
+        execute(
+                "CREATE TABLE nodes (id INT PRIMARY KEY, parent INT REFERENCES nodes)",
+                "INSERT INTO nodes SELECT id, CASE WHEN id < 50 THEN id + 50 WHEN id > 50 THEN 50 END FROM orders");
+        assertSameAsPlain("DELETE FROM nodes WHERE id > 0", "SELECT * FROM nodes ORDER BY id");
+    }
+
+    /** The functions that run a query or read a table by its name are found by their arguments and symbols. */
+    @Test
+    void noFunctionOfTheServerCountsAsRowOnlyIfItIsVolatileOrReadsTables() throws SQLException {
+        List<Map<String, String>> functions = Sql.queryRows(connection, """
+                SELECT proname, bool_or(provolatile = 'v') AS is_volatile, bool_or(prokind IN ('a', 'w')) AS is_aggregate,
+                    bool_or(prosrc ~ '^(table|query|cursor|schema|database)_to_xml|^ts_stat|_query$|^currtid'
+                        AND proname !~ 'tsquery|json') AS reads_tables
+                FROM pg_proc WHERE oid < 16384 AND proname = lower(proname) GROUP BY 1""");
+        Map<String, List<Routine>> routines = Catalog.of(connection, Dialect.of(connection))
+                .routines(functions.stream()
+                        .map(function -> new Catalog.Name("", function.get("proname")))
+                        .toList())
+                .stream()
+                .collect(Collectors.groupingBy(Routine::name));
+
+        assertThat(functions).hasSizeGreaterThan(2_000);
+        for (Map<String, String> function : functions) {
+            List<Routine> overloads = routines.get(function.get("proname"));
+            assertThat(overloads.stream().anyMatch(routine -> routine.kind() == Routine.Kind.AGGREGATE))
+                    .as(function.toString())
+                    .isEqualTo(function.get("is_aggregate").equals("t"));
+            if (function.get("is_volatile").equals("t")) {
+                assertThat(overloads)
+                        .as(function.toString())
+                        .anyMatch(routine -> routine.behavior() != Behavior.ROW_ONLY);
+            }
+            if (function.get("reads_tables").equals("t")) {
+                assertThat(overloads)
+                        .as(function.toString())
+                        .anyMatch(routine -> routine.behavior() == Behavior.UNKNOWN_RESULT);
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.freno.change.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.SqlTokenizer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ScriptTextTest {
+    private static ScriptText parse(String server, String script) {
+        boolean isPostgres = server.equals("pg");
+        return ScriptText.parse(new SqlTokenizer(isPostgres, !isPostgres, !isPostgres), List.of(script));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            pg | VACUUM VERBOSE ANALYZE s.t (a), u                           | MAINTENANCE
+            pg | VACUUM (PARALLEL 2, FREEZE)                                 | MAINTENANCE
+            pg | VACUUM FULL t                                               | UPKEEP
+            pg | VACUUM (ANALYZE, FULL) t                                    | UPKEEP
+            pg | VACUUM ("full") t                                           | UPKEEP
+            my | ANALYZE LOCAL TABLE t, u                                    | MAINTENANCE
+            my | ANALYZE DELETE FROM t                                       | FOR_CLIENT
+            pg | EXPLAIN (ANALYZE) DELETE FROM t                             | FOR_CLIENT
+            pg | WITH a AS (SELECT 1) SELECT * FROM a                        | QUERY
+            pg | WITH a AS (DELETE FROM t RETURNING 1) SELECT * FROM a       | CHANGE
+            my | SELECT * FROM t INTO OUTFILE 'x'                            | FOR_CLIENT
+            pg | SELECT * INTO TEMP u FROM t                                 | TEMPORARY_TABLE
+            pg | INSERT INTO t OVERRIDING SYSTEM VALUE SELECT * FROM u       | CHANGE
+            pg | INSERT INTO t (a) VALUES (1)                                | FOR_CLIENT
+            my | SELECT MAX(id) INTO @last FROM t                            | SETTING
+            my | SELECT ROW_COUNT() AS deleted                               | NEEDLESS
+            pg | CREATE TEMP VIEW v AS SELECT 1                              | OTHER
+            my | DELET FROM t                                                | OTHER
+            """)
+    void onlyRecognisedStatementsCountAsHarmless(String server, String statement, StatementKind kind) {
+        assertThat(StatementKind.of(parse(server, statement).statements().get(0)))
+                .isEqualTo(kind);
+    }
+
+    @Test
+    void statementsOfAProcedureAreNotStatementsOfTheScript() {
+        String procedure = "CREATE PROCEDURE p() BEGIN DECLARE n INT; DELETE FROM t WHERE a; END";
+
+        assertThat(parse("my", "DELIMITER $$\n" + procedure + "$$\nDELIMITER ;\nCALL p();")
+                        .statements())
+                .extracting(StatementKind::of)
+                .containsExactly(StatementKind.PROCEDURE, StatementKind.PROCEDURE);
+        assertThat(parse("my", procedure + "; CALL p()").statements())
+                .extracting(StatementKind::of)
+                .containsExactly(StatementKind.OTHER);
+    }
+
+    @Test
+    void commandOfPsqlEndsWithItsLine() {
+        ScriptText script = parse("pg", "\\timing on\n\nDELETE FROM t WHERE a;");
+
+        assertThat(script.quote(1)).isEqualTo("line 3: DELETE FROM t WHERE a");
+    }
+
+    @Test
+    void inputAboveALimitIsRefusedWithAdvice() {
+        for (String script : List.of(
+                "DELETE FROM t WHERE a;".repeat(ScriptLimits.MAX_STATEMENTS + 1),
+                "DELETE FROM t WHERE a" + " OR a".repeat(ScriptLimits.MAX_TOKENS_OF_STATEMENT),
+                "DELETE FROM t WHERE a = '" + "x".repeat(ScriptLimits.MAX_MEBIBYTES << 20) + "'",
+                "DELETE FROM t WHERE " + "(".repeat(501) + "a" + ")".repeat(501))) {
+            assertThatExceptionOfType(RefusedException.class)
+                    .isThrownBy(() -> parse("pg", script))
+                    .withMessageContaining("IN (")
+                    .satisfies(
+                            refusal -> assertThat(refusal.reason()).isEqualTo(RefusedException.Reason.INPUT_TOO_LARGE));
+        }
+    }
+
+    @Test
+    void longListOfKeysWithCastsIsBelowTheLimits() {
+        String key = "'00000000-0000-0000-0000-000000000000'::uuid";
+
+        assertThat(parse("pg", "DELETE FROM t WHERE id IN (" + (key + ", ").repeat(199_999) + key + ")")
+                        .size())
+                .isOne();
+    }
+}

@@ -1,7 +1,0 @@
-package dev.freno.client.change.cost;
-
-import org.junit.jupiter.api.Tag;
-
-/** On MySQL. */
-@Tag("mysql")
-class CostMySqlIT extends CostIT {}

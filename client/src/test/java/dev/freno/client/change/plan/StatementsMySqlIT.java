@@ -1,7 +1,0 @@
-package dev.freno.client.change.plan;
-
-import org.junit.jupiter.api.Tag;
-
-/** On MySQL, see CONTRIBUTING.md. */
-@Tag("mysql")
-class StatementsMySqlIT extends StatementsIT {}

@@ -1,7 +1,0 @@
-package dev.freno.client.change.script;
-
-import org.junit.jupiter.api.Tag;
-
-/** On MySQL. */
-@Tag("mysql")
-class ScriptMySqlIT extends ScriptIT {}

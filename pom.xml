@@ -23,11 +23,11 @@
     <module>server</module>
     <module>lab/it</module>
     <module>change</module>
-    <module>client</module>
-    <module>client-spring</module>
+    <module>clients/java</module>
+    <module>clients/spring</module>
     <module>examples</module>
     <module>cli</module>
-    <module>demo</module>
+    <module>bench</module>
   </modules>
 
   <properties>
@@ -387,6 +387,7 @@
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>
+              <include>clients/*/src/*/java/**/*.java</include>
               <include>examples/*/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>

@@ -92,8 +92,7 @@ class MessagesPageTest {
                 .map(line -> line.split(" \\| ")[0].substring(2))
                 .toList();
         StringBuilder programs = new StringBuilder();
-        for (String folder :
-                List.of("cli/src/main", "change/src/main", "client/src/main", "clients", "server/src/main/java")) {
+        for (String folder : List.of("cli/src/main", "change/src/main", "clients", "server/src/main/java")) {
             try (Stream<Path> files = Files.walk(PROJECT.resolve(folder))) {
                 files.filter(file -> file.toString().matches(".*\\.(java|py|rb|mjs|go)|.*/freno-wait"))
                         .filter(Files::isRegularFile)

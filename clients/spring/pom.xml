@@ -5,6 +5,7 @@
     <groupId>dev.freno</groupId>
     <artifactId>freno</artifactId>
     <version>${revision}</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>freno-spring-boot-starter</artifactId>

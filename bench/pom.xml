@@ -8,8 +8,8 @@
   </parent>
 
   <artifactId>freno-demo</artifactId>
-  <name>freno demo</name>
-  <description>The commands demo and bench, apart from what is installed on servers</description>
+  <name>freno bench</name>
+  <description>The oracles, the benchmarks and the demo, apart from what is installed on servers</description>
 
   <properties>
     <lab.place>2</lab.place>

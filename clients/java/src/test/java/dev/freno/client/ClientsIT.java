@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Plays the cases of {@code clients/cases.md} to all clients, which have to do the same. */
 @Tag("slow")
 class ClientsIT {
-    private static final Path CLIENTS = Path.of("../clients");
+    private static final Path CLIENTS = Path.of("../../clients");
     private static final Path JOBS = Path.of("src/test/resources/jobs");
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Duration FIRST_BUILD = Duration.ofMinutes(5);
@@ -56,7 +56,8 @@ class ClientsIT {
         RUBY("ruby/freno.rb", "job.rb", "ruby", "ruby", "ruby", "job.rb"),
         NODE("node/freno.mjs", "job.mjs", "node", "nodejs", "node", "job.mjs"),
         GO("go/freno.go", "job.go", "go", "golang-go", "./job"),
-        PT_ARCHIVER("../packaging/pt-archiver/Freno.pm", "job.pl", "pt-archiver", "percona-toolkit", "perl", "job.pl");
+        PT_ARCHIVER(
+                "../../packaging/pt-archiver/Freno.pm", "job.pl", "pt-archiver", "percona-toolkit", "perl", "job.pl");
 
         private final String file;
         private final String job;
@@ -228,7 +229,7 @@ class ClientsIT {
 
     /** What each file of a client says of itself, its job has sent. */
     @ParameterizedTest
-    @ValueSource(strings = {"../package.json", "../clients/node/package.json", "../docs/java.md"})
+    @ValueSource(strings = {"../../package.json", "../../clients/node/package.json", "../../docs/java.md"})
     void package_hasTheVersionOfTheProject(String file) throws IOException {
         String version = UserAgent.TEXT.replaceAll("^.*/(.*) .*$", "$1");
         assertThat(Files.readString(Path.of(file)))

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** A table row of {@code clients/cases.md}: a job's settings and server response, and the expected behaviour. */
 record ClientCase(int line, Map<String, String> cells) {
-    private static final Path TABLES = Path.of("../clients/cases.md");
+    private static final Path TABLES = Path.of("../../clients/cases.md");
 
     /** The columns that describe the job's expected behaviour. All other columns are the inputs of the case. */
     private static final List<String> OUTCOME = List.of("job", "asks", "host", "login", "says");

@@ -18,7 +18,7 @@ class HaProxyLabIT {
     }
 
     @Test
-    void switches_whenUsed_changeWhatItSays() {
+    void statsPageShowsDisabledDrainedAndEnabledServers() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of("main", ONE, TWO))) {
             assertThat(stat(proxy)).contains("main,127.0.0.2", "main,127.0.0.3").doesNotContain("MAINT", "DRAIN");
             proxy.disable("main", "127.0.0.2");
@@ -31,7 +31,7 @@ class HaProxyLabIT {
     }
 
     @Test
-    void reload_withOtherPools_servesThemAndKeepsItsAddress() {
+    void reloadServesTheNewPoolsOnTheSameAddress() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of("main", ONE))) {
             String address = proxy.address();
             proxy.reload(HaProxyConfig.of("main", TWO).withPool("more", List.of(ONE)));
@@ -45,7 +45,7 @@ class HaProxyLabIT {
     }
 
     @Test
-    void kill_andRestart_leavesNobodyOnThePortMeanwhile() {
+    void killedProxyIsUnreachableUntilItIsRestarted() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of("main", ONE))) {
             proxy.kill();
             assertThatThrownBy(() -> stat(proxy)).isInstanceOf(LabException.class);
@@ -56,7 +56,7 @@ class HaProxyLabIT {
     }
 
     @Test
-    void start_whenTheConfigurationIsRefused_failsWithTheLog() {
+    void invalidConfigurationFailsTheStartWithHaProxysLog() {
         assertThatThrownBy(() -> HaProxy.start(HaProxyConfig.of("main", new Server("a b", "nowhere", ""))))
                 .isInstanceOf(LabException.class)
                 .hasMessageContaining("unknown keyword 'nowhere'");

@@ -91,12 +91,12 @@ class ArchitectureTest {
             .as("a clock");
 
     @Test
-    void server_isFoundByTheImporter() {
+    void importedClassesIncludeTheServer() {
         assertThat(SERVER.contain("dev.freno.server.stores.check.Checker")).isTrue();
     }
 
     @Test
-    void areas_areAllKnown() {
+    void everyTopLevelPackageIsListedInTheDependencyRules() {
         assertThat(SERVER.stream()
                         .map(type -> type.getPackageName())
                         .filter(name -> name.startsWith(ROOT + "."))
@@ -108,7 +108,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @FieldSource("AREAS")
-    void area_importsOnlyWhatIsToItsLeft(String area) {
+    void topLevelPackageImportsOnlyItsAllowedDependencies(String area) {
         String[] forbidden = AREAS.stream()
                 .filter(other -> !other.equals(area))
                 .filter(other -> !MAY_IMPORT.getOrDefault(area, Set.of()).contains(other))
@@ -127,7 +127,7 @@ class ArchitectureTest {
 
     /** So a feature is gone when its package is, and its line in {@code Features}. */
     @Test
-    void core_knowsNoFeature() {
+    void corePackagesDoNotDependOnFeatures() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT, FEATURES + "..")
@@ -138,7 +138,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void features_doNotKnowEachOther() {
+    void featuresDoNotDependOnEachOther() {
         slices().matching(FEATURES + ".(*)..")
                 .should()
                 .notDependOnEachOther()
@@ -147,7 +147,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void features_areNamedByTheirListAlone() {
+    void onlyTheFeaturesClassReferencesIndividualFeatures() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(FEATURES + "..")
@@ -163,7 +163,7 @@ class ArchitectureTest {
      * ever.
      */
     @Test
-    void raft_startsNoVirtualThreads() {
+    void raftPackagesStartNoVirtualThreads() {
         noClasses()
                 .that()
                 .resideInAPackage(ROOT + ".group.raft..")
@@ -174,7 +174,7 @@ class ArchitectureTest {
 
     /** An engineer who changes how freno uses Ratis, or what it stores, need read nothing else. */
     @Test
-    void raft_isKnownOutsideOnlyByThePackageOnTop() {
+    void ratisAndRaftSubpackagesAreUsedOnlyWithinTheRaftPackage() {
         String raft = ROOT + ".group.raft";
         // Another part uses the gRPC that Ratis brings.
         DescribedPredicate<JavaClass> isOfRatis =
@@ -202,7 +202,7 @@ class ArchitectureTest {
 
     /** What they share belongs to the package above them, which knows none of them: only the wiring does. */
     @Test
-    void kindsOfStores_areKnownOnlyToTheWiring() {
+    void onlyTheRootPackageImportsTheMySqlAndPostgresStorePackages() {
         String stores = ROOT + ".stores";
         importsNothingOf(stores + ".mysql", stores + ".postgresql");
         importsNothingOf(stores + ".postgresql", stores + ".mysql");
@@ -217,7 +217,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void partsOfStores_doNotImportTheirOwner() {
+    void storeSubpackagesDoNotImportTheirParentPackage() {
         String stores = ROOT + ".stores";
         importsNothingOf(stores + ".*", stores);
         importsNothingOf(stores + ".lag", stores + ".probe", stores + ".check", stores + ".report");
@@ -225,7 +225,7 @@ class ArchitectureTest {
 
     /** The roles of servers follow from values alone, so no thread, clock, connection or configuration is needed. */
     @Test
-    void topology_dependsOnlyOnValues() {
+    void topologyPackageDependsOnlyOnCoreAndBasicJavaPackages() {
         String topology = ROOT + ".stores.topology";
         noClasses()
                 .that()
@@ -249,7 +249,7 @@ class ArchitectureTest {
      * Commands such as {@code freno check} read these records, and have neither Vert.x nor Netty on their class path.
      */
     @Test
-    void responses_useNoLibrary() {
+    void responsesPackageUsesNoThirdPartyLibrary() {
         noClasses()
                 .that()
                 .resideInAPackage(ROOT + ".responses")
@@ -259,7 +259,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void areas_haveNoCycles() {
+    void topLevelPackagesHaveNoDependencyCycles() {
         slices().matching(ROOT + ".(*)..")
                 .should()
                 .beFreeOfCycles()
@@ -269,7 +269,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @FieldSource("HTTP_ROOMS")
-    void roomOfHttp_importsOnlyWhatItMay(String room) {
+    void httpSubpackageImportsOnlyItsAllowedDependencies(String room) {
         String http = ROOT + ".http";
         String[] allowed = Stream.concat(Stream.of(room), HTTP_MAY_IMPORT.getOrDefault(room, Set.of()).stream())
                 .map(other -> http + "." + other)
@@ -284,7 +284,7 @@ class ArchitectureTest {
 
     /** What a verdict means to a client of HTTP is decided in one area. Features answer requests of their own. */
     @Test
-    void statusCodes_areAnsweredOnlyByHttp() {
+    void onlyHttpAndFeaturePackagesUseHttpServerClasses() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT + ".http..", FEATURES + "..")
@@ -298,7 +298,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void clocks_areReadOnlyByTheWiring() {
+    void onlyTheRootPackageReadsTheSystemClock() {
         for (Class<?> type : List.of(
                 System.class,
                 Clock.class,
@@ -321,7 +321,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void environment_isReadOnlyByTheWiring() {
+    void onlyTheRootPackageReadsEnvironmentVariablesOrExits() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage(ROOT)

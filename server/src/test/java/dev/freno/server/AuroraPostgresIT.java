@@ -60,7 +60,7 @@ class AuroraPostgresIT {
 
     /** All writes were refused indefinitely, because readers do not say what they have received, and each question wrote an error into their log. */
     @Test
-    void check_ofReaders_goesByTheLagThatTheyReport() {
+    void checkUsesTheLagThatAuroraReadersReport() {
         node.awaitStatus("/check/app/postgresql/orders", 200);
 
         lab.primary().execute("update aurora.lag set millis = 5000");
@@ -78,7 +78,7 @@ class AuroraPostgresIT {
     }
 
     @Test
-    void check_ofAWriterThatTakesNoWrites_isRefused() {
+    void checkIsRefusedWhileTheWriterIsReadOnly() {
         lab.primary().alterSystemSetting("default_transaction_read_only", "on");
         var _ = eventually(
                 "read-only",

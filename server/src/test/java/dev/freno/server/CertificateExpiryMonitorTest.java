@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateExpiryMonitorTest {
     /** The certificate of a node expired unnoticed: jobs waited, and freno status said that all stores accept writes. */
     @Test
-    void expiry_fromTwoWeeksBeforeTheEnd_warnsWithFileAndDate(@TempDir Path directory) throws Exception {
+    void warningNamesFileAndDateFromTwoWeeksBeforeExpiry(@TempDir Path directory) throws Exception {
         Path certificate = LabCertificates.create(directory).serverCertificate();
         Instant end = PemFiles.earliestExpiry(certificate);
         String day = end.toString().substring(0, 10);

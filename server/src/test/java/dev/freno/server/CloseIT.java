@@ -14,7 +14,7 @@ class CloseIT {
 
     /** D44: the log tells of hosts that are down, and these are not. */
     @Test
-    void close_whileHostsAreAsked_tellsOfNoneThatItIsDown() {
+    void shutdownDuringProbesLogsNoHostAsDown() {
         MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         try (CapturedLog log = new CapturedLog(EventLog.class)) {

@@ -80,7 +80,7 @@ class CompatibilityPageTest {
     }
 
     @Test
-    void everyDifference_isInTheList() throws IOException {
+    void everyDocumentedDifferenceAppearsInTheCompatibilityList() throws IOException {
         List<String> differences =
                 rows(PAGE, "here").stream().map(List::getFirst).toList();
         assertThat(differences).hasSizeGreaterThan(35).doesNotHaveDuplicates();
@@ -89,7 +89,7 @@ class CompatibilityPageTest {
     }
 
     @Test
-    void everyRow_namesATest() throws IOException {
+    void everyRowOfTheCompatibilityListNamesATest() throws IOException {
         Map<String, String> rows = shownBy();
         assertThat(rows).hasSizeGreaterThan(140);
         assertThat(rows.entrySet().stream()
@@ -99,7 +99,7 @@ class CompatibilityPageTest {
     }
 
     @Test
-    void everyTestThatIsNamed_isThere() throws IOException {
+    void everyTestNamedInTheCompatibilityListExists() throws IOException {
         Map<String, String> classes = testClasses();
         assertThat(shownBy().values().stream()
                         .flatMap(tests -> TEST.matcher(tests).results())

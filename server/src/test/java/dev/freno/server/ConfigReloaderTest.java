@@ -95,7 +95,7 @@ class ConfigReloaderTest {
     }
 
     @Test
-    void look_whenNothingHasChanged_readsOnceAndSaysNothing() {
+    void unchangedFileIsNeitherAppliedNorLogged() {
         pollFiles();
         assertThat(applied).isEmpty();
         assertThat(events).isEmpty();
@@ -104,7 +104,7 @@ class ConfigReloaderTest {
 
     /** A misspelled section removed the running stores, so that /check-if-exists answered 200. */
     @Test
-    void look_whenAnIgnoredSectionReplacesAServedStore_keepsTheStore() throws IOException {
+    void reloadIsRefusedWhenAnIgnoredSectionWouldRemoveARunningStore() throws IOException {
         Files.writeString(file, config("", 1).replace("MySQL", "Percona"));
         pollFiles();
         assertThat(applied).isEmpty();
@@ -113,7 +113,7 @@ class ConfigReloaderTest {
 
     /** A file that was moved away to be edited took all stores and logins with it. */
     @Test
-    void look_whileTheFileIsGone_keepsWhatWasRead() throws IOException {
+    void missingFileKeepsTheCurrentConfiguration() throws IOException {
         Path away = Files.move(file, directory.resolve("away"));
         pollFiles();
         pollFiles();
@@ -126,7 +126,7 @@ class ConfigReloaderTest {
 
     /** So does Kubernetes with a ConfigMap: the link that is swapped is a directory's. */
     @Test
-    void look_whenALinkOnTheWayLeadsElsewhere_appliesWhatIsThere() throws IOException {
+    void swappedDirectorySymlinkAppliesTheNewFile() throws IOException {
         Path second = Files.createDirectory(directory.resolve("second"));
         Files.writeString(second.resolve("freno.conf.json"), config("", 2));
         Path link = Files.createSymbolicLink(directory.resolve("data.new"), second);
@@ -142,7 +142,7 @@ class ConfigReloaderTest {
 
     @Tag("all-features")
     @Test
-    void look_whenTheFileHasErrors_saysEachOnceAndChangesNothing() throws IOException {
+    void invalidFileLogsEachErrorOnceAndChangesNothing() throws IOException {
         Files.writeString(file, config(", \"ListenPort\": 99999, \"MemcachePath\": \"a b\"", 1));
         pollFiles();
         pollFiles();
@@ -159,7 +159,7 @@ class ConfigReloaderTest {
     /** Four of five places looked fine while the node had refused its file. */
     @Tag("all-features")
     @Test
-    void status_whileTheFileIsRefused_saysSinceWhenAndWhy() throws IOException {
+    void statusReportsSinceWhenAndWhyTheFileIsRefused() throws IOException {
         assertThat(reload.status().files()).containsExactly(file);
         assertThat(reload.status().readMillis()).isPositive();
         assertThat(reload.status().sinceMillis()).isNull();
@@ -184,7 +184,7 @@ class ConfigReloaderTest {
     }
 
     @Test
-    void look_whenTheAccessFileHasChanged_appliesItUnlessItIsBroken() throws IOException {
+    void changedAccessFileIsAppliedUnlessItIsInvalid() throws IOException {
         Path identities = Files.writeString(directory.resolve("access.json"), "{}");
         Files.writeString(file, config(", \"Anonymous\": \"ask\", \"AccessFile\": \"" + identities + "\"", 1));
         pollFiles();
@@ -202,7 +202,7 @@ class ConfigReloaderTest {
 
     /** "The node has refused its configuration at" named the time at which a key began to wait for a restart, perhaps days before. */
     @Test
-    void status_ofARefusalWhileAKeyWaitsForARestart_saysWhenTheFileWasRefused() throws IOException {
+    void statusReportsTheTimeOfTheRefusalNotOfAnEarlierPendingRestart() throws IOException {
         Files.writeString(file, config(", \"ListenPort\": 1234", 2));
         pollFiles();
         long waits = Objects.requireNonNull(reload.status().sinceMillis());
@@ -214,7 +214,7 @@ class ConfigReloaderTest {
 
     /** A file that is named before it is there was not read until the configuration itself changed again. */
     @Test
-    void look_whenANamedFileComesLater_appliesAll() throws IOException {
+    void configurationIsAppliedOnceAMissingReferencedFileAppears() throws IOException {
         Files.writeString(file, config(", \"AccessFile\": \"" + directory.resolve("access.json") + "\"", 2));
         pollFiles();
         pollFiles();
@@ -227,7 +227,7 @@ class ConfigReloaderTest {
 
     @Tag("all-features")
     @Test
-    void look_whenOtherKeysHaveChanged_namesThem() throws IOException {
+    void changedKeysThatNeedARestartAreReported() throws IOException {
         Files.writeString(
                 file, config(", \"ListenPort\": 1234, \"RaftBind\": \"127.0.0.1:1\", \"MemcacheServers\": [\"m\"]", 3));
         pollFiles();

@@ -88,7 +88,7 @@ class DormancyIT {
     }
 
     @Test
-    void probes_whileNobodyAsks_areRareAndAtFullRateAgainAfterTheFirstCheck() {
+    void uncheckedStoreIsProbedRarelyUntilTheNextCheck() {
         sleep();
         long before = probes();
         long age = oldestReadingMillis();
@@ -108,7 +108,7 @@ class DormancyIT {
     }
 
     @Test
-    void check_whenTheReplicaFellBehindMeanwhile_is429ByAReadingOfNow() {
+    void checkOfADormantStoreReturns429FromAFreshProbeOfALaggingReplica() {
         sleep();
         lab.stopReplicaSqlThread(0);
         Eventually.eventually(

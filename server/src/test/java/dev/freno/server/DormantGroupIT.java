@@ -65,7 +65,7 @@ class DormantGroupIT {
 
     /** The leader wakes the store, and the follower waits for it. */
     @Test
-    void check_onAFollower_wakesTheLeadersStore() {
+    void checkOnAFollowerWakesTheStoreOnTheLeader() {
         // Where the machine is busy, the leader may need longer than a follower waits for it, which then names no
         // leader.
         JsonResponse reply = Eventually.eventually(
@@ -88,7 +88,7 @@ class DormantGroupIT {
 
     /** The new leader knows only old readings; nobody is refused for that, nor told 200 by them. */
     @Test
-    void takeover_whenTheStoreIsDormantEverywhere_answersByReadingsOfNow() {
+    void newLeaderWaitsForFreshReadingsOfADormantStore() {
         List<CheckPoller> watches = followers.stream()
                 .map(follower -> CheckPoller.start(follower, STORE))
                 .toList();

@@ -91,7 +91,7 @@ final class FalseLeaderIT {
     }
 
     @Test
-    void check_whereTheElectionTableNamesALiar_isAllowedWithoutASecretOnly() {
+    void forgedLeaderInTheElectionTableIsTrustedOnlyWithoutAGroupSecret() {
         try (LocalNode open = node("")) {
             eventually(
                     "the liar is believed",

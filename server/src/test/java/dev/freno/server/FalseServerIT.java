@@ -49,7 +49,7 @@ class FalseServerIT {
 
     /** The defect: a false ProxySQL answered a query with LOCAL INFILE, and was sent a file of the node's. */
     @Test
-    void query_whenItIsAnsweredWithTheWishForAFile_givesNone() throws IOException {
+    void serverRequestingLocalInfileReceivesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("key.pem"), "what nobody else may read");
         try (LocalNode node = node("disabled", greedy(file))) {
             for (ScriptedMySqlServer server : servers) {
@@ -74,7 +74,7 @@ class FalseServerIT {
     /** The defect: a server that asked for {@code mysql_clear_password} was sent the password, with no TLS in between. */
     @ParameterizedTest
     @CsvSource({"disabled, mysql_clear_password", "verify-full, TLS"})
-    void login_whenThePasswordIsAskedForInClear_doesNotTellIt(String mode, String why) {
+    void serverRequestingACleartextPasswordDoesNotReceiveIt(String mode, String why) {
         ScriptedMySqlServer[] greedy = greedy(directory);
         for (ScriptedMySqlServer server : greedy) {
             server.requestingCleartextPassword();

@@ -20,7 +20,7 @@ class ForcedLeadershipWarningIT {
     }
 
     @Test
-    void node_whenForcedToLeadWithoutAGroup_answersChecksAndShowsThatItIsForced() {
+    void forcedLeaderWithoutAQuorumAnswersChecksAndReportsThatItIsForced() {
         MariaDbCluster lab = SharedTestCluster.reset();
         List<String> members = InProcessRaftGroup.freeRaftAddresses(3);
         LocalNode.UnstartedNode alone = LocalNode.prepareConfig(

@@ -22,7 +22,7 @@ class ForcedLeadershipWarningTest {
     }
 
     @Test
-    void warn_whereLeadershipIsForced_saysSoAtOnceAndAgain() {
+    void forcedLeadershipIsLoggedImmediatelyAndRepeatedly() {
         Vertx vertx = Vertx.vertx();
         try (CapturedLog log = new CapturedLog(ForcedLeadershipWarning.class)) {
             ForcedLeadershipWarning.logWarning(group(true), vertx, ForcedLeadershipWarning.INTERVAL);
@@ -35,7 +35,7 @@ class ForcedLeadershipWarningTest {
     }
 
     @Test
-    void warn_whereItIsNot_saysNothing() {
+    void nothingIsLoggedWithoutForcedLeadership() {
         Vertx vertx = Vertx.vertx();
         try (CapturedLog log = new CapturedLog(ForcedLeadershipWarning.class)) {
             ForcedLeadershipWarning.logWarning(group(false), vertx, OFTEN);

@@ -111,7 +111,7 @@ class HaProxyIT {
     }
 
     @Test
-    void check_whileServersAreSwitchedAndHaProxyIsReloadedKilledAndRestarted_neverFails() {
+    void checksNeverFailDuringPoolChangesAndHaProxyReloadsOrRestarts() {
         try (HaProxy proxy = HaProxy.start(pool("127.0.0.2", "127.0.0.3"));
                 LocalNode node = LocalNode.prepareConfig(lab, cluster("main", proxy.address()))
                         .start(clock);
@@ -145,7 +145,7 @@ class HaProxyIT {
 
     /** D32, D33: a dead or stalled address of several kept all stores from getting hosts. */
     @Test
-    void check_whenOtherAddressesAreDeadOrStalled_isAnsweredAllTheSame() throws IOException {
+    void deadOrStalledHaProxyAddressDoesNotBlockDiscoveryThroughAnother() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
                 HaProxy proxy = HaProxy.start(pool("127.0.0.2"))) {
             String stalled = "127.0.0.1:" + silent.getLocalPort();

@@ -107,7 +107,7 @@ class HangingServersIT {
     /** The defect: PostgreSQL's driver ignored that an answer was late, and the store refused writes until freno was started again. */
     @ParameterizedTest
     @MethodSource("kinds")
-    void check_whenTheConnectionFallsSilentAndNewOnesWork_isAllowedAgain(Kind kind) {
+    void checksRecoverOnANewConnectionAfterTheOldOneHangs(Kind kind) {
         try (BlackholeProxy relay = new BlackholeProxy(kind.server.port());
                 LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(IMPATIENT, relay.address()))
                         .start()) {
@@ -123,7 +123,7 @@ class HangingServersIT {
     /** The defect: the same where the first login got no answer. */
     @ParameterizedTest
     @MethodSource("kinds")
-    void check_whenTheFirstLoginsGetNoAnswer_isAllowedByTheNext(Kind kind) {
+    void checksRecoverAfterTheFirstLoginsHang(Kind kind) {
         try (BlackholeProxy relay = new BlackholeProxy(kind.server.port())) {
             relay.blackholeNextConnections(3);
             try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(IMPATIENT, relay.address()))
@@ -136,7 +136,7 @@ class HangingServersIT {
     /** The defect: the server went on with each question that was given up, and got the next one a second later, until it was full. */
     @ParameterizedTest
     @MethodSource("kinds")
-    void sessions_whileAQuestionTakesMinutes_areFew(Kind kind) {
+    void slowMetricQueryDoesNotPileUpSessions(Kind kind) {
         String keys = IMPATIENT + ", \"Metrics\": {\"lag\": {}, \"slow\": {\"MetricQuery\": \"" + kind.sleep + "\"}}";
         try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
                 .start()) {
@@ -146,7 +146,7 @@ class HangingServersIT {
 
     /** The defect: while a metric of one's own waited for a table, PostgreSQL was asked nothing else, not even for its position. */
     @Test
-    void connection_whileATableIsLocked_livesAndServesTheOthers() throws SQLException {
+    void metricQueryBlockedByATableLockKeepsItsConnection() throws SQLException {
         Kind kind = kinds().getLast();
         postgres.primary().execute("create table jobs (n int)", "grant select on jobs to public");
         String keys = "\"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from jobs\"}}";
@@ -170,7 +170,7 @@ class HangingServersIT {
 
     /** The defect: 20 errors a second in PostgreSQL's log, 1.4 GB a day. */
     @Test
-    void log_whileAStatementIsRefused_getsFewErrors() {
+    void failingMetricQueryWritesFewErrorsToTheServerLog() {
         Kind kind = kinds().getLast();
         String keys = "\"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from nowhere\"}}";
         try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
@@ -186,7 +186,7 @@ class HangingServersIT {
 
     /** The server returns 0 when it stops {@code benchmark}, and that would be far below any threshold. */
     @Test
-    void check_ofAQueryThatHidesThatItWasStopped_isRefused() {
+    void interruptedQueryThatReturnsZeroDoesNotAllowWrites() {
         Kind kind = kinds().getFirst();
         String keys =
                 IMPATIENT + ", \"Metrics\": {\"slow\": {\"MetricQuery\": \"select benchmark(2000000000, md5('x'))\"}}";

@@ -92,7 +92,7 @@ class HostCheckIT {
 
     /** D47: a host that answers 404 counted for the first five seconds. */
     @Test
-    void check_whileAHostAnswers404_doesNotSeeIt() {
+    void hostIsExcludedWhileItsHttpCheckReturns404() {
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
         assertThat(out.requestedPaths()).isNotEmpty().containsOnly("/health?role=replica");
 
@@ -127,7 +127,7 @@ class HostCheckIT {
 
     /** The host is left out for the second that its first check may take, and nothing is known of the store so long. */
     @Test
-    void check_whenTheHttpCheckHangs_knowsTheHostAfterItsTimeout() {
+    void hostWithAHangingHttpCheckCountsAfterTheTimeout() {
         RecordedResponse first = silentWatch.awaitStatus(200, 0);
         assertThat(silentWatch.responses())
                 .filteredOn(seen -> seen.sentNanos() - first.sentNanos() < 0)
@@ -138,33 +138,33 @@ class HostCheckIT {
     }
 
     @Test
-    void check_whenTheHttpCheckIsRefusedOrBroken_countsTheHost() {
+    void hostCountsWhenItsHttpCheckIsRefusedOrBroken() {
         node.awaitCheckStatus("broken", 200);
         node.awaitCheckStatus("no-server", 200);
         node.awaitCheckStatus("unchecked", 200);
     }
 
     @Test
-    void check_whenAllHostsAnswer404_isAnErrorAnd404IsNotItsStatus() {
+    void checkReturns500WhenEveryHostsHttpCheckReturns404() {
         JsonResponse reply = node.awaitCheckReason("all-out", "NO_HOSTS");
         assertThat(reply.status()).isEqualTo(500);
     }
 
     @Test
-    void hosts_thatAreIgnored_areNotAsked() {
+    void ignoredHostsReceiveNoHttpCheck() {
         assertThat(why("checked", "127.0.0.12:" + NO_DATABASE)).isEqualTo("IGNORED");
         assertThat(ignored.requestedPaths()).isEmpty();
     }
 
     /** D42: the check of an IPv6 host had an invalid URL, and so the host always counted. */
     @Test
-    void check_whenAnIpv6HostAnswers404_doesNotSeeIt() {
+    void ipv6HostIsExcludedWhileItsHttpCheckReturns404() {
         node.awaitCheckStatus("ipv6", 200);
         awaitWhy("ipv6", "[::1]:" + NO_DATABASE, "HTTP_CHECK_404");
     }
 
     @Test
-    void counters_tellWhatCameOfTheChecks() {
+    void httpCheckResultsAreCountedInTheMetrics() {
         for (String result : List.of("200", "404", "500", "error", "skip")) {
             Eventually.eventually(result, LocalNode.AWAIT_TIMEOUT, () -> counted(result) > 0);
         }

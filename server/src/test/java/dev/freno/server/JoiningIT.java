@@ -95,7 +95,7 @@ class JoiningIT {
 
     /** D29: any host that joined caused a moment of 500, and one that was behind turned its store away. */
     @Test
-    void join_ofAReplicaThatIsFarBehind_disturbsOnlyTheStoreWithoutAGrace() {
+    void laggingNewReplicaThrottlesOnlyTheStoreWithoutAJoinGracePeriod() {
         beginHealthy("plain", "graceful");
         delaySecond();
         stores.setHosts("plain", first, second);
@@ -123,7 +123,7 @@ class JoiningIT {
 
     /** D28: a new host that accepts and never answers blocked its store for ever. */
     @Test
-    void join_ofAHostThatHangs_isAnErrorAfterItsDeadlineOrNoneWithinItsGrace() throws IOException {
+    void hangingNewHostFailsOnlyTheStoreWithoutAJoinGracePeriod() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
             InstanceKey hung = new InstanceKey("127.0.0.1", silent.getLocalPort());
             beginHealthy("plain", "graceful");
@@ -140,7 +140,7 @@ class JoiningIT {
 
     /** D30: a recovered host counted for a moment with the value from before it was skipped. */
     @Test
-    void recover_ofAHostThatFellBehindMeanwhile_countsWhatItIsNow() {
+    void recoveredHostCountsWithItsCurrentLag() {
         beginHealthy("plain");
         stores.setHosts("plain", first, second);
         Eventually.eventually("counted", LocalNode.AWAIT_TIMEOUT, () -> joining("plain") == null);
@@ -155,7 +155,7 @@ class JoiningIT {
 
     /** At the start of a node, all hosts wait for their first check, and nothing is known. */
     @Test
-    void join_beforeTheFirstHttpCheckIsAnswered_provesNothing() {
+    void storeHasNoValueUntilTheFirstHttpCheckEnds() {
         try (FakeHealthEndpoint silent =
                 FakeHealthEndpoint.startWithStatus(FakeHealthEndpoint.SILENCE, "127.0.0.1", CHECKED)) {
             stores.setHosts("checked", second);
@@ -170,7 +170,7 @@ class JoiningIT {
 
     /** D47, for a host that joins a store that is served: it counted until its first check, five seconds later. */
     @Test
-    void join_ofAHostWhoseHttpCheckIs404_isNeverSeen() {
+    void newHostWhoseHttpCheckReturns404NeverAffectsChecks() {
         stores.extendHttpCheckTimeout();
         InstanceKey dead = new InstanceKey("127.0.0.13", FreePorts.allocate());
         try (FakeHealthEndpoint living = FakeHealthEndpoint.startWithStatus(200, "127.0.0.1", CHECKED);

@@ -24,7 +24,7 @@ class MovedAddressIT {
 
     /** Freno's connection stayed with the old primary, whose silence passed for a replica that is up to date. */
     @Test
-    void check_whenTheAddressLeadsToANewPrimary_isForThatOne() {
+    void lagIsMeasuredAgainstTheNewPrimaryAfterTheSourceAddressMoves() {
         MariaDbCluster lab = SharedTestCluster.reset();
         try (FaultProxy service = FaultProxy.startForPort(lab.primary().port());
                 FaultProxy replica = FaultProxy.startForPort(lab.replica(1).port());

@@ -22,7 +22,7 @@ final class NodeAddressesTest {
 
     /** Two nodes of one name would take each other's lease for their own. */
     @Test
-    void member_whenTheNameWouldNotBeItsOwn_isRefused() throws Exception {
+    void mySqlBackendRefusesANodeWithoutAUniqueServiceId() throws Exception {
         assertThatThrownBy(() -> NodeAddresses.identityInMySqlBackend(backend("\"ListenPort\": 0")))
                 .isInstanceOf(GroupStartException.class)
                 .hasMessageContainingAll("ListenPort", "HttpAdvertise");

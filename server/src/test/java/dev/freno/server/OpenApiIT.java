@@ -17,7 +17,7 @@ class OpenApiIT {
             "app", "archiver", "storeType", "mysql", "storeName", "behind", "threshold", "1", "lastMinutes", "5");
 
     @Test
-    void reports_answerWhatIsDescribed() {
+    void reportRoutesMatchTheOpenApiDocument() {
         MariaDbCluster lab = SharedTestCluster.reset();
         String host = lab.replica(0).address();
         try (LocalNode node = LocalNode.start(

@@ -363,13 +363,13 @@ class PatroniIT {
 
     @Test
     @Order(1)
-    void check_whenTheLeaderHandsOver_isRefusedUntilAllFollowTheNewOne() {
+    void switchoverRefusesWritesUntilAllStandbysReplicateFromTheNewPrimary() {
         repeat(() -> change(true, cluster::switchover));
     }
 
     @Test
     @Order(2)
-    void check_whenTheLeaderDies_isRefusedUntilAllThatAreLeftFollowTheNewOne() {
+    void failoverRefusesWritesUntilTheSurvivorsReplicateFromTheNewPrimary() {
         repeat(() -> {
             int leader = cluster.leader();
             awaitHosts(MEMBERS);
@@ -384,7 +384,7 @@ class PatroniIT {
     /** The old one goes on until its Patroni can end that, and what is written there then is lost. */
     @Test
     @Order(3)
-    void check_whileTwoServersTakeWrites_isRefused() {
+    void splitBrainRefusesWrites() {
         for (int round = 0; round < ROUNDS; round++) {
             awaitAllowed();
             int old = cluster.leader();

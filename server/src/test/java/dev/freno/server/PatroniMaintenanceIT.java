@@ -43,7 +43,7 @@ class PatroniMaintenanceIT {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void standbyWhosePatroniIsStopped_countsAfterARestart(boolean isPaused) throws Exception {
+    void restartedStandbyStillCountsWhileItsPatroniIsStopped(boolean isPaused) throws Exception {
         HttpServer patroni = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         patroni.createContext("/cluster", exchange -> {
             asked.incrementAndGet();

@@ -229,7 +229,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_ofAStandbyThatDoesNotReplay_isRefusedUntilItDoes() {
+    void pausedWalReplayRefusesWritesUntilItResumes() {
         PostgresServer standby = lab.standby(0);
         standby.pauseReplay();
         write(1);
@@ -268,7 +268,7 @@ class PostgresIT {
     @ParameterizedTest
     @MethodSource("troubles")
     @Order(1)
-    void check_whenAStandbyCannotFollow_isRefusedUntilItDoes(Trouble trouble) {
+    void brokenReplicationRefusesWritesUntilTheStandbyRecovers(Trouble trouble) {
         trouble.begin.run();
         write(1);
         awaitRefusedForTheLast("all", "standbys", "last", "plain");
@@ -280,7 +280,7 @@ class PostgresIT {
     /** The standby may not remove rows that the query sees. */
     @Test
     @Order(1)
-    void check_whenAQueryOnAStandbyStopsItsReplay_isRefusedUntilTheQueryEnds() throws Exception {
+    void recoveryConflictOnAStandbyRefusesWritesUntilTheQueryEnds() throws Exception {
         lab.primary().execute("create table old as select n from generate_series(1, 1000) n");
         awaitAllowed(STORES);
         lab.awaitCaughtUp(lab.standby(1), lab.primary());
@@ -304,7 +304,7 @@ class PostgresIT {
     /** Its receiver starts again and again, and each time looks as if it had just heard of the primary. */
     @Test
     @Order(1)
-    void check_whenThePrimaryHasRemovedWhatAStandbyNeeds_isRefusedUntilAnArchiveGivesIt() {
+    void removedWalSegmentRefusesWritesUntilTheStandbyRestoresItFromTheArchive() {
         Path archive = lab.directory().resolve("archive");
         lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
         String needed = lab.primary().queryText("select pg_walfile_name(pg_current_wal_lsn())");
@@ -332,7 +332,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_ofAStandbyThatFollowsAnother_goesByThePrimary() {
+    void cascadingStandbyIsMeasuredAgainstThePrimary() {
         lab.standby(1).replicateFrom(lab.standby(0).port());
         write(1);
         awaitAllowed(STORES);
@@ -347,7 +347,7 @@ class PostgresIT {
     /** Writes were refused for up to 15 seconds: the end of the log is within a record, which no standby can replay. */
     @Test
     @Order(1)
-    void check_duringALongTransactionWhileNobodyCommits_isAllowed() throws Exception {
+    void longTransactionWithoutCommitsDoesNotRefuseWrites() throws Exception {
         lab.primary().freezeBackgroundWriter();
         try (Connection job = lab.primary().connect()) {
             job.setAutoCommit(false);
@@ -362,7 +362,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_whenThePrimaryRestarts_isRefusedUntilItIsBack() {
+    void primaryRestartRefusesWritesUntilThePrimaryIsBack() {
         lab.primary().stop();
         awaitRefused(STORES);
         lab.primary().start();
@@ -371,7 +371,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_whenAReaderOfChangesStandsStill_isRefusedBecauseOfItsSlot() {
+    void stalledLogicalConsumerRefusesWritesBecauseOfItsSlot() {
         LogicalSlotConsumer.createSlot(lab.primary(), "orders");
         try (LogicalSlotConsumer reader = LogicalSlotConsumer.start(lab.primary(), lab.rootUser(), "orders")) {
             reader.limitMessageRate(1);
@@ -403,7 +403,7 @@ class PostgresIT {
     /** Its consumer has to begin anew in any case: nobody is held up for it. */
     @Test
     @Order(1)
-    void check_withALostSlot_isAllowed() {
+    void lostReplicationSlotDoesNotRefuseWrites() {
         LogicalSlotConsumer.createSlot(lab.primary(), "gone");
         advanceWal(9);
         lab.checkpoint();
@@ -418,7 +418,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_whenTheArchiveCommandFails_isRefusedBecauseOfTheArchiver() {
+    void failingArchiveCommandRefusesWrites() {
         lab.primary().alterSystemSetting("archive_command", "false");
         advanceWal(4);
         awaitRefused("archiver", "archiver", "all", "alone", "standbys");
@@ -431,7 +431,7 @@ class PostgresIT {
     /** It is told of, and holds nobody. */
     @Test
     @Order(1)
-    void check_withAForgottenSession_isAllowedAndNamesIt() throws Exception {
+    void idleInTransactionSessionIsReportedWithoutRefusingWrites() throws Exception {
         try (Connection forgotten = lab.primary().connect()) {
             forgotten.setAutoCommit(false);
             forgotten.createStatement().execute("insert into t values (1, 'x')");
@@ -446,7 +446,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_whenThePrimaryTakesNoWrites_isRefused() {
+    void readOnlyPrimaryRefusesWrites() {
         lab.primary().alterSystemSetting("default_transaction_read_only", "on");
         for (String store : STORES) {
             var _ = eventually(
@@ -461,7 +461,7 @@ class PostgresIT {
 
     @Test
     @Order(1)
-    void check_whenThePrimaryIsFrozen_isRefused() {
+    void checksAreRefusedWhileThePrimaryIsFrozen() {
         lab.primary().freezeProcess();
         awaitRefused(STORES);
         lab.primary().resumeProcess();
@@ -471,7 +471,7 @@ class PostgresIT {
     /** The old primary still says that it leads when it comes back: nobody may write there, and it holds the store. */
     @Test
     @Order(2)
-    void check_afterAFailover_isAllowedOnceAllFollowTheNewPrimary() {
+    void failoverAllowsWritesOnceAllHostsReplicateFromTheNewPrimary() {
         PostgresServer old = lab.primary();
         // A standby that is ahead of the promoted one could not follow the new timeline.
         lab.replicas().forEach(standby -> lab.awaitCaughtUp(standby, old));

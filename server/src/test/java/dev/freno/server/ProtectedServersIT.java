@@ -57,14 +57,14 @@ class ProtectedServersIT {
     }
 
     @Test
-    void start_whenTheAuthorityIsTrusted_leadsAndKnowsItsHosts() {
+    void nodeWithTheRightCaBecomesLeaderAndDiscoversHostsOverTls() {
         try (LocalNode node = node("trusted", lab.certificates().orElseThrow().authority())) {
             node.awaitCheckStatus("proxied", 200);
         }
     }
 
     @Test
-    void start_whenTheAuthorityIsAnother_doesNeitherAndSaysWhy() {
+    void nodeWithTheWrongCaDoesNotLeadAndReportsACertificateError() {
         try (LocalNode node = node("strange", lab.certificates().orElseThrow().unrelatedAuthority())) {
             eventually(
                     "the source fails",

@@ -94,7 +94,7 @@ class PtArchiverIT {
                 "--dest t=copies,m=Freno --txn-size 0",
                 "--dest t=copies,L=1 --bulk-insert --bulk-delete"
             })
-    void archive_whenTheStoreFallsBehind_waitsBeforeItReads(String work, @TempDir Path directory) {
+    void ptArchiverWaitsForTheStoreBeforeItReadsTheNextChunk(String work, @TempDir Path directory) {
         try (ChildProcess archiver = archive(work, directory.resolve("log"))) {
             awaitWait(archiver);
             long before = rows("old");
@@ -126,7 +126,7 @@ class PtArchiverIT {
 
     /** Without a known replica, the tool never asks how far the replicas are behind. */
     @Test
-    void changeSchema_whenTheStoreFallsBehind_waitsBetweenChunks(@TempDir Path directory) {
+    void ptOnlineSchemaChangeWaitsForTheStoreBetweenChunks(@TempDir Path directory) {
         execute("analyze table archived.old");
         String command =
                 "exec pt-online-schema-change --plugin " + PLUGINS + "/osc.pm --alter 'add column more int' --execute"

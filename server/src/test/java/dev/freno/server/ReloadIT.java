@@ -76,7 +76,7 @@ class ReloadIT {
     }
 
     @Test
-    void reload_ofAStoreThatStaysTheSame_keepsItsConnectionAndReadings() {
+    void unchangedStoreKeepsItsConnectionAcrossAReload() {
         double connection = node.sendCheck("kept").numberField("Value");
         change("\"ThrottleThreshold\": 10,", "\"ThrottleThreshold\": 6,", "applied");
         node.awaitCheckStatus("changing", 429);
@@ -87,7 +87,7 @@ class ReloadIT {
     }
 
     @Test
-    void reload_whenAStoreIsGoneAndAnotherComes_servesTheOther() {
+    void reloadRemovesOneStoreAndAddsAnother() {
         change("\"leaving\"", "\"coming\"", "applied");
         assertThat(node.sendCheck("leaving").status()).isEqualTo(404);
         node.awaitCheckStatus("coming", 200);
@@ -97,7 +97,7 @@ class ReloadIT {
     }
 
     @Test
-    void reload_whenEverybodyMayOnlyAskFromNowOn_refusesCommands() throws IOException {
+    void reloadThatLimitsAnonymousAccessToChecksRefusesCommands() throws IOException {
         assertThat(node.get("/throttle-app/x").status()).isEqualTo(200);
         String text = Files.readString(node.configFile());
         Files.writeString(
@@ -109,7 +109,7 @@ class ReloadIT {
     }
 
     @Test
-    void reload_whenTheFileHasErrors_changesNothing() {
+    void reloadOfAnInvalidFileChangesNothing() {
         change("\"ThrottleThreshold\": 10,", "\"ThrottleThreshold\": \"ten\",", "refused");
         node.awaitCheckStatus("changing", 200);
         node.awaitCheckStatus("leaving", 200);
@@ -117,7 +117,7 @@ class ReloadIT {
 
     /** What is configured counts, also where it cannot be read. */
     @Test
-    void reload_whenTheNewHostsOfAStoreAreDead_refusesItsChecks() {
+    void reloadThatAddsAnUnreachableHostRefusesTheStoresChecks() {
         change(
                 "\"changing\": {" + LocalNode.LONG_TIMEOUT_KEYS,
                 "\"changing\": {\"ProbeDeadlineMillis\": 500",
@@ -132,7 +132,7 @@ class ReloadIT {
     }
 
     @Test
-    void reload_againAndAgainWhileClientsAsk_givesNoWrongAnswer() {
+    void repeatedReloadsGiveConcurrentClientsNoWrongAnswer() {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
         AtomicLong asked = new AtomicLong();
         AtomicBoolean over = new AtomicBoolean();

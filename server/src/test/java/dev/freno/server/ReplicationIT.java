@@ -100,7 +100,7 @@ class ReplicationIT {
     }
 
     @Test
-    void check_whenTheApplierIsStopped_isRefusedUntilItIsHealed() {
+    void stoppedSqlThreadRefusesWritesUntilItIsRestarted() {
         try (CheckPoller strict = CheckPoller.start(node, "strict");
                 CheckPoller heartbeat = CheckPoller.start(node, "heartbeat")) {
             lab.stopReplicaSqlThread(0);
@@ -116,7 +116,7 @@ class ReplicationIT {
     }
 
     @Test
-    void check_whenAReplicaIsFrozen_isRefusedFromItsFreshnessDeadlineOn() {
+    void frozenReplicaRefusesWritesFromItsFreshnessDeadlineOn() {
         try (CheckPoller strict = CheckPoller.start(node, "strict");
                 CheckPoller heartbeat = CheckPoller.start(node, "heartbeat");
                 CheckPoller connect = CheckPoller.start(node, "connect-ignored")) {
@@ -132,7 +132,7 @@ class ReplicationIT {
     }
 
     @Test
-    void check_whenAReplicaIsKilled_isAnErrorUnlessItIsExcused() {
+    void killedReplicaFailsTheCheckUnlessItsErrorIsIgnored() {
         try (CheckPoller strict = CheckPoller.start(node, "strict");
                 CheckPoller lenient = CheckPoller.start(node, "calm");
                 CheckPoller connect = CheckPoller.start(node, "connect-ignored")) {
@@ -149,7 +149,7 @@ class ReplicationIT {
     }
 
     @Test
-    void check_whenAHostIsThePrimary_isAnsweredByTheOthers() {
+    void primaryInTheHostListLeavesTheVerdictToTheReplicas() {
         node.awaitCheckStatus("with-primary", 200);
         lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary");
@@ -157,7 +157,7 @@ class ReplicationIT {
 
     /** The primary has no lag, and none that could stand in for that of the only replica. */
     @Test
-    void check_whenOneHostMayBeIgnoredBesideThePrimary_isStillForTheReplica() {
+    void ignoreHostsCountDoesNotIgnoreTheOnlyReplicaBesideThePrimary() {
         node.awaitCheckStatus("with-primary-one-ignored", 200);
         lab.stopReplicaSqlThread(1);
         awaitLagOf(lab.replica(1), "with-primary-one-ignored");
@@ -167,7 +167,7 @@ class ReplicationIT {
 
     /** A quiet night: what comes after it, in a new binary log, is not as old as what was before. */
     @Test
-    void check_whenThePrimaryWritesAgainAfterASilence_isAllowed() {
+    void firstWriteAfterALongIdlePeriodIsNotMistakenForLag() {
         try (CheckPoller calm = CheckPoller.start(node, "calm")) {
             lab.heartbeatWriter().pause();
             clock.moveMonotonicClock(Duration.ofHours(8));
@@ -184,7 +184,7 @@ class ReplicationIT {
 
     /** Where only replicas are listed, each was said to be behind, and nobody that the writer had stopped. */
     @Test
-    void explain_whenNobodyWritesHeartbeats_asksForTheirWriter() {
+    void explainSuspectsTheHeartbeatWriterWhenNoHostHasANewHeartbeat() {
         node.awaitCheckStatus("silent", 429);
         Eventually.eventually(
                 "the conclusion",
@@ -194,7 +194,7 @@ class ReplicationIT {
     }
 
     @Test
-    void explain_namesTheSituation() {
+    void explainNamesTheTopologySituationAndThePrimary() {
         Eventually.eventually(
                 "the situation",
                 LocalNode.AWAIT_TIMEOUT,
@@ -204,7 +204,7 @@ class ReplicationIT {
     }
 
     @Test
-    void skipHost_whenCommitted_countsForTheVeryNextCheck() {
+    void skipHostTakesEffectOnTheVeryNextCheck() {
         String worst = node.awaitCheckStatus("numbered", 429).stringField("Host");
         for (int i = 0; i < 20; i++) {
             assertThat(node.get("/skip-host/" + worst).status()).isEqualTo(200);
@@ -215,7 +215,7 @@ class ReplicationIT {
     }
 
     @Test
-    void skipHost_whenItNamesAllHosts_leavesNone() {
+    void skippingAllHostsFailsTheCheckWithNoHostsFound() {
         assertThat(node.get("/skip-host/127.0.0.1/ttl/5").status()).isEqualTo(200);
         JsonResponse none = node.sendCheck("strict");
         assertThat(none.status()).isEqualTo(500);

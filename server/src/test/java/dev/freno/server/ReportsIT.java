@@ -50,7 +50,7 @@ class ReportsIT {
     }
 
     @Test
-    void aggregatedMetrics_always_showValuesAndErrors() {
+    void aggregatedMetricsShowValuesAndErrors() {
         assertThat(node.text("/aggregated-metrics"))
                 .isEqualTo("{\"mysql/dead\":\"error: Probe failed: could not connect\","
                         + "\"mysql/fine\":\"0.250000\",\"mysql/over\":\"7.500000\"}\n");
@@ -58,7 +58,7 @@ class ReportsIT {
     }
 
     @Test
-    void metricsHealth_whenAStoreWasNeverHealthy_countsFromTheStart() {
+    void metricsHealthCountsFromStartupForAStoreThatWasNeverHealthy() {
         Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             JsonNode health = node.get("/metrics-health").body();
             assertThat(seconds(health, "mysql/fine")).isZero();
@@ -75,7 +75,7 @@ class ReportsIT {
     }
 
     @Test
-    void recentApps_whenAnAppHasAsked_namesItAndWhereFrom() {
+    void recentAppsListsTheAppWithItsClientAddress() {
         node.get("/check/recent-one/mysql/fine");
         JsonNode app = node.get("/recent-apps").body().get("recent-one/127.0.0.1");
         assertThat(app.get("MinutesSinceChecked").asLong()).isZero();
@@ -88,7 +88,7 @@ class ReportsIT {
     }
 
     @Test
-    void debugVars_whenChecksAreMade_countThem() {
+    void debugVarsCountChecksAndProbes() {
         String app = "counted" + System.nanoTime();
         for (int i = 0; i < 3; i++) {
             node.get("/check/" + app + "/mysql/fine");
@@ -113,7 +113,7 @@ class ReportsIT {
 
     /** In the original, reports asked for at the same time panicked, and odd names made them invalid for good. */
     @Test
-    void debugVars_whenAskedForAtOnceWhileNewAppsAsk_areWholeAndValid() {
+    void debugVarsStayValidUnderConcurrentRequestsAndNewApps() {
         List<CompletableFuture<Void>> clients = new ArrayList<>();
         for (int client = 0; client < 6; client++) {
             int number = client;
@@ -134,7 +134,7 @@ class ReportsIT {
     }
 
     @Test
-    void metrics_whenScraped_showTheSameNumbers() {
+    void prometheusMetricsShowChecksProbeFailuresAndStoreHealth() {
         String app = "scraped" + System.nanoTime();
         node.get("/check/" + app + "/mysql/fine");
         Eventually.eventually(
@@ -149,7 +149,7 @@ class ReportsIT {
 
     /** Of two names it said that they break the rules of Prometheus. */
     @Test
-    void metrics_whenPromtoolChecksThem_bringNoComplaint(@TempDir Path directory) throws Exception {
+    void prometheusMetricsPassPromtool(@TempDir Path directory) throws Exception {
         Optional<Path> promtool = ChildProcess.findExecutable("promtool");
         assumeThat(promtool)
                 .as("promtool is not installed; on Debian: apt-get install prometheus")
@@ -168,7 +168,7 @@ class ReportsIT {
     }
 
     @Test
-    void stores_whenHostsAnswerAndFail_showEachHostAndTheInventory() {
+    void storesReportShowsEachHostAndTheInventory() {
         JsonNode over = node.get("/stores/mysql/over").body();
         JsonNode host = over.at("/Metrics/default/Hosts").values().iterator().next();
         assertThat(over.get("Reason").asString()).isEqualTo("THRESHOLD_EXCEEDED");
@@ -189,7 +189,7 @@ class ReportsIT {
     }
 
     @Test
-    void meters_always_tellHowTheInventoriesStand() {
+    void metricsReportTheSizeAgeAndHealthOfEachInventory() {
         assertThat(node.text("/metrics"))
                 .contains("freno_inventory_hosts{store=\"mysql/fine\"} 1.0")
                 .contains("freno_inventory_failing{store=\"mysql/fine\"} 0.0")

@@ -14,7 +14,7 @@ class RestartPointsIT {
     private static final int VERSION = 18;
 
     @Test
-    void slot_ofAReaderThatKeepsUp_keepsLittle() throws IOException {
+    void slotOfAConsumerThatKeepsUpRetainsLittleWal() throws IOException {
         try (PostgresCluster lab =
                 PostgresCluster.start(TestClusterConfig.ofReplicas(0).withVersion(VERSION))) {
             PostgresServer primary = lab.primary();

@@ -41,7 +41,7 @@ class RulesIT {
     }
 
     @Test
-    void throttleApp_whenCommitted_refusesTheVeryNextCheck() {
+    void throttleAppTakesEffectOnTheVeryNextCheck() {
         for (int i = 0; i < 20; i++) {
             ok("/throttle-app/next");
             assertThat(check("next")).isEqualTo(417);
@@ -51,7 +51,7 @@ class RulesIT {
     }
 
     @Test
-    void throttleApp_whenItsRatioIsAPart_refusesThatPartOfTheChecks() {
+    void throttleRatioRefusesThatShareOfTheChecks() {
         ok("/throttle-app/some/ratio/0.3");
         int checks = 2_000;
         long refused =

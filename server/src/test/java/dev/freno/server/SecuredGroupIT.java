@@ -120,7 +120,7 @@ final class SecuredGroupIT {
     }
 
     @Test
-    void group_answersAtEachNodeAndTakesCommandsFromThoseWhoLogIn() {
+    void everyNodeAnswersChecksButAcceptsCommandsOnlyWithALogin() {
         awaitChecks();
         awaitMembers();
         for (LocalNode node : nodes) {

@@ -92,7 +92,7 @@ class SignalsIT {
 
     /** The lag of the replicas counts as ever. */
     @Test
-    void check_ofAStoreWithAQuery_goesByTheWorstSeries() {
+    void prometheusMetricUsesTheWorstSeriesAndFailsOnAMissingOne() {
         set("load{worker=\"a\"} 1\nload{worker=\"b\"} 2\n");
         JsonResponse fine = node.awaitCheckStatus("workers", 200);
         assertThat(fine.body().get("Metrics")).hasSize(2);
@@ -109,7 +109,7 @@ class SignalsIT {
     }
 
     @Test
-    void check_ofAStoreWithAJsonDocument_goesByItsValueAndTakesNoneForNoZero() {
+    void jsonMetricUsesTheDocumentsValueAndFailsOnNull() {
         set("{\"queue\": {\"waiting\": 3}}");
         node.awaitCheckStatus("queue", 200);
         set("{\"queue\": {\"waiting\": \"12\"}}");

@@ -75,7 +75,7 @@ class StartIT {
 
     /** In the original, such questions were answered with 200 while nothing was known of a store. */
     @Test
-    void checkIfExists_whenNothingIsKnownOfAConfiguredStore_isNever200() {
+    void checkIfExistsNeverReturns200ForAConfiguredStoreWithoutData() {
         good.awaitStatus(200, 0);
         assertThat(good.responses()).noneMatch(seen -> seen.body().contains("NO_SUCH_STORE"));
         node.awaitCheckStatus("refusing", 500);
@@ -90,7 +90,7 @@ class StartIT {
 
     /** In the original, a host that accepted connections and never answered kept the whole store unknown for ever. */
     @Test
-    void check_whenAHostNeverAnswers_isAnErrorThatMayBeIgnored() {
+    void hangingHostIsAProbeFailureThatCanBeIgnored() {
         JsonResponse error = Eventually.eventually(
                 "the silent host is named",
                 LocalNode.AWAIT_TIMEOUT,
@@ -102,7 +102,7 @@ class StartIT {
 
     /** In the original, stores that shared a host and a query shared one cached value, which only one of them saw. */
     @Test
-    void check_whenTwoStoresCacheTheSameQueryOfTheSameHost_isAnsweredForBoth() {
+    void twoStoresCachingTheSameQueryOnOneHostBothGetTheValue() {
         assertThat(node.awaitCheckStatus("cached", 200).numberField("Value")).isEqualTo(0.25);
         assertThat(node.awaitCheckStatus("cached-too", 200).numberField("Value"))
                 .isEqualTo(0.25);
@@ -110,7 +110,7 @@ class StartIT {
     }
 
     @Test
-    void check_whenAStoreHasSeveralMetrics_isRefusedByAnyOfThem() {
+    void anyOneOfSeveralMetricsCanRefuseTheCheck() {
         // The first refusal may come before the other metrics have values.
         JsonResponse refused = Eventually.eventually(
                 "a refusal while the other two metrics are fine",
@@ -138,7 +138,7 @@ class StartIT {
     }
 
     @Test
-    void check_whenAHostHasAnIpv6Address_isAnswered() throws IOException {
+    void ipv6HostCanBeProbedAndSkipped() throws IOException {
         try (MariaDbCluster lab =
                 MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withExtraBindAddresses(List.of("::1")))) {
             String address = "[::1]:" + lab.primary().port();

@@ -54,7 +54,7 @@ class VitessIT {
     }
 
     @Test
-    void check_ofAStoreOfVitess_followsWhatVtctldLists() {
+    void storeUsesTheReplicasListedByVtctldOverHttp() {
         MariaDbCluster lab = SharedTestCluster.reset();
         // The primary would fail as a replica: its store would be 500.
         tablets = "[" + tablet(lab.primary(), 1) + "," + tablet(lab.replica(0), 2) + "]";
@@ -79,7 +79,7 @@ class VitessIT {
 
     /** The newest Vitess has nothing else. */
     @Test
-    void check_ofAStoreOfVitessByGrpc_followsWhatVtctldLists() {
+    void storeUsesTheReplicasListedByVtctldOverGrpc() {
         MariaDbCluster lab = SharedTestCluster.reset();
         MariaDbTestServer replica = lab.replica(0);
         try (FakeVtctld grpc = new FakeVtctld()) {

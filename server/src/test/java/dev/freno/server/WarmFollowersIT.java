@@ -105,7 +105,7 @@ class WarmFollowersIT {
     }
 
     @Test
-    void probes_ofThoseThatFollow_goOnSlowly() {
+    void followersKeepProbingAtALowerRate() {
         probesOfFollowersWhileTheLeaderMakesMany().forEach((follower, count) -> {
             assertThat(count).isLessThan(MANY / 2);
             long before = probes(follower);
@@ -144,7 +144,7 @@ class WarmFollowersIT {
      * before: the replica has stood still since then.
      */
     @Test
-    void takeover_whileAReplicaStandsStill_answersForTheOthersAndNever200ForIt() {
+    void newLeaderAllowsHealthyStoresButNeverOneWithAFrozenReplica() {
         lab.freezeReplica(0);
         awaitLeader(STORE, 500);
         followers.forEach(follower -> awaitReport(follower, STORE, true));
@@ -172,7 +172,7 @@ class WarmFollowersIT {
 
     /** D7: the original answered 200 for almost six seconds after its leadership was gone. */
     @Test
-    void check_whenLeadershipIsGone_isNever200AndNothingIsPublished() {
+    void formerLeaderNeitherReturns200NorPublishesToMemcached() {
         Eventually.eventually(
                 "entry",
                 LocalNode.AWAIT_TIMEOUT,

@@ -136,7 +136,7 @@ class WaveringSourceIT {
      * while it was minutes behind.
      */
     @Test
-    void check_whileAReplicaStandsStillAndItsSourceWavers_isNever200() throws IOException {
+    void stalledReplicaNeverAllowsWritesWhileItFlapsInHostDiscovery() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         MariaDbTestServer still = lab.replica(1);
         try (ServerSocket health = health(count -> count % 3 != 0);
@@ -196,7 +196,7 @@ class WaveringSourceIT {
 
     /** F5: it is no replica, and the store was refused for ever. Its proxy may call it DOWN, since it takes no reads. */
     @Test
-    void check_whenTheWriterIsAmongTheReaders_isForTheReplicasAlsoAfterAFailover() throws IOException {
+    void primaryInTheReaderPoolLeavesTheVerdictToReplicasAcrossAFailover() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         AtomicReference<MariaDbTestServer> writer = new AtomicReference<>(lab.primary());
         try (ServerSocket first = health(count -> writer.get() != lab.primary());

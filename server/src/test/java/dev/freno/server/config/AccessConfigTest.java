@@ -45,7 +45,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void anonymous_isReadInAnyCase_andMayBeNone() {
+    void anonymousLevelIsCaseInsensitiveAndAcceptsNone() {
         assertThat(access("\"Anonymous\": \"Ask\"").anonymous()).isEqualTo(AccessLevel.ASK);
         assertThat(access("\"Anonymous\": \"none\"").anonymous()).isEqualTo(AccessLevel.OPEN);
         assertThat(problems("\"Anonymous\": \"root\""))
@@ -55,7 +55,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void openAccess_isToldOnlyWhereStrangersMayGiveCommands() {
+    void anonymousAccessWarnsOnlyWhenRemoteClientsCanSendCommands() {
         assertThat(fixture.requireValidConfig(with("\"ListenPort\": 1")).anonymousAccessWarning())
                 .contains("\"Anonymous\": \"ask\"");
         assertThat(fixture.requireValidConfig(with("\"Anonymous\": \"observe\""))
@@ -69,7 +69,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void users_areReadAsPrometheusHasThem_orWithALevel() {
+    void usersAreReadInPrometheusFormatOrWithAnAccessLevel() {
         AccessSettings access = access("\"basic_auth_users\": {\"alice\": \"" + HASH + "\", \"Bob\": {\"password\": \""
                 + HASH + "\", \"level\": \"observe\"}}");
         assertThat(access.users())
@@ -82,7 +82,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void tokensAndCertificates_mayByDefaultAsk() {
+    void tokensAndCertificatesDefaultToTheAskLevel() {
         AccessSettings access = access("\"tokens\": {\"job\": {\"sha256\": \"" + SHA256
                 + "\", \"apps\": [\"archiver\"]}}, \"client_certificates\": {\"ops\": {\"level\": \"administer\"},"
                 + " \"web\": {}}");
@@ -92,7 +92,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void password_thatIsNoHash_isAProblemThatDoesNotShowIt() {
+    void plaintextPasswordIsRejectedWithoutBeingShown() {
         assertThat(problems("\"basic_auth_users\": {\"alice\": \"hunter2\"}"))
                 .singleElement()
                 .asString()
@@ -102,7 +102,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void password_thatTakesMinutesToCheck_isAProblem() {
+    void excessiveBcryptCostIsRejected() {
         assertThat(problems("\"basic_auth_users\": {\"alice\": \"" + HASH.replace("$10$", "$18$") + "\"}"))
                 .singleElement()
                 .asString()
@@ -110,7 +110,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void names_thatCannotBeToldApart_areProblems() {
+    void invalidNamesAndDuplicateNamesOrTokensAreRejected() {
         assertThat(problems("\"basic_auth_users\": {\"a\": \"" + HASH + "\", \"b:c\": \"" + HASH
                         + "\"}, \"tokens\": {\"a\": \"" + SHA256 + "\", \"d\": \"" + "f".repeat(64) + "\", \"e\": \""
                         + "F".repeat(64) + "\"}"))
@@ -122,7 +122,7 @@ class AccessConfigTest {
 
     /** With a warning alone, such a token spoke for every app, and everybody could throttle. */
     @Test
-    void keys_thatLookLikeOneThatProtects_areProblems() {
+    void misspelledSecurityKeysAreRejected() {
         assertThat(problems("\"tokens\": {\"job\": {\"sha256\": \"" + SHA256 + "\", \"app\": [\"archiver\"]}}"))
                 .containsExactly(
                         "freno.json:1: tokens.job.app: unknown key, and ignoring it could leave a security setting off:"
@@ -137,7 +137,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void accessFile_addsToWhatIsConfigured() {
+    void accessFileAddsToTheConfiguredLogins() {
         Path file = fixture.writeFile("access.json", "{\"tokens\": {\"job\": \"" + SHA256 + "\"}}");
         AccessSettings access =
                 access("\"AccessFile\": \"access.json\", \"basic_auth_users\": {\"alice\": \"" + HASH + "\"}");
@@ -147,7 +147,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void accessFile_thatIsMissingOrHoldsOtherKeys_isAProblem() {
+    void missingAccessFileOrOneWithUnrelatedKeysIsRejected() {
         assertThat(problems("\"AccessFile\": \"/no/such/file\""))
                 .singleElement()
                 .asString()
@@ -161,7 +161,7 @@ class AccessConfigTest {
 
     /** It was an exception, and no problem. */
     @Test
-    void accessFile_thatEndsTooEarly_isAProblem() {
+    void truncatedAccessFileIsRejected() {
         fixture.writeFile("access.json", "{\n  \"tokens\": {}\n");
         assertThat(problems("\"AccessFile\": \"access.json\""))
                 .singleElement()
@@ -170,7 +170,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void accessFile_thatOurCommandsWrite_isReadAndKeepsTheRest() throws IOException {
+    void editedAccessFileKeepsItsOtherEntriesAndPermissions() throws IOException {
         Path file = fixture.writeFile("access.json", "{\"client_certificates\": {\"ops\": \"operate\"}}");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         String token = Credentials.newToken(new Random(1));
@@ -193,7 +193,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void accessFile_ofTheFirstRelease_isRead() {
+    void accessFileOfTheFirstReleaseStillLoads() {
         Path file = fixture.writeFile("access.json", ConfigFixture.readResource("/golden/access-1.0.json"));
         assertThat(access("\"AccessFile\": \"access.json\""))
                 .isEqualTo(new AccessSettings(
@@ -209,7 +209,7 @@ class AccessConfigTest {
     }
 
     @Test
-    void accessFile_withComments_isNotChanged() {
+    void accessFileWithCommentsCannotBeEditedByCommands() {
         Path file = fixture.writeFile("access.json", "{ // ours\n}");
         assertThat(catchThrowable(() -> AccessFile.read(file)))
                 .isInstanceOf(IOException.class)

@@ -50,7 +50,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenAClusterGivesAnExplicitZeroOrEmpty_itOverrides() {
+    void explicitZeroOrEmptyValueOverridesTheInheritedOne() {
         StoreConfig store = overriding("\"User\":\"\",\"Password\":\"\",\"MetricQuery\":\"\",\"CacheMillis\":0,"
                 + "\"ThrottleThreshold\":0,\"Port\":0,\"IgnoreDialTcpErrors\":false,\"IgnoreHostsCount\":0,"
                 + "\"IgnoreHostsThreshold\":0,\"JoinGraceSeconds\":0,\"HttpCheckPort\":0,\"IgnoreHosts\":[],\"Collation\":\"\","
@@ -61,7 +61,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenAGraceIsGiven_itIsInheritedOrOverridden() {
+    void joinGraceIsInheritedOrOverridden() {
         assertThat(overriding("\"Port\":1").spec().joinGraceNanos()).isEqualTo(30_000_000_000L);
         assertThat(overriding("\"JoinGraceSeconds\":86400").spec().joinGraceNanos())
                 .isEqualTo(86_400_000_000_000L);
@@ -70,14 +70,14 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenHttpCheckPortIsMinusOne_thereIsNoHttpCheck() {
+    void httpCheckPortOfMinusOneDisablesTheHttpCheck() {
         assertThat(overriding("\"HttpCheckPort\":-1").httpCheck()).isNull();
         assertThat(overriding("\"HttpCheckPath\":\"/other?x=1\"").httpCheck())
                 .isEqualTo(new StoreConfig.HttpCheck(80, "other?x=1"));
     }
 
     @Test
-    void load_whenAClusterGivesNull_itInherits() {
+    void nullValueInheritsWithAWarning() {
         ConfigResult result = fixture.load(configWithMySql(GLOBAL + "\"ThrottleThreshold\":null}}}"));
         assertThat(ConfigFixture.requireValidConfig(result)
                         .stores()
@@ -93,7 +93,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenFreshnessIsGiven_cacheTimeIsAdded() {
+    void cacheTimeIsAddedToTheFreshnessLimit() {
         assertThat(metric("\"FreshnessMillis\":300,\"CacheMillis\":500").freshnessNanos())
                 .isEqualTo(Duration.ofMillis(800).toNanos());
         assertThat(metric("\"MetricQuery\":\"select 1\",\"ProbeIntervalMillis\":100,\"CacheMillis\":500")
@@ -110,7 +110,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenFreshnessIsNotAboveTheInterval_warns() {
+    void freshnessNotAboveTheProbeIntervalWarns() {
         assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"FreshnessMillis\":50"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FreshnessMillis: 50 is not above"
                         + " ProbeIntervalMillis, so values turn stale before the next probe");
@@ -118,7 +118,7 @@ class ClusterConfigTest {
 
     /** Thresholds below 0.1 s were kept by the replicas' own word without a warning, which can be 0 at 0.9 s behind. */
     @Test
-    void load_whenTheThresholdIsLow_asksForPositionsAsLongAsTheyCanKeepIt() {
+    void thresholdBelow20MillisecondsFallsBackToSecondsBehindSourceWithAWarning() {
         assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"ThrottleThreshold\":0.02")))
                         .queries())
                 .containsExactly(MetricQuery.BuiltInQuery.USUAL_LAG);
@@ -137,7 +137,7 @@ class ClusterConfigTest {
     /** Nearly every check was refused, and nothing said why. */
     @ParameterizedTest
     @CsvSource({"0.01, too low for a lag", "0.05, too low for a lag"})
-    void load_whenTheThresholdIsTooLowForTheLagByPosition_warns(String threshold, String expected) {
+    void thresholdTooLowForPositionBasedLagWarns(String threshold, String expected) {
         assertThat(fixture.warningMessages(
                         fixture.load(configWithCluster("\"MetricQuery\":\"lag\",\"ThrottleThreshold\":" + threshold))))
                 .singleElement()
@@ -146,7 +146,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenMetricsAreNamed_theyReplaceTheDefaultInTheOrderOfTheFile() {
+    void namedMetricsReplaceTheDefaultMetricInFileOrder() {
         StoreConfig store = fixture.loadSingleStore(configWithCluster(
                 "\"MetricQuery\":\"select 9\",\"Metrics\":{\"z\":{},\"a\":{\"metricquery\":\"show status like"
                         + " 'x'\",\"ThrottleThreshold\":7,\"FreshnessMillis\":2000}}"));
@@ -158,7 +158,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenItIsSaidWhoIsAskedAndWhoLeads_soItIs() {
+    void askAndPrimaryKeysSelectTheProbedHosts() {
         StoreConfig store = fixture.loadSingleStore(
                 configWithCluster("\"Primary\":\"db1.example\",\"Metrics\":{\"lag\":{},\"load\":"
                         + "{\"MetricQuery\":\"threads-running\",\"Ask\":\"primary\"},"
@@ -175,7 +175,7 @@ class ClusterConfigTest {
 
     /** The primary is never behind, so writes were allowed however far its replicas were. */
     @Test
-    void load_whenAskIsNotMeantForALag_itHasNoEffectOnIt() {
+    void inheritedAskPrimaryDoesNotApplyToLagMetrics() {
         String sessions = "\"Metrics\":{\"sessions\":{\"MetricQuery\":\"select 1\",\"ThrottleThreshold\":40}";
         ConfigResult result = fixture.load(
                 configWithCluster("\"Ask\":\"primary\"," + sessions + "}").replace("MySQL", "PostgreSQL"));
@@ -204,7 +204,7 @@ class ClusterConfigTest {
 
     /** On PostgreSQL, such a store refused all writes without a warning. */
     @Test
-    void load_whenTheThresholdIsBelowTheAgeOfAnswers_warns() {
+    void nearZeroLagThresholdWarnsOnPostgres() {
         for (String threshold : List.of("0", "0.005")) {
             String keys = "\"ThrottleThreshold\":" + threshold;
             assertThat(fixture.warningMessages(
@@ -217,7 +217,7 @@ class ClusterConfigTest {
 
     /** A cluster with another metric lost the lag without a warning. */
     @Test
-    void load_whenAllMetricsAreLoads_warnsThatTheLagIsMissing() {
+    void clusterWithLoadMetricsButNoLagMetricWarns() {
         String load = "\"load\":{\"MetricQuery\":\"threads-running\",\"ThrottleThreshold\":40}";
         String other = "\"q\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/q\"},\"ThrottleThreshold\":9}";
         for (String metrics : List.of(load, load + ",\"busy\":{}", load + "," + other)) {
@@ -236,7 +236,7 @@ class ClusterConfigTest {
 
     /** It was the lag, with a threshold of 40 s. */
     @Test
-    void load_whenAMetricHasTheNameOfALoad_itIsThat() {
+    void metricNamedAfterABuiltInLoadQueryUsesThatQuery() {
         StoreConfig store =
                 fixture.loadSingleStore(configWithCluster("\"MetricQuery\":\"heartbeat:m.h\",\"Metrics\":{\"lag\":{},"
                         + "\"threads-running\":{\"ThrottleThreshold\":40},\"busy\":{},\"other\":{}}"));
@@ -251,7 +251,7 @@ class ClusterConfigTest {
 
     /** Without a port it had 3306, whatever the other servers of the store have. */
     @Test
-    void load_whenThePrimaryHasNoPort_itHasThatOfTheStore() {
+    void primaryWithoutAPortUsesTheClustersPort() {
         assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"Primary\":\"db1\",\"Port\":3310")))
                         .primary())
                 .isEqualTo(new InstanceKey("db1", 3310));
@@ -259,7 +259,7 @@ class ClusterConfigTest {
 
     /** How many busy sessions are too many depends on the server. */
     @Test
-    void load_whenBusyHasNoThreshold_itIsOnlyWatched() {
+    void busyMetricWithoutAThresholdIsWatchOnly() {
         String busy = "\"busy\":{\"MetricQuery\":\"busy\"";
         StoreConfig store = fixture.loadSingleStore(configWithCluster("\"Metrics\":{\"lag\":{}," + busy + "},"
                 + busy.replace("y\":{", "ier\":{") + ",\"ThrottleThreshold\":8}}"));
@@ -279,7 +279,7 @@ class ClusterConfigTest {
             "MetricQuery":"busy","ThrottleThreshold":8,"Metrics":{"sessions":{}}                         | 8  | false
             "ThrottleThreshold":2,"Metrics":{"busy":{"MetricQuery":"busy","ThrottleThreshold":8}}        | 8  | false
             """)
-    void load_whenBusyIsFirst_onlyAThresholdForItCounts(String keys, double threshold, boolean isWatched) {
+    void busyMetricListedFirstDoesNotInheritTheLagThreshold(String keys, double threshold, boolean isWatched) {
         MetricSpec busy = fixture.loadSingleStore(configWithCluster(keys))
                 .spec()
                 .metrics()
@@ -289,14 +289,14 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenMetricsIsEmpty_thereIsTheDefault() {
+    void emptyMetricsSectionYieldsTheDefaultMetric() {
         assertThat(metric("\"Metrics\":{}").name()).isEqualTo("default");
     }
 
     /** D49: a leading blank and {@code with} are fine. */
     @ParameterizedTest
     @MethodSource("queries")
-    void load_whenTheQueryIsOfAKnownKind_itIsTaken(String configured, String expected) {
+    void supportedKindsOfMetricQueryAreAccepted(String configured, String expected) {
         assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"MetricQuery\":\"" + configured + "\"")))
                         .queries())
                 .extracting(MetricQuery::text)
@@ -315,7 +315,7 @@ class ClusterConfigTest {
 
     /** D42. */
     @Test
-    void load_whenHostsAreIpv6_theyAreRead() {
+    void ipv6HostsAreAccepted() {
         HostDiscoverySettings source = fixture.loadSingleStore(configWithBareCluster(
                         "\"StaticHostsSettings\":{\"Hosts\":[\"[::1]:3306\",\"fe80::1\",\"[fd00::2]\"]}"))
                 .source();
@@ -327,7 +327,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenSeveralSourcesAreGiven_haProxyThenProxySqlThenVitessThenDnsThenStaticIsUsed() {
+    void discoveryPrecedenceIsHaProxyProxySqlVitessDnsThenStaticHosts() {
         String haProxy = "\"HAProxySettings\":{\"Addresses\":\"a\",\"PoolName\":\"p\"}";
         String proxySql = "\"ProxySQLSettings\":{\"Addresses\":[\"a\"],\"User\":\"u\",\"HostgroupID\":1}";
         String vitess = "\"VitessSettings\":{\"API\":\"http://v/api/\",\"Keyspace\":\"k\"}";
@@ -347,7 +347,7 @@ class ClusterConfigTest {
 
     /** Its address was cut out of the text as it was given, which failed and named the whole text, password included. */
     @Test
-    void load_whenTheVitessApiHasABlankBeforeItOrAHostNamedLikeItsScheme_isRead() {
+    void vitessApiUrlMayHaveALeadingSpaceOrAHostNamedHttp() {
         for (String address : List.of("https://u:hunter2@v", "http://http")) {
             assertThat(source("\"VitessSettings\":{\"API\":\" " + address + "/\",\"Keyspace\":\"k\"}"))
                     .isEqualTo(new HostDiscoverySettings.Vitess(
@@ -361,7 +361,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenHostsAreADnsName_typeAndPortHaveDefaults() {
+    void dnsRecordTypeAndPortHaveDefaults() {
         assertThat(source("\"DnsSettings\":{\"Name\":\"replicas\"}"))
                 .isEqualTo(new HostDiscoverySettings.Dns("replicas", RecordType.ADDRESSES, 3306));
         assertThat(source("\"Port\":3310,\"DnsSettings\":{\"Name\":\"_m._tcp.db.example.\",\"Port\":0,\"Type\":\"\"}"))
@@ -376,7 +376,7 @@ class ClusterConfigTest {
 
     /** What the original's own encoder writes: every section is there, and empty. */
     @Test
-    void load_whenOtherSourcesAreEmpty_theyAreNotThere() {
+    void emptyDiscoverySectionsAreIgnored() {
         assertThat(source(
                         "\"HAProxySettings\":{\"Host\":\"\",\"Port\":0,\"Addresses\":\"\",\"PoolName\":\"\"}",
                         "\"ProxySQLSettings\":{\"Addresses\":null,\"User\":\"\",\"Password\":\"\",\"HostgroupID\":0,"
@@ -388,7 +388,7 @@ class ClusterConfigTest {
 
     /** ProxySQL's own default was refused as missing. */
     @Test
-    void load_whenTheHostgroupIs0_takesIt() {
+    void proxySqlHostgroupZeroIsAccepted() {
         assertThat(source("\"ProxySQLSettings\":{\"Addresses\":[\"a\"],\"User\":\"u\",\"HostgroupID\":0}"))
                 .isInstanceOfSatisfying(
                         HostDiscoverySettings.ProxySql.class,
@@ -397,7 +397,7 @@ class ClusterConfigTest {
 
     /** It was treated as an empty section if the cluster inherits all else. */
     @Test
-    void load_whenTheHostgroupIs0AndAllElseIsInherited_takesIt() {
+    void proxySqlHostgroupZeroIsAcceptedWhenAllOtherKeysAreInherited() {
         assertThat(source(
                         "\"ProxySQLAddresses\":[\"a\"]",
                         "\"ProxySQLUser\":\"u\"",
@@ -406,7 +406,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenHaProxyHasAddresses_eachMayBeAHostOrAUrl() {
+    void haProxyAddressesMayBeHostsOrUrls() {
         HostDiscoverySettings source = source("\"Port\":3400,\"HAProxySettings\":{\"PoolName\":\"p\",\"Addresses\":"
                 + "\" ,h1, h2:81,[::1]:82,https://u:pw@h_3:83/stats/,,\"}");
         assertThat(source)
@@ -422,7 +422,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenTlsTakesAnyCertificate_saysWhatThatDoesNotProtectFrom() {
+    void tlsWithoutCertificateVerificationWarnsAboutImpersonation() {
         String json =
                 "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",\"BackendMySQLTLS\":{\"Mode\":\"required\"}}";
         assertThat(fixture.load(json).warnings())
@@ -432,7 +432,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void load_whenTlsIsGiven_eachOfItsKeysInherits() throws IOException {
+    void eachTlsKeyIsInheritedSeparately() throws IOException {
         Path ca = Files.writeString(directory.resolve("ca.pem"), "");
         String global = "{\"TLS\":{\"Mode\":\"VERIFY-FULL\",\"CA\":\"" + ca
                 + "\"},\"ThrottleThreshold\":1,\"Clusters\":{" + "\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
@@ -450,7 +450,7 @@ class ClusterConfigTest {
     }
 
     @Test
-    void ignores_whenAHostContainsAConfiguredText_itIsIgnored() {
+    void ignoreHostsMatchesSubstringsOrExactNames() {
         StoreConfig store = fixture.loadSingleStore(configWithCluster("\"IgnoreHosts\":[\"east\",\":3307\",\"=db1\"]"));
         assertThat(store.ignoresHost(new InstanceKey("db-east-1", 3306))).isTrue();
         assertThat(store.ignoresHost(new InstanceKey("db-west-1", 3307))).isTrue();

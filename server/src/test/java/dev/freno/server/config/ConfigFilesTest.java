@@ -39,7 +39,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void usual_isTheSystemsFileThenTheLocalOne() {
+    void defaultFilesAreTheSystemFileThenTheLocalFile() {
         assertThat(ConfigSources.DEFAULT.files())
                 .containsExactly(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json"));
         assertThat(ConfigSources.DEFAULT.mustExist()).isFalse();
@@ -47,13 +47,13 @@ class ConfigFilesTest {
 
     /** D36. */
     @Test
-    void load_whenTheNamedFileIsMissing_isAProblem() {
+    void missingExplicitFileIsAnError() {
         assertThat(fixture.problemMessages(load(ConfigSources.singleFile(directory.resolve("none.json")))))
                 .containsExactly("none.json: no such file");
     }
 
     @Test
-    void load_whenTheNamedFileIsADirectory_isAProblem() {
+    void directoryGivenAsTheFileIsAnError() {
         assertThat(fixture.problemMessages(load(ConfigSources.singleFile(directory))))
                 .singleElement()
                 .asString()
@@ -61,7 +61,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenAUsualFileIsMissing_theOtherIsRead() {
+    void missingDefaultFileIsSkipped() {
         Path file = fixture.writeFile("a.json", "{\"RaftDataDir\":\"/d\"}");
         assertThat(load(new ConfigSources(List.of(directory.resolve("none"), file), false)))
                 .isInstanceOf(ConfigResult.Loaded.class);
@@ -70,7 +70,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenThereIsNoFile_flagsAloneCanDo() {
+    void flagsAloneSufficeWithoutAFile() {
         ConfigSources none = new ConfigSources(List.of(directory.resolve("none")), false);
         ConfigResult result =
                 ConfigLoader.load(none, new FlagOverrides(null, "/d", null, null, false), Map.of(), Features.PLUGINS);
@@ -81,7 +81,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenALaterFileGivesAKey_itOverridesOnlyThatKey() {
+    void laterFileOverridesOnlyTheKeysItSets() {
         Path first = fixture.writeFile(
                 "1.json",
                 "{\"listenport\":1,\"RaftDataDir\":\"/1\",\"Domain\":\"d\",\"Stores\":{\"MySQL\":{\"User\":\"u\","
@@ -104,7 +104,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenAnOverriddenValueIsWrong_theProblemNamesTheFileThatCounts() {
+    void errorInAnOverridingValueNamesTheLaterFile() {
         Path first = fixture.writeFile("1.json", "{\"RaftDataDir\":\"/d\",\"ListenPort\":1}");
         Path second = fixture.writeFile("2.json", "{\n\"ListenPort\":true}");
         assertThat(fixture.problemMessages(load(new ConfigSources(List.of(first, second), false))))
@@ -112,7 +112,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenKeysAreInAnyCase_theyMatch() {
+    void keysAreCaseInsensitive() {
         NodeConfig config =
                 fixture.requireValidConfig("{\"LISTENPORT\":9,\"raftdatadir\":\"/d\",\"defaultthrottlettlminutes\":0,"
                         + "\"stores\":{\"MYSQL\":{\"throttlethreshold\":3,\"clusters\":{\"Main\":{\"METRICS\":{\"M\":{}},"
@@ -128,7 +128,7 @@ class ConfigFilesTest {
 
     /** D49: variables are replaced wherever they stand in a text, not only where they are the whole of it. */
     @Test
-    void load_whenVariablesAreNamed_eachIsReplacedOnce() {
+    void environmentVariablesAreSubstitutedAnywhereButNotRecursively() {
         ConfigResult result = fixture.load(
                 ConfigFixture.configWithMySql(
                         "{\"User\":\"${A}-${B}${A}\",\"Password\":\"p$${B}$\",\"ThrottleThreshold\":1,"
@@ -146,7 +146,7 @@ class ConfigFilesTest {
      * The password was right everywhere, and the server refused it: {@code echo secret | base64} keeps the line end.
      */
     @Test
-    void load_whenAVariableEndsWithALineEnd_warns() {
+    void environmentVariableWithATrailingNewlineWarns() {
         ConfigResult result =
                 fixture.load("{\"RaftDataDir\":\"/d${X}\"}", FlagOverrides.NONE, Map.of("X", "secret\n", "Y", "\n"));
         assertThat(result.warnings())
@@ -157,7 +157,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenVariablesAreNotSet_eachIsAProblem() {
+    void eachUnsetEnvironmentVariableIsAnError() {
         assertThat(fixture.problemMessages("{\"RaftDataDir\":\"${X}/${Y}\",\"RaftNodes\":[\"a:1\",\"${}\"]}"))
                 .containsExactly(
                         "freno.json:1: RaftNodes[1]: environment variable ${} is not set",
@@ -182,12 +182,12 @@ class ConfigFilesTest {
                 "{\"A\":\"a\nb\"}",
                 "}---{"
             })
-    void load_whenTheFileIsNotOneObjectOfStrictJson_isAProblem(String content) {
+    void fileThatIsNotOneValidJsonObjectIsRejected(String content) {
         assertThat(fixture.problemMessages(content)).singleElement().asString().matches("freno.json(:\\d+)?: not .*");
     }
 
     @Test
-    void load_whenTheFileHasComments_passesOverThem() {
+    void commentsAreIgnored() {
         NodeConfig config = fixture.requireValidConfig("// a\n{/* b */ \"RaftDataDir\": \"/d\", // \"ListenPort\": 1\n"
                 + "\"HttpAdvertise\": \"h:1\"} // http://c");
         assertThat(config.listenPort()).isEqualTo(8087);
@@ -195,7 +195,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenJsonIsBroken_theProblemNamesLineAndColumnAndNoContent() {
+    void syntaxErrorNamesLineAndColumnWithoutShowingTheValue() {
         assertThat(fixture.problemMessages("{\n  \"Password\": hunter2\n}"))
                 .containsExactly("freno.json:2: not valid JSON in line 2, column 15:"
                         + " unexpected 'h': write text in double quotes");
@@ -206,7 +206,7 @@ class ConfigFilesTest {
      * it had.
      */
     @Test
-    void load_whenTheFileEndsTooEarly_isAProblem() {
+    void truncatedFileIsRejected() {
         assertThat(fixture.problemMessages("{\n  \"Domain\": \"d\"\n"))
                 .singleElement()
                 .asString()
@@ -216,7 +216,7 @@ class ConfigFilesTest {
     /** As editors on Windows save it. */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void load_whenTheFileBeginsWithAByteOrderMark_itIsRead(String charset) throws IOException {
+    void fileWithAByteOrderMarkLoads(String charset) throws IOException {
         Path file = directory.resolve("marked.json");
         Files.writeString(
                 file, "\uFEFF{\r\n\"RaftDataDir\": \"/d\", \"Domain\": \"ä\"\r\n}\r\n", Charset.forName(charset));
@@ -226,7 +226,7 @@ class ConfigFilesTest {
 
     /** Any mistake in such a file was taken for a comma too many. */
     @Test
-    void load_whenAFileInUtf16LacksAComma_theProblemSaysWhere() throws IOException {
+    void missingCommaInAUtf16FileIsReportedWithItsPosition() throws IOException {
         Path file = directory.resolve("wide.json");
         Files.writeString(file, "\uFEFF{\"Domain\": \"d\"\n \"RaftDataDir\": \"/d\"}", StandardCharsets.UTF_16LE);
         assertThat(load(ConfigSources.singleFile(file)))
@@ -237,19 +237,19 @@ class ConfigFilesTest {
 
     /** The parser missed a quotation mark, and nobody knew what was meant. */
     @Test
-    void load_whenANumberHasAComma_theProblemSaysHowToWriteIt() {
+    void decimalCommaIsReportedWithTheCorrectSpelling() {
         assertThat(fixture.problemMessages("{\n  \"ThrottleThreshold\": 1,5,\n  \"Domain\": \"d\"\n}"))
                 .containsExactly("freno.json:2: not valid JSON in line 2, column 26: 1,5 is no number: write 1.5");
     }
 
     @Test
-    void load_whenTheFileIsTooLarge_isAProblem() {
+    void oversizedFileIsRejected() {
         assertThat(fixture.problemMessages(" ".repeat(JsonFile.MAX_BYTES) + "{}"))
                 .containsExactly("freno.json: larger than 16777216 bytes");
     }
 
     @Test
-    void load_whenNestedTooDeep_isAProblem() {
+    void excessiveNestingIsRejected() {
         assertThat(fixture.problemMessages("[".repeat(10_000)))
                 .singleElement()
                 .asString()
@@ -257,7 +257,7 @@ class ConfigFilesTest {
     }
 
     @Test
-    void load_whenAStringIsTooLong_isAProblem() {
+    void oversizedStringIsRejected() {
         assertThat(fixture.problemMessages("{\"Domain\":\"" + "x".repeat(JsonFile.MAX_STRING_LENGTH + 1) + "\"}"))
                 .singleElement()
                 .asString()
@@ -268,14 +268,14 @@ class ConfigFilesTest {
     @Tag("all-features")
     @ParameterizedTest
     @ValueSource(strings = {"mysql-backend.json", "smallest.json"})
-    void load_whenTheFileWasMadeForTheOriginal_itLoads(String name) {
+    void configurationFilesOfTheOriginalFrenoLoad(String name) {
         assertLoads(ConfigFixture.readResource("/config/original/" + name));
     }
 
     /** A difference: whoever reaches the raft port of the original's group controls it. */
     @Tag("all-features")
     @Test
-    void load_whenTheOriginalsFileHasThreeRaftNodes_itNeedsOneMoreLine() {
+    void originalThreeNodeRaftConfigurationNeedsAGroupSecret() {
         String file = ConfigFixture.readResource("/config/original/raft.json");
 
         assertThat(fixture.problemMessages(file))

@@ -55,7 +55,7 @@ class ConfigFuzzTest {
     Path directory;
 
     @Test
-    void load_whenValuesAreReplacedAtRandom_neverThrows() {
+    void randomlyReplacedValuesNeverCauseAnException() {
         ConfigFixture fixture = new ConfigFixture(directory);
         String full = ConfigFixture.readResource("/config/full.json");
         for (int seed = 0; seed < 300; seed++) {
@@ -70,7 +70,7 @@ class ConfigFuzzTest {
     }
 
     @Test
-    void load_whenTheFileEndsAnywhere_neverThrows() {
+    void fileTruncatedAtAnyPointNeverCausesAnException() {
         ConfigFixture fixture = new ConfigFixture(directory);
         String full = ConfigFixture.readResource("/config/full.json");
         for (int end = 0; end < full.length(); end += 1 + full.length() / 300) {

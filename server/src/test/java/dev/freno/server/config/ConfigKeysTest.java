@@ -123,7 +123,7 @@ class ConfigKeysTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void value_ofAnotherType_isRefused(Placed placed) {
+    void everyKeyRejectsAValueOfTheWrongType(Placed placed) {
         String takes = placed.key().typeAndBounds();
         String wrong = takes.startsWith("string") || takes.startsWith("`") ? "5" : "\"nonsense\"";
         String expected = takes.startsWith("list of strings")
@@ -142,7 +142,7 @@ class ConfigKeysTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void value_outOfItsBounds_isRefused(Placed placed) {
+    void everyKeyRejectsAValueOutsideItsDocumentedBounds(Placed placed) {
         String takes = placed.key().typeAndBounds();
         Matcher bounds = BOUNDS.matcher(takes);
         if (bounds.matches()) {
@@ -165,7 +165,7 @@ class ConfigKeysTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void byDefault_isWhatAMissingKeyMeans(Placed placed) {
+    void omittedKeyEqualsItsDocumentedDefault(Placed placed) {
         if (!placed.key().defaultValue().isEmpty()) {
             ObjectNode without = base();
             at(without, placed.path()).remove(placed.name());
@@ -183,7 +183,7 @@ class ConfigKeysTest {
 
     /** Whatever a reader could ask for is tried everywhere; nulls are told apart from keys that nobody knows. */
     @Test
-    void keys_areAllThatAreKnown() throws IOException {
+    void documentedKeysAreExactlyTheAcceptedKeys() throws IOException {
         Set<String> names = keys().stream().map(Placed::path).collect(Collectors.toCollection(TreeSet::new));
         names.addAll(List.of(CLUSTER, CLUSTER + ".Metrics.m"));
         for (String path : names) {
@@ -310,7 +310,7 @@ class ConfigKeysTest {
 
     @Tag("all-features")
     @Test
-    void page_holdsTheTables() throws IOException {
+    void configurationPageContainsTheGeneratedKeyTables() throws IOException {
         String page = Files.readString(PAGE);
         Path written = Path.of("target", "golden", "configuration.md");
         Files.createDirectories(written.getParent());

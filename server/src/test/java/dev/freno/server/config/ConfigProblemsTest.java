@@ -35,7 +35,7 @@ class ConfigProblemsTest {
 
     @Tag("all-features")
     @Test
-    void load_whenMuchIsWrong_everythingIsReportedAtOnce() {
+    void allErrorsAreReportedAtOnce() {
         ConfigResult result = fixture.load(ConfigFixture.readResource("/config/wrong.json"));
         List<String> found = Stream.concat(
                         fixture.problemMessages(result).stream(),
@@ -46,7 +46,7 @@ class ConfigProblemsTest {
     }
 
     @Test
-    void load_whenPasswordsAreWrong_noneIsShown() {
+    void errorMessagesShowNoPassword() {
         ConfigResult result = fixture.load(ConfigFixture.readResource("/config/wrong.json"));
         assertThat(result.toString()).doesNotContain("hunter2").doesNotContain("123456");
     }
@@ -54,7 +54,7 @@ class ConfigProblemsTest {
     @Tag("all-features")
     @ParameterizedTest
     @MethodSource("nodeProblems")
-    void load_whenANodeKeyIsWrong_namesIt(String keys, String problem) {
+    void invalidNodeKeyIsNamedInTheError(String keys, String problem) {
         assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + keys + "}"))
                 .containsExactly("freno.json:1: " + problem);
     }
@@ -99,7 +99,7 @@ class ConfigProblemsTest {
 
     @ParameterizedTest
     @MethodSource("clusterProblems")
-    void load_whenAClusterKeyIsWrong_namesIt(String keys, String problem) {
+    void invalidClusterKeyIsNamedInTheError(String keys, String problem) {
         assertThat(fixture.problemMessages(configWithCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
@@ -159,7 +159,7 @@ class ConfigProblemsTest {
 
     @ParameterizedTest
     @MethodSource("sourceProblems")
-    void load_whenASourceIsWrong_namesIt(String keys, String problem) {
+    void invalidDiscoveryKeyIsNamedInTheError(String keys, String problem) {
         assertThat(fixture.problemMessages(configWithBareCluster(keys))).containsExactly(CLUSTER + problem);
     }
 
@@ -228,14 +228,14 @@ class ConfigProblemsTest {
 
     /** D14. */
     @Test
-    void load_whenAClusterIsNull_isAProblem() {
+    void nullClusterIsRejected() {
         assertThat(fixture.problemMessages(configWithMySql("{\"Clusters\":{\"a\":null}}")))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a: expected an object, found null");
     }
 
     /** U+009B and line separators were taken, though terminals and programs that read logs obey them. */
     @Test
-    void load_whenAClusterHasAnImpossibleName_isAProblem() {
+    void invalidClusterNameIsRejected() {
         for (String name : List.of("", "a/b", "a\\u0007", "a\\u009b", "a\\u2028", "m ", " m", "n".repeat(129))) {
             assertThat(fixture.problemMessages(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"" + name
                             + "\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}")))
@@ -247,7 +247,7 @@ class ConfigProblemsTest {
 
     /** It was an exception, and no problem. */
     @Test
-    void load_whenAClusterRequiresOneWithoutAName_isAProblem() {
+    void requiredClusterWithAnEmptyNameIsRejected() {
         String hosts = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
         assertThat(fixture.problemMessages(configWithMySql("{\"ThrottleThreshold\":1,\"Clusters\":{\"\":{" + hosts
                         + "},\"a\":{\"RequiredClusters\":[\"\"]," + hosts + "}}}")))
@@ -257,7 +257,7 @@ class ConfigProblemsTest {
     }
 
     @Test
-    void load_whenAClusterIsGivenTwice_isAProblem() {
+    void duplicateClusterIsRejected() {
         String hosts = "{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}";
         assertThat(fixture.problemMessages(configWithMySql(
                         "{\"Clusters\":{\"a\":" + hosts + ",\n\"a\":" + hosts + ",\"A\":" + hosts + "}}")))
@@ -266,7 +266,7 @@ class ConfigProblemsTest {
 
     /** A wrong default is found even where every cluster overrides it, or none is there. */
     @Test
-    void load_whenOnlyTheSettingsForAllClustersAreWrong_isAProblem() {
+    void invalidDefaultsAreRejectedEvenWithoutClusters() {
         assertThat(fixture.problemMessages(
                         configWithMySql("{\"CacheMillis\":-1,\"MetricQuery\":\"drop\",\"TLS\":{\"Mode\":\"x\"},"
                                 + "\"ProxySQLAddresses\":[\"a b\"],\"VitessCells\":[1]}")))
@@ -274,7 +274,7 @@ class ConfigProblemsTest {
     }
 
     @Test
-    void load_whenKeysAreUnknown_warnsWithTheirPaths() {
+    void unknownKeysWarnWithTheirPaths() {
         ConfigResult result = fixture.load("{\"RaftDataDir\":\"/d\",\n\"Foo\":1,\"Stores\":{\"Redis\":{},\"MySQL\":{"
                 + "\"HAProxySettings\":{},\n\"Metrics\":{},\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"Bar\":2,"
                 + "\"StaticHostsSettings\":{\"Hosts\":[\"h\"],\"Baz\":3},\"Metrics\":{\"lag\":{\"Qux\":4}}}}}}}");
@@ -297,7 +297,7 @@ class ConfigProblemsTest {
 
     /** The configuration was fine in the directory of the operator, and another one for the service. */
     @Test
-    void load_whenAPathIsRelative_warnsWithTheOneThatIsMeant() {
+    void relativePathWarnsWithTheResolvedAbsolutePath() {
         assertThat(fixture.warningMessages(fixture.load("{\"RaftDataDir\":\"data\"}")))
                 .singleElement()
                 .asString()
@@ -309,7 +309,7 @@ class ConfigProblemsTest {
 
     /** Writes were refused while more than one job waited, since the lag may be a second. */
     @Test
-    void load_whenAMetricOfAnotherProgramHasNoThreshold_warnsThatItHasThatOfTheLag() {
+    void externalMetricWithoutAThresholdWarnsThatItInheritsTheLagThreshold() {
         String queue = "\"Metrics\":{\"queue\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/n\"}%s}}";
         assertThat(fixture.warningMessages(fixture.load(configWithCluster(queue.formatted("")))))
                 .singleElement()
@@ -323,14 +323,14 @@ class ConfigProblemsTest {
 
     /** Four metrics that nobody had named had a warning each. */
     @Test
-    void load_whenPostgresHasForesight_doesNotWarnOfItsOtherMetrics() {
+    void foresightOnPostgresCausesNoWarningsAboutImplicitMetrics() {
         assertThat(warningsOfPostgres("\"Foresight\":true,\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"))
                 .isEmpty();
     }
 
     /** It refused writes forever, without a word. */
     @Test
-    void load_whenAPostgresClusterHasASourceOfMySqlServers_warns() {
+    void mySqlOnlyDiscoveryInAPostgresClusterWarns() {
         assertThat(warningsOfPostgres("\"VitessSettings\":{\"API\":\"http://v\",\"Keyspace\":\"k\"}"))
                 .singleElement()
                 .asString()
@@ -339,7 +339,7 @@ class ConfigProblemsTest {
 
     /** It was the lag, with a threshold of 40 s, though somebody had meant a queue. */
     @Test
-    void load_whenPrometheusIsMisspelt_isAProblem() {
+    void misspelledPrometheusKeyIsRejected() {
         assertThat(fixture.problemMessages(
                         configWithCluster("\"Metrics\":{\"lag\":{},\"queue\":{\"Promethus\":{\"URL\":\"http://p\"},"
                                 + "\"ThrottleThreshold\":40}}")))
@@ -352,7 +352,7 @@ class ConfigProblemsTest {
     }
 
     @Test
-    void load_whenATextIsLongOrHasLineBreaks_theProblemIsOneBoundedLine() {
+    void errorAboutALongMultilineValueIsOneBoundedLine() {
         String problem = fixture.problemMessages(
                         "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a\\nb" + "x".repeat(5000) + ":1\"}")
                 .getFirst();

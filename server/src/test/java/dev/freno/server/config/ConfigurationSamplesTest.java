@@ -90,7 +90,7 @@ class ConfigurationSamplesTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void sample_loadsWithoutAWarning(Sample sample) {
+    void documentedSampleLoadsWithoutAWarning(Sample sample) {
         String text = sample.whole().replace("/etc/freno/", directory + "/").replace("/etc/", directory + "/");
         String secret = GroupSecret.random().reveal();
         Map<String, String> environment = VARIABLE.matcher(text)
@@ -111,7 +111,7 @@ class ConfigurationSamplesTest {
     }
 
     @Test
-    void samples_areFoundOnThePages() throws IOException {
+    void documentationContainsMoreThanTwelveSamples() throws IOException {
         assertThat(samples()).hasSizeGreaterThan(12);
     }
 }

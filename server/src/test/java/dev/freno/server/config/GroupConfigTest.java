@@ -39,7 +39,7 @@ class GroupConfigTest {
 
     /** D36: a list of only this node is a group of one. */
     @Test
-    void load_whenRaftNodesIsEmptyOrOnlyThisNode_theGroupIsOfOne() {
+    void raftNodesThatIsEmptyOrOnlyThisNodeFormsASingleNodeGroup() {
         NodeGroupSettings one = raft("h:1", "h:1");
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\"}")).isEqualTo(one);
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftNodes\":[]}"))
@@ -51,14 +51,14 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenAPortIsMissing_theDefaultRaftPortIsAppended() {
+    void addressWithoutAPortGetsTheDefaultRaftPort() {
         assertThat(group("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":7,\"RaftBind\":\"::1\","
                         + "\"RaftNodes\":[\"[::1]\",\"a\",\"b:8\"]}"))
                 .isEqualTo(insecure("[::1]:7", "[::1]:7", "a:7", "b:8"));
     }
 
     @Test
-    void load_whenAPortIsMissingAndThereIsNoDefault_isAProblem() {
+    void addressWithoutAPortIsRejectedWithoutADefaultRaftPort() {
         assertThat(fixture.problemMessages(
                         "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"10.0.0.1\",\"RaftNodes\":[\"10.0.0.1\"]}"))
                 .containsExactly(
@@ -67,7 +67,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenANodeOfSeveralBindsEveryInterface_isAProblem() {
+    void wildcardRaftBindIsRejectedInAMultiNodeGroup() {
         assertThat(fixture.problemMessages("{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"0.0.0.0:1\","
                         + "\"RaftNodes\":[\"0.0.0.0:1\",\"b:1\",\"c:1\"]}"))
                 .containsExactly("freno.json:1: RaftBind: '0.0.0.0:1' is a wildcard address: a group of several"
@@ -75,7 +75,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenRaftNodesLackThisNode_theProblemNamesBoth() {
+    void raftNodesWithoutThisNodeIsRejectedNamingBothSettings() {
         assertThat(
                         fixture.problemMessages(
                                 "{\"RaftInsecure\":true,\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"b:1\",\"c:1\"]}"))
@@ -84,14 +84,14 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenRaftNodesNameOneTwice_isAProblem() {
+    void duplicateRaftNodeIsRejected() {
         assertThat(fixture.problemMessages(
                         "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"a:1\"]}"))
                 .containsExactly("freno.json:1: RaftNodes[1]: 'a:1' is named twice");
     }
 
     @Test
-    void load_whenThereAreTooManyRaftNodes_isAProblem() {
+    void moreThanFifteenRaftNodesAreRejected() {
         String nodes = "\"a:1\"";
         for (int i = 0; i < NodeGroupSettings.Raft.MAX_NODES; i++) {
             nodes += ",\"n" + i + ":1\"";
@@ -103,7 +103,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenABackendHostIsGiven_itWinsOverRaft() {
+    void mySqlBackendTakesPrecedenceOverRaft() {
         assertThat(group("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"no port\",\"BackendMySQLHost\":\"db\","
                         + "\"BackendMySQLSchema\":\"s\",\"BackendMySQLUser\":\"u\",\"BackendMySQLPassword\":\"p\","
                         + "\"BackendMySQLPort\":3307,\"BackendMySQLCollation\":\"utf8mb4_bin\"}"))
@@ -113,7 +113,7 @@ class GroupConfigTest {
 
     /** Without a word, operators believed that certificates protected the nodes. */
     @Test
-    void load_whenRaftTlsIsBesideABackend_warnsThatItHasNoEffect() {
+    void raftTlsWithAMySqlBackendWarnsThatItHasNoEffect() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",";
         assertThat(fixture.warningMessages(fixture.load(backend + tls("") + "}")))
                 .contains(
@@ -123,7 +123,7 @@ class GroupConfigTest {
 
     /** D23. */
     @Test
-    void load_whenTheDomainIsLongerThanABackendHolds_isAProblemOnlyThere() {
+    void domainOver32CharactersIsRejectedOnlyWithAMySqlBackend() {
         String domain = "\"Domain\":\"" + "ü".repeat(33) + "\"";
         assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\"," + domain + "}"))
                 .isEmpty();
@@ -138,7 +138,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenABackendLacksItsSchema_isAProblem() {
+    void mySqlBackendWithoutASchemaIsRejected() {
         assertThat(fixture.problemMessages("{\"BackendMySQLHost\":\"db:3306\"}"))
                 .containsExactly(
                         "freno.json: BackendMySQLSchema: required where BackendMySQLHost is set",
@@ -146,7 +146,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenNeitherGroupIsConfigured_isAProblem() {
+    void configurationWithNeitherRaftNorAMySqlBackendIsRejected() {
         assertThat(fixture.problemMessages("{}"))
                 .containsExactly("freno.json: RaftDataDir: either RaftDataDir or BackendMySQLHost must be set");
         assertThat(fixture.problemMessages(
@@ -158,7 +158,7 @@ class GroupConfigTest {
 
     /** Who began without a {@code RaftDataDir} got an error. */
     @Test
-    void load_whenNoDataDirectoryIsConfigured_takesTheMachinesPlaceForState() {
+    void raftDataDirDefaultsToTheStateDirectory() {
         Path state = Path.of("/state/freno");
         assertThat(dataDir("{}", state)).isEqualTo(state);
         assertThat(dataDir("{\"RaftDataDir\":\"\"}", state)).isEqualTo(state);
@@ -174,7 +174,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenTheDomainIsEmpty_itIsDataCenterAndEnvironment() {
+    void emptyDomainDefaultsToDataCenterAndEnvironment() {
         assertThat(fixture.requireValidConfig(
                                 "{\"RaftDataDir\":\"/d\",\"DataCenter\":\"dc\",\"Environment\":\"e\",\"Domain\":\"\"}")
                         .identity())
@@ -183,7 +183,7 @@ class GroupConfigTest {
 
     /** The command of a service is fixed, so that the flag could not be given to it. */
     @Test
-    void load_whenLeadershipIsForced_itIsForBothKindsOfGroups() {
+    void forceLeadershipKeyAppliesToRaftAndTheMySqlBackend() {
         for (String group :
                 List.of("\"RaftDataDir\":\"/d\"", "\"BackendMySQLHost\":\"h\",\"BackendMySQLSchema\":\"s\"")) {
             NodeConfig usual = fixture.requireValidConfig("{" + group + "}");
@@ -196,7 +196,7 @@ class GroupConfigTest {
 
     /** D36: a flag can supply what the files lack, since it counts before validation. */
     @Test
-    void load_whenFlagsAreGiven_theyOverrideBeforeValidation() {
+    void flagsOverrideTheFileBeforeValidation() {
         FlagOverrides flags = new FlagOverrides(7, "/f", "f:1", " f:1, g:2 ,", true);
         NodeConfig config = ConfigFixture.requireValidConfig(fixture.load(
                 "{\"RaftInsecure\":true,\"ListenPort\":-5,\"RaftBind\":7,\"RaftNodes\":\"x\"}", flags, Map.of()));
@@ -207,7 +207,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenFlagsAreEmpty_theyChangeNothing() {
+    void emptyFlagsOverrideNothing() {
         FlagOverrides flags = new FlagOverrides(0, "", "", "", false);
         NodeConfig config = ConfigFixture.requireValidConfig(fixture.load(
                 "{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"ForceLeadership\":true}", flags, Map.of()));
@@ -216,7 +216,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenAFlagIsWrong_theProblemNamesIt() {
+    void invalidFlagIsNamedInTheError() {
         FlagOverrides flags = new FlagOverrides(70_000, "/f", "nope", null, false);
         assertThat(fixture.problemMessages(fixture.load("{}", flags, Map.of())))
                 .containsExactly(
@@ -226,7 +226,7 @@ class GroupConfigTest {
 
     /** A group that was meant to be encrypted would talk in the clear. */
     @Test
-    void load_whenRaftTlsNamesNotAllFiles_isAProblem() {
+    void raftTlsWithoutCertificateKeyAndCaIsRejected() {
         for (String tls : List.of("{}", "{\"Mutual\":true}", "{\"Certificate\":\"\",\"Key\":\"\",\"CA\":\"\"}")) {
             assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\",\"RaftTLS\":" + tls + "}"))
                     .containsExactly("freno.json:1: RaftTLS: TLS between nodes needs Certificate, Key and CA");
@@ -237,7 +237,7 @@ class GroupConfigTest {
 
     /** Whoever reached the raft port of a group had full control of it. */
     @Test
-    void load_whenOthersCanReachARaftGroup_itNeedsASecretOrTlsOrConsent() {
+    void nonLoopbackRaftGroupRequiresASecretTlsOrRaftInsecure() {
         String group = "\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"b:1\",\"c:1\"]";
         String secret = GroupSecret.random().reveal();
 
@@ -267,7 +267,7 @@ class GroupConfigTest {
 
     /** The configuration was fine, and the node did not start. */
     @Test
-    void load_whenPemFilesOfAGroupCannotBeUsed_isAProblem() {
+    void unusablePemFilesOfTheGroupAreRejected() {
         LabCertificates made = LabCertificates.create(directory);
         Path text = fixture.writeFile("text.pem", "not PEM");
         String wrong = tls(made.authority(), made.serverKey(), text, "");
@@ -291,7 +291,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenRaftTlsLetsAnybodyIn_isAProblemUnlessOnlyThisMachineCanReachIt() {
+    void nonMutualRaftTlsIsAcceptedOnlyOnLoopback() {
         String mutual = ",\"Mutual\":false";
         assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"RaftBind\":\"h:1\"," + tls(mutual) + "}"))
                 .singleElement()
@@ -302,7 +302,7 @@ class GroupConfigTest {
     }
 
     @Test
-    void load_whenTheSecretIsNone_isAProblemThatDoesNotShowIt() {
+    void invalidGroupSecretIsRejectedWithoutBeingShown() {
         for (String wrong :
                 List.of("\"\"", "\"hunter2\"", "[]", "[\"hunter2\"]", "[[\"hunter2\"]]", "{\"hunter2\":1}")) {
             assertThat(fixture.problemMessages("{\"RaftDataDir\":\"/d\",\"GroupSecret\":" + wrong + "}"))

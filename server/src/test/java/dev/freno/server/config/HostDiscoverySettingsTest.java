@@ -35,7 +35,7 @@ class HostDiscoverySettingsTest {
     }
 
     @Test
-    void load_whenVitessHasAGrpcAddress_itWinsOverTheApi() {
+    void vitessGrpcAddressTakesPrecedenceOverTheHttpApi() {
         HostDiscoverySettings wanted = new HostDiscoverySettings.Vitess(
                 URI.create("grpc://v:15999"), "k", "", List.of(), Duration.ofSeconds(5));
         String grpc = ",\"GRPCAddress\":\"v:15999\",\"GRPCInsecure\":true";
@@ -46,7 +46,7 @@ class HostDiscoverySettingsTest {
     /** It was an error of each refresh in the original, seen in its log alone. */
     @ParameterizedTest
     @ValueSource(strings = {"", ",\"GRPCInsecure\":false"})
-    void load_whenNobodySaysThatVitessIsAskedInTheClear_isRefused(String insecure) {
+    void vitessGrpcAddressRequiresGrpcInsecure(String insecure) {
         assertThat(problems(vitess(",\"GRPCAddress\":\"v:15999\"" + insecure)))
                 .singleElement()
                 .asString()
@@ -55,13 +55,13 @@ class HostDiscoverySettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"v", "http://v:1", "v:0", "v:x", "a b:1"})
-    void load_whenTheGrpcAddressIsNone_isRefused(String address) {
+    void malformedGrpcAddressIsRejected(String address) {
         assertThat(problems(vitess(",\"GRPCInsecure\":true,\"GRPCAddress\":\"" + address + "\"")))
                 .containsExactly(PLACE + "VitessSettings.GRPCAddress: '" + address + "' is not host:port");
     }
 
     @Test
-    void load_whenVitessHasNoAddress_namesBothWays() {
+    void missingVitessAddressErrorNamesBothApiAndGrpcAddress() {
         assertThat(problems(vitess("")))
                 .singleElement()
                 .asString()
@@ -69,13 +69,13 @@ class HostDiscoverySettingsTest {
     }
 
     @Test
-    void load_whenVitessHasNoKeyspace_isRefused() {
+    void vitessWithoutAKeyspaceIsRejected() {
         assertThat(problems("\"VitessSettings\":{\"GRPCAddress\":\"v:1\",\"GRPCInsecure\":true}"))
                 .containsExactly(PLACE + "VitessSettings.Keyspace: required");
     }
 
     @Test
-    void load_whenHaProxysAddressesCount_hostsHaveNoPortOfTheirOwn() {
+    void useServerAddressTakesPortsFromHaProxyInsteadOfTheCluster() {
         String pool = "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"x\",\"UseServerAddress\":%s}";
         List<URI> pages = List.of(URI.create("http://p:80"));
         assertThat(source(pool.formatted("true"))).isEqualTo(new HostDiscoverySettings.HaProxy(pages, "x", null));
@@ -83,7 +83,7 @@ class HostDiscoverySettingsTest {
     }
 
     @Test
-    void load_whenPatroniHasAddresses_eachIsThatOfTheClusterOnItsApi() {
+    void patroniAddressesAreExpandedToClusterEndpointUrls() {
         assertThat(source(
                         "\"Port\":5432,\"PatroniSettings\":{\"Addresses\":[\"db1\",\"::1\",\"db2:80\",\"https://u:p@db3\","
                                 + "\"http://db4:8008/cluster/\"]}"))
@@ -102,7 +102,7 @@ class HostDiscoverySettingsTest {
     }
 
     @Test
-    void load_whenAnAddressOfPatroniIsNone_isRefused() {
+    void malformedPatroniAddressIsRejected() {
         String place = PLACE + "PatroniSettings.Addresses";
         assertThat(problems("\"PatroniSettings\":{\"Addresses\":[\"a b\",\"ftp://x\",\"http://x/?y\"]}"))
                 .containsExactly(

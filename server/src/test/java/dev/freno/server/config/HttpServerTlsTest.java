@@ -35,7 +35,7 @@ class HttpServerTlsTest {
     }
 
     @Test
-    void files_areRelativeToTheConfiguration() {
+    void certificatePathsAreRelativeToTheConfigurationFile() {
         HttpServerTls tls = fixture.requireValidConfig(with(FILES)).web().tls();
 
         assertThat(tls)
@@ -48,7 +48,7 @@ class HttpServerTlsTest {
     }
 
     @Test
-    void everyKey_hasTheMeaningOfPrometheus() {
+    void tlsKeysHaveTheSameMeaningAsInPrometheus() {
         HttpServerTls tls = fixture.requireValidConfig(
                         with(
                                 FILES + ", \"client_ca_file\": \"" + directory.resolve("ca.pem")
@@ -66,7 +66,7 @@ class HttpServerTlsTest {
     }
 
     @Test
-    void filesThatCannotBeUsed_areProblems() throws IOException {
+    void unusableCertificateOrKeyFilesAreRejected() throws IOException {
         Files.writeString(directory.resolve("empty.pem"), "");
 
         assertThat(problems("\"cert_file\": \"server.pem\""))
@@ -85,7 +85,7 @@ class HttpServerTlsTest {
     }
 
     @Test
-    void clientsThatWouldNotBeLookedAt_areAProblem() {
+    void incompleteOrInvalidClientCertificateSettingsAreRejected() {
         assertThat(problems(FILES + ", \"client_ca_file\": \"ca.pem\""))
                 .singleElement()
                 .asString()

@@ -103,7 +103,7 @@ class KubernetesTest {
     }
 
     @Test
-    void manifests_readByKubernetes_keepEveryField() {
+    void everyManifestFieldSurvivesParsingByTheKubernetesModel() {
         assertThat(objects)
                 .hasSize(5)
                 .allSatisfy(object -> assertThat(understood(object)).isEqualTo(object));
@@ -118,7 +118,7 @@ class KubernetesTest {
                 periodSeconds: 10                  | periodSeconds: '10'
                 fieldPath: metadata.name           | field: metadata.name
                 """)
-    void manifest_withAMistake_isNotKept(String right, String wrong) throws IOException {
+    void schemaCheckDetectsAMistakeInAManifest(String right, String wrong) throws IOException {
         String text = Files.readString(MANIFESTS);
         assertThat(text).contains(right);
         JsonNode changed = read(Files.writeString(directory.resolve("changed.yaml"), text.replace(right, wrong)))
@@ -128,7 +128,7 @@ class KubernetesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void configuration_inEachPod_isOfThatMemberOfTheGroup(int pod) {
+    void eachPodsConfigurationDescribesItsOwnRaftMember(int pod) {
         JsonNode set = object("StatefulSet", "freno");
         String names = set.at("/spec/serviceName").asString();
         List<String> nodes = Stream.of("freno-0", "freno-1", "freno-2")
@@ -168,7 +168,7 @@ class KubernetesTest {
     }
 
     @Test
-    void selectors_ofServicesAndBudget_findThePods() {
+    void serviceAndDisruptionBudgetSelectorsMatchThePodLabels() {
         JsonNode set = object("StatefulSet", "freno");
         JsonNode labels = set.at("/spec/template/metadata/labels");
         assertThat(List.of(
@@ -182,7 +182,7 @@ class KubernetesTest {
 
     /** The heap alone could grow beyond the limit of the container, and then the kernel killed the node without a word in its log. */
     @Test
-    void memory_hasRoomForTheWholeHeapAndHalfAsMuch() throws IOException {
+    void memoryLimitExceedsOneAndAHalfTimesTheHeap() throws IOException {
         String options = Files.readString(Path.of("..", "packaging", "tree", "lib", "node.options"));
         int heap = Integer.parseInt(options.replaceFirst("(?s).*\\n-Xmx(\\d+)m\\n.*", "$1"));
         Quantity limit = new Quantity(object("StatefulSet", "freno")
@@ -193,7 +193,7 @@ class KubernetesTest {
 
     /** Without a dot at its end the name is first looked up below each search domain, and any of these can break that. */
     @Test
-    void nameInDns_isComplete() {
+    void dnsNameIsFullyQualified() {
         assertThat(object("ConfigMap", "freno").at("/data/freno.conf.json").asString())
                 .containsPattern("\"Name\": \"[a-z0-9.-]+\\.cluster\\.local\\.\"");
     }

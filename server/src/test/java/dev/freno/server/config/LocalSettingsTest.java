@@ -25,7 +25,7 @@ class LocalSettingsTest {
     }
 
     @Test
-    void local_takesWhatIsConfigured_whateverElseIsWrong() throws IOException {
+    void localNodeAddressIsReadDespiteErrorsInOtherKeys() throws IOException {
         LocalNodeSettings found = of("""
                 {"ListenPort": 9000, "ListenHost": "10.0.0.1", "Domain": "${NOWHERE}", "Stores": 7}
                 """, "{\"RaftDataDir\": \"/data\"} // ours");
@@ -36,7 +36,7 @@ class LocalSettingsTest {
     }
 
     @Test
-    void local_ofABrokenFile_namesItAndTakesTheOther() throws IOException {
+    void unparsableFileIsReportedAndTheOtherFileIsUsed() throws IOException {
         LocalNodeSettings found = of("{\"ListenPort\": ", "{\"ListenHost\": \"::\"}");
         assertThat(found.unreadable()).asString().startsWith(directory.resolve("one.json") + ":1: not valid JSON");
         assertThat(found.file()).isEqualTo(directory.resolve("two.json"));
@@ -45,7 +45,7 @@ class LocalSettingsTest {
     }
 
     @Test
-    void local_withoutAnyFile_knowsNothing() {
+    void missingFilesYieldNeitherAFileNorAnError() {
         LocalNodeSettings found =
                 ConfigLoader.loadLocalSettings(new ConfigSources(List.of(directory.resolve("none")), false), Map.of());
         assertThat(found.file()).isNull();

@@ -40,7 +40,7 @@ class MigrationNotesTest {
 
     /** What the original ignores, such as Debug, does not matter. */
     @Test
-    void notes_ofAConfigurationOfTheOriginal_nameEachKeyThatMeansSomethingElse() throws IOException {
+    void originalConfigurationGetsANoteForEachKeyWhoseMeaningChanged() throws IOException {
         assertThat(notes(RAFT.formatted("\"RaftInsecure\": true,")))
                 .extracting(note -> note.place().path())
                 .containsExactlyInAnyOrder(
@@ -58,14 +58,14 @@ class MigrationNotesTest {
     }
 
     @Test
-    void notes_ofAConfigurationWithABackend_speakOfItsTables() throws IOException {
+    void originalConfigurationWithAMySqlBackendGetsANoteOnTheBackend() throws IOException {
         assertThat(notes("""
                         {"BackendMySQLHost": "mysql.example", "BackendMySQLSchema": "freno", "Domain": "prod",
                          "DefaultThrottleTTLMinutes": 0}""")).extracting(note -> note.place().path()).containsExactly("BackendMySQLHost");
     }
 
     @Test
-    void notes_ofAFileThatNamesTheClusters_sayThatItIsNotRead() throws IOException {
+    void dbyamlNoteRefersToStoresMySqlClusters() throws IOException {
         assertThat(notes("""
                         {"RaftDataDir": "/var/lib/freno", "Dbyaml": "/etc/clusters.yaml", "DefaultThrottleTTLMinutes": 0}"""))
                 .filteredOn(note -> note.place().path().equals("Dbyaml"))
@@ -76,7 +76,7 @@ class MigrationNotesTest {
     }
 
     @Test
-    void notes_ofAConfigurationForThisFreno_areNone() throws IOException {
+    void configurationWrittenForThisFrenoGetsNoNotes() throws IOException {
         assertThat(notes(RAFT.formatted("\"RaftInsecure\": true, \"Anonymous\": \"ask\",")))
                 .isEmpty();
         assertThat(notes("""
@@ -85,7 +85,7 @@ class MigrationNotesTest {
 
     /** What was told when the files were loaded was told again as a note. */
     @Test
-    void notes_ofAKeyThatIsNull_sayNothingOfThat() throws IOException {
+    void nullKeyWarningIsNotRepeatedAsANote() throws IOException {
         assertThat(notes("""
                         {"BackendMySQLHost": "mysql.example", "BackendMySQLSchema": "freno", "DefaultThrottleTTLMinutes": null}""")).extracting(ConfigProblem::text).noneMatch(text -> text.startsWith("null is"));
     }

@@ -61,7 +61,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void load_whenOnlyTheDataDirIsGiven_everythingElseHasItsDefault() {
+    void minimalConfigurationUsesAllNodeDefaults() {
         NodeConfig config = fixture.requireValidConfig("{\"RaftDataDir\":\"/var/lib/freno\"}");
         assertThat(config)
                 .isEqualTo(new NodeConfig(
@@ -84,7 +84,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void stateDirectory_withAMySqlBackend_isThereIfItIsNamed() {
+    void mySqlBackendHasAStateDirectoryOnlyIfRaftDataDirIsSet() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"freno\",\"HistoryHours\":500%s}";
 
         assertThat(fixture.requireValidConfig(backend.formatted("")).stateDirectory())
@@ -98,7 +98,7 @@ class NodeConfigTest {
 
     /** Keys that no cluster needs at present were called unknown. */
     @Test
-    void load_whenAClusterHasItsOwnPortAndNoVitess_knowsTheKeysAllTheSame() {
+    void validButUnusedKeysAreNotReportedAsUnknown() {
         ConfigResult result =
                 fixture.load(ConfigFixture.configWithMySql("{\"Port\":3307,\"ThrottleThreshold\":1,\"Clusters\":{\"c\":"
                         + "{\"Port\":3308,\"VitessCells\":[\"a\"],\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
@@ -106,7 +106,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void load_whenAClusterNamesOnlyHosts_everythingElseHasItsDefault() {
+    void clusterWithOnlyHostsUsesAllClusterDefaults() {
         ConfigResult result = fixture.load(
                 ConfigFixture.configWithMySql("{\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}"));
         assertThat(ConfigFixture.requireValidConfig(result).stores())
@@ -144,7 +144,7 @@ class NodeConfigTest {
     @Tag("all-features")
     @ParameterizedTest
     @ValueSource(strings = {"/config/full.json", "/golden/config-1.0.json"})
-    void load_whenEveryKeyIsGiven_eachHasItsPlace(String file) {
+    void everyKeyMapsToItsSetting(String file) {
         ConfigResult result = fixture.load(full(file), FlagOverrides.NONE, environment);
         assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.warnings()).isEmpty();
@@ -240,7 +240,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void load_whenSourcesInherit_theyTakeWhatTheyLackFromStoresMySql() {
+    void discoverySettingsInheritMissingKeysFromStoresMySql() {
         NodeConfig config = ConfigFixture.requireValidConfig(
                 fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment));
         assertThat(config.stores().get(2).source())
@@ -264,7 +264,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void toString_whenThereArePasswords_showsNone() {
+    void toStringShowsNoPassword() {
         ConfigResult result = fixture.load(full("/config/full.json"), FlagOverrides.NONE, environment);
         assertThat(result.toString()).doesNotContain("s3cret", "statspw", "\"pw\"", "=pw");
     }

@@ -35,7 +35,7 @@ class OtherSpellingsTest {
 
     @ParameterizedTest
     @CsvSource({"MariaDB, MySQL", "mariadb, MySQL", "Postgres, PostgreSQL"})
-    void load_whenASectionHasItsOtherName_hasTheSameStores(String alias, String section) {
+    void sectionAliasYieldsTheSameStores(String alias, String section) {
         ConfigResult result = fixture.load(stores("\"" + alias + "\": {" + ONE_CLUSTER + "}"));
         assertThat(result.warnings()).isEmpty();
         assertThat(ConfigFixture.requireValidConfig(result).stores())
@@ -43,7 +43,7 @@ class OtherSpellingsTest {
     }
 
     @Test
-    void load_whenBothNamesAreUsed_eachSectionHasItsOwnDefaults() {
+    void mySqlAndMariaDbSectionsKeepSeparateDefaults() {
         NodeConfig config = fixture.requireValidConfig(stores("\"MySQL\": {\"ThrottleThreshold\": 2, " + ONE_CLUSTER
                 + "}, \"MariaDB\": {\"ThrottleThreshold\": 3, " + ONE_CLUSTER.replace("\"c\"", "\"d\"") + "}"));
         assertThat(config.stores().stream().map(store -> store.spec().key() + " " + threshold(store)))
@@ -77,7 +77,7 @@ class OtherSpellingsTest {
     /** Such files were called fine. They must still load, because they did in earlier versions. */
     @ParameterizedTest
     @MethodSource("filesWithAnIgnoredSetting")
-    void load_whenAStoreOrTlsSettingHasNoEffect_loadsAndMarksTheWarning(String file) {
+    void ineffectiveStoreOrTlsSettingLoadsButIsReportedAsIgnored(String file) {
         ConfigResult result = fixture.load(file);
         assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(result.ignoredSettings()).isNotEmpty();
@@ -85,7 +85,7 @@ class OtherSpellingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"AccessLog\": 1", "\"CacheTTLSecs\": 1", "\"_SSLMode\": \"require\"", "\"SSL\": false"})
-    void load_whenAnUnknownKeyIsHarmless_onlyWarns(String key) {
+    void harmlessUnknownKeyOnlyWarns(String key) {
         ConfigResult result = fixture.load(configWithCluster(key));
         assertThat(fixture.warningMessages(result)).singleElement().asString().contains("unknown key");
         assertThat(result.ignoredSettings()).isEmpty();
@@ -100,14 +100,14 @@ class OtherSpellingsTest {
             "SSLMode": "disable"           | disabled
             "SSL": {"Mode": "verify-full"} | verify-full
             """)
-    void load_whenTlsIsWrittenAsForAClient_meansTheSameMode(String keys, String mode) {
+    void clientStyleTlsSettingsMapToTheSameMode(String keys, String mode) {
         assertThat(fixture.load(configWithCluster(keys)).ignoredSettings()).isEmpty();
         assertThat(fixture.loadSingleStore(configWithCluster(keys)))
                 .isEqualTo(fixture.loadSingleStore(configWithCluster("\"TLS\": {\"Mode\": \"" + mode + "\"}")));
     }
 
     @Test
-    void load_whenSslModeIsNextToClusters_theClustersInheritIt() {
+    void clustersInheritSslModeFromTheirSection() {
         String ca = fixture.writeFile("ca.pem", "x").toString();
         assertThat(fixture.loadSingleStore(stores("\"Postgres\": {\"SSLMode\": \"verify-ca\", \"SSLRootCert\": \"" + ca
                         + "\", " + ONE_CLUSTER + "}")))
@@ -117,13 +117,13 @@ class OtherSpellingsTest {
     }
 
     @Test
-    void load_whenAKeyIsMistyped_suggestsTheRightOne() {
+    void mistypedKeyGetsASpellingSuggestion() {
         assertThat(fixture.warningMessages(fixture.load("{\"RaftDataDir\": \"/d\", \"ListenProt\": 9777}")))
                 .containsExactly("freno.json:1: ListenProt: unknown key: did you mean ListenPort?");
     }
 
     @Test
-    void load_whenNumbersAndFlagsComeFromVariables_usesTheirValues() {
+    void numbersAndBooleansCanComeFromEnvironmentVariables() {
         String keys = "\"ThrottleThreshold\": \"${LAG}\", \"CacheMillis\": \"${CACHE:-20}\", \"Port\": \"${PORT:-1}\","
                 + " \"Foresight\": \"${ON}\"";
         ConfigResult result = fixture.load(
@@ -134,7 +134,7 @@ class OtherSpellingsTest {
     }
 
     @Test
-    void load_whenAVariableIsNoNumber_doesNotShowItsValue() {
+    void nonNumericVariableIsRejectedWithoutShowingItsValue() {
         assertThat(fixture.problemMessages(fixture.load(
                         configWithCluster("\"Port\": \"${P}\""), FlagOverrides.NONE, Map.of("P", "hunter2"))))
                 .singleElement()
@@ -145,13 +145,13 @@ class OtherSpellingsTest {
 
     @ParameterizedTest
     @CsvSource({"1s, 1", "500ms, 0.5", "1.5 s, 1.5", "2m, 120", "1h, 3600"})
-    void load_whenAThresholdIsADuration_convertsItToSeconds(String duration, double seconds) {
+    void thresholdGivenAsADurationIsConvertedToSeconds(String duration, double seconds) {
         assertThat(threshold(fixture.loadSingleStore(configWithCluster("\"ThrottleThreshold\": \"" + duration + "\""))))
                 .isEqualTo(seconds);
     }
 
     @Test
-    void load_whenAKeyInMillisecondsIsADuration_convertsIt() {
+    void durationIsConvertedOnlyForTimeKeysThatCanRepresentIt() {
         assertThat(fixture.loadSingleStore(configWithCluster("\"CacheMillis\": \"2s\""))
                         .probe()
                         .cache())
@@ -163,7 +163,7 @@ class OtherSpellingsTest {
     }
 
     @Test
-    void load_whenAThresholdOfBytesIsADuration_isAProblem() {
+    void durationIsRejectedAsTheThresholdOfAByteMetric() {
         assertThat(fixture.problemMessages(stores("\"PostgreSQL\": {"
                         + ONE_CLUSTER.replace(
                                 "\"Static", "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": \"1m\"}}, \"Static")
@@ -175,7 +175,7 @@ class OtherSpellingsTest {
 
     /** The warning about a threshold of 0 appeared next to the error. */
     @Test
-    void load_whenAThresholdHasAWrongType_warnsOfNothingElse() {
+    void thresholdOfTheWrongTypeCausesNoAdditionalWarning() {
         assertThat(fixture.load(configWithCluster("\"ThrottleThreshold\": \"soon\""))
                         .warnings())
                 .isEmpty();
@@ -201,7 +201,7 @@ class OtherSpellingsTest {
 
     @ParameterizedTest
     @MethodSource("syntaxErrors")
-    void load_whenTheFileIsNoJson_namesTheLineAndTheCharacter(String file, String message) {
+    void syntaxErrorNamesTheLineAndTheCharacter(String file, String message) {
         assertThat(fixture.problemMessages(file)).singleElement().asString().contains(message);
     }
 

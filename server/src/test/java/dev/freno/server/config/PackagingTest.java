@@ -26,7 +26,7 @@ class PackagingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"freno1", "freno2", "freno3"})
-    void composeFile_ofEachNode_configuresTheMemberThatHaProxyAsks(String service) throws IOException {
+    void composeFileConfiguresEachNodeAsHaProxyExpectsIt(String service) throws IOException {
         JsonNode file = new YAMLMapper().readTree(COMPOSE.resolve("compose.yaml"));
         JsonNode node = file.path("services").path(service);
         String host = node.path("hostname").asString();
@@ -54,7 +54,7 @@ class PackagingTest {
     /** The image was built with one version, and the file for Compose asked for another. */
     @ParameterizedTest
     @ValueSource(strings = {"Dockerfile", "compose/compose.yaml", "kubernetes/freno.yaml"})
-    void image_inEachFile_hasTheVersionOfTheProject(String file) throws IOException {
+    void imageTagInEachFileMatchesTheProjectVersion(String file) throws IOException {
         String version = Files.readString(PROJECT.resolve("pom.xml")).replaceAll("(?s).*<revision>|</revision>.*", "");
         assertThat(Files.readString(PROJECT.resolve("packaging").resolve(file)))
                 .contains("freno:" + version)

@@ -24,14 +24,14 @@ final class PemFilesTest {
     }
 
     @Test
-    void keys_whenKeyAndCertificateBelongTogether_areRead() throws PemException {
+    void matchingKeyAndCertificateLoad() throws PemException {
         assertThat(PemFiles.createKeyManager(files.serverCertificate(), files.serverKey()))
                 .isNotNull();
         assertThat(PemFiles.createTrustManager(files.authority())).isNotNull();
     }
 
     @Test
-    void keys_whenTheKeyIsOfAnotherCertificate_saysSo() {
+    void keyOfAnotherCertificateIsRejected() {
         assertThatThrownBy(() -> PemFiles.createKeyManager(files.authority(), files.serverKey()))
                 .isInstanceOf(PemException.class)
                 .hasMessage("the key in " + files.serverKey() + " does not belong to the first certificate in "
@@ -39,7 +39,7 @@ final class PemFilesTest {
     }
 
     @Test
-    void keys_whenAFileIsMissing_namesIt() {
+    void missingFileIsNamedInTheError() {
         Path missing = directory.resolve("missing.pem");
 
         assertThatThrownBy(() -> PemFiles.createKeyManager(missing, files.serverKey()))
@@ -49,7 +49,7 @@ final class PemFilesTest {
     }
 
     @Test
-    void keys_whenAFileIsNotPem_namesItAndDoesNotShowIt() throws IOException {
+    void invalidPemFileIsNamedWithoutShowingItsContent() throws IOException {
         Path garbage = Files.writeString(directory.resolve("garbage.pem"), "secret garbage");
         Path empty = Files.createFile(directory.resolve("empty.pem"));
         Path damaged = Files.writeString(

@@ -64,7 +64,7 @@ class PolicyConfigTest {
 
     /** The keys of the original, as its users write them. */
     @Test
-    void load_ofTheOriginalsSafetyKeys_takesThemAll() {
+    void safetyKeysOfTheOriginalFrenoAreAllApplied() {
         String file = clusters(
                 "\"FallbackCluster\":\"orders\",",
                 Map.of(
@@ -81,7 +81,7 @@ class PolicyConfigTest {
     }
 
     @Test
-    void load_whenRequiredClustersCannotBe_isAProblem() {
+    void unknownOrCircularRequiredClustersAreRejected() {
         assertThat(fixture.problemMessages(clusters("", Map.of("a", requires("b")))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a.RequiredClusters[0]: there is no cluster 'b'");
         assertThat(fixture.problemMessages(clusters("", Map.of("a", requires("a")))))
@@ -94,13 +94,13 @@ class PolicyConfigTest {
     }
 
     @Test
-    void load_whenTheFallbackIsNoCluster_isAProblem() {
+    void unknownFallbackClusterIsRejected() {
         assertThat(fixture.problemMessages(clusters("\"FallbackCluster\":\"Orders\",", Map.of("orders", ""))))
                 .containsExactly("freno.json:1: Stores.MySQL.FallbackCluster: there is no cluster 'Orders'");
     }
 
     @Test
-    void load_whenRecoveryIsGivenPartly_fillsInTheThreshold() {
+    void recoveryThresholdDefaultsToTheThrottleThresholdAndNeedsADuration() {
         assertThat(policy(clusters("", Map.of("a", "\"RecoveryDurationMillis\":1000")), "a")
                         .recovery())
                 .isEqualTo(new StoreSpec.RecoveryPeriod(5, 1_000_000_000L));
@@ -121,8 +121,7 @@ class PolicyConfigTest {
             ,"Metrics":{"threads-running":{},"lag":{}}               | 0.5  | is compared only with threads-running
             ,"Metrics":{"lag":{},"threads-running":{}}               | 0.5  |
             """)
-    void load_whenTheRecoveryThresholdMayNeverBeReached_warns(
-            String metrics, double threshold, @Nullable String warning) {
+    void recoveryThresholdThatMayNeverBeReachedWarns(String metrics, double threshold, @Nullable String warning) {
         String keys = "\"RecoveryDurationMillis\":1000,\"RecoveryThreshold\":" + threshold + metrics.replace("''", "");
         List<String> warnings = fixture.warningMessages(fixture.load(clusters("", Map.of("a", keys)))).stream()
                 .filter(text -> text.contains("RecoveryThreshold"))
@@ -134,7 +133,7 @@ class PolicyConfigTest {
     /** In the original a negative one never opens, and one above the threshold is accepted while there is no duration. */
     @ParameterizedTest
     @CsvSource({"-1, less than 0", "5.1, above ThrottleThreshold"})
-    void load_whenTheRecoveryThresholdCannotBe_isAProblem(double threshold, String problem) {
+    void recoveryThresholdOutOfRangeIsRejected(double threshold, String problem) {
         assertThat(fixture.problemMessages(clusters("", Map.of("a", "\"RecoveryThreshold\":" + threshold))))
                 .singleElement()
                 .asString()
@@ -142,7 +141,7 @@ class PolicyConfigTest {
     }
 
     @Test
-    void load_whenNoHostsAreToBeFine_saysThatTheyAreNot() {
+    void failOnNoHostsFalseWarnsThatItHasNoEffect() {
         assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"FailOnNoHosts\":false"))))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.c.FailOnNoHosts: makes no difference: a"
                         + " cluster without usable hosts always refuses writes");
@@ -160,7 +159,7 @@ class PolicyConfigTest {
         "FailOnLag, correct or remove it",
         "WriteThreshold, correct or remove it"
     })
-    void load_whenAKeyThatCouldRefuseMoreIsUnknown_isAProblem(String key, String advice) {
+    void unknownKeyThatLooksLikeASafetySettingIsRejected(String key, String advice) {
         assertThat(fixture.problemMessages(configWithCluster("\"" + key + "\":1")))
                 .singleElement()
                 .asString()
@@ -172,7 +171,7 @@ class PolicyConfigTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"IgnoreHost", "ShadowRequiredClusters", "Comment", "CacheMilis"})
-    void load_whenAKeyThatCouldOnlyRefuseLessIsUnknown_warns(String key) {
+    void unknownKeyThatCouldOnlyRelaxThrottlingWarns(String key) {
         assertThat(fixture.warningMessages(fixture.load(configWithCluster("\"" + key + "\":1"))))
                 .singleElement()
                 .asString()
@@ -180,7 +179,7 @@ class PolicyConfigTest {
     }
 
     @Test
-    void load_whenAKeyOfAClusterStandsWithAll_isAProblem() {
+    void clusterOnlySafetyKeyAtSectionLevelIsRejected() {
         assertThat(fixture.problemMessages(clusters("\"RecoveryDurationMillis\":1000,", Map.of("a", ""))))
                 .containsExactly(
                         "freno.json:1: Stores.MySQL.RecoveryDurationMillis: has no effect here: it belongs to a"
@@ -189,7 +188,7 @@ class PolicyConfigTest {
 
     /** It was in the original for a while; there the cluster would ask ProxySQL for its replication lag. */
     @Test
-    void load_whenProxySqlsCapacityIsAsked_saysWhatToUse() {
+    void proxySqlCapacitySettingsAreRejectedWithAnAlternative() {
         assertThat(fixture.problemMessages(
                         configWithCluster("\"ProxySQLCapacitySettings\":{\"Metric\":\"writer-backend\"}")))
                 .singleElement()
@@ -199,14 +198,14 @@ class PolicyConfigTest {
 
     /** As in a sample of the original. */
     @Test
-    void load_whenTheDefaultPortIsWrong_saysOnlyThat() {
+    void invalidDefaultRaftPortCausesNoFollowUpErrors() {
         assertThat(fixture.problemMessages(
                         "{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"9888\",\"RaftBind\":\"127.0.0.1\"}"))
                 .containsExactly("freno.json:1: DefaultRaftPort: expected an integer, found \"9888\"");
     }
 
     @Test
-    void load_whenAStatusIsAskedAsAVariable_saysWhatToWrite() {
+    void statusCounterQueriedWithShowVariablesWarnsToUseShowStatus() {
         assertThat(fixture.warningMessages(fixture.load(
                         configWithCluster("\"MetricQuery\":\"show global variables like 'threads_running'\""))))
                 .singleElement()
@@ -215,7 +214,7 @@ class PolicyConfigTest {
     }
 
     @Test
-    void load_whenATextHasBlanksAroundIt_takesItWithout() {
+    void surroundingSpacesAreTrimmedFromStrings() {
         assertThat(fixture.requireValidConfig(
                         configWithMySql("{\"ThrottleThreshold\":1,\"User\":\" freno \",\"Clusters\":{\"c\":{"
                                 + "\"HAProxySettings\":{\"Addresses\":\"p\",\"PoolName\":\"ro \"}}}}")))
@@ -231,12 +230,12 @@ class PolicyConfigTest {
                 "{\"RaftDataDir\": \"/d\",\n \"RaftNodes\": [\"a:1\",\n],\n \"ListenPort\": 1}",
                 "{\n \"RaftDataDir\": \"/d\", // the last one\n\n}"
             })
-    void load_whenACommaFollowsTheLastEntry_reportsNoSyntaxError(String file) {
+    void trailingCommaIsNotASyntaxError(String file) {
         assertThat(fixture.problemMessages(file)).noneMatch(problem -> problem.contains("JSON"));
     }
 
     @Test
-    void load_whenAFileIsNotUtf8_saysSo() throws IOException {
+    void latin1FileIsRejectedWithAdviceToUseUtf8() throws IOException {
         Path file = directory.resolve("latin.json");
         Files.write(file, "{\"RaftDataDir\": \"/d\",\n\"DataCenter\": \"Köln\"}".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(fixture.problemMessages(ConfigLoader.load(

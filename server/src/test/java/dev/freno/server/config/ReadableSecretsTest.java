@@ -52,7 +52,7 @@ class ReadableSecretsTest {
     }
 
     @Test
-    void load_whenEverybodyCanReadAPassword_saysSoOnce() throws IOException {
+    void worldReadableFileWithAPasswordWarnsOnce() throws IOException {
         assertThat(warnings(LITERAL, "rw-r--r--"))
                 .singleElement()
                 .asString()
@@ -60,7 +60,7 @@ class ReadableSecretsTest {
     }
 
     @Test
-    void load_whenThePasswordIsInAnAddress_saysSoToo() throws IOException {
+    void worldReadablePasswordInAUrlWarns() throws IOException {
         String proxied = "{\"RaftDataDir\":\"/d\",\"Stores\":{\"MySQL\":{\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{"
                 + "\"HAProxySettings\":{\"Addresses\":\"http://freno:%s@proxy/\",\"PoolName\":\"p\"}}}}}}";
         assertThat(warnings(proxied.formatted("pw"), "rw-r--r--")).hasSize(1);
@@ -68,7 +68,7 @@ class ReadableSecretsTest {
     }
 
     @Test
-    void load_whenEverybodyCanReadAPasswordsHash_saysSoOfTheFileThatItIsIn() throws IOException {
+    void worldReadablePasswordHashWarnsAboutTheAccessFile() throws IOException {
         Path logins = directory.resolve("access.json");
         Files.writeString(logins, "{\"basic_auth_users\":{\"alice\":\"$2y$10$" + "a".repeat(53) + "\"}}");
         try {
@@ -83,14 +83,14 @@ class ReadableSecretsTest {
     }
 
     @Test
-    void load_whenNotEverybodyCan_saysNothing() throws IOException {
+    void fileThatIsNotWorldReadableDoesNotWarn() throws IOException {
         assertThat(warnings(LITERAL, "rw-r-----")).isEmpty();
         allow(directory, "rwxr-x---");
         assertThat(warnings(LITERAL, "rw-r--r--")).isEmpty();
     }
 
     @Test
-    void load_whenThePasswordIsAVariable_saysNothing() throws IOException {
+    void passwordFromAnEnvironmentVariableDoesNotWarn() throws IOException {
         assertThat(warnings(LITERAL.replace("\"pw\"", "\"${PW}\""), "rw-r--r--"))
                 .isEmpty();
     }

@@ -14,19 +14,19 @@ class TextSanitizerTest {
                 0, 7, 9, 0xa, 0xd, 0x1b, 0x7f, 0x85, 0x9b, 0xad, 0x61c, 0x200b, 0x200f, 0x2028, 0x2029, 0x202e, 0x2066,
                 0x2069, 0x3164, 0xd83d, 0xfeff, 0xe0041
             })
-    void line_ofHiddenCharacters_hasAQuestionMarkForEach(int hidden) {
+    void invisibleCharactersAreReplacedWithQuestionMarks(int hidden) {
         assertThat(TextSanitizer.sanitizeLine("a" + Character.toString(hidden) + "b"))
                 .isEqualTo("a?b");
     }
 
     @Test
-    void line_ofVisibleText_isTheSame() {
+    void visibleUnicodeTextIsUnchanged() {
         String visible = "größer ≤ 5 %, \ud83d\ude00 „данные“ 日本語 ▁█…";
         assertThat(TextSanitizer.sanitizeLine(visible)).isEqualTo(visible);
     }
 
     @Test
-    void lines_keepsNewlinesAndTabsOnly() {
+    void multilineTextKeepsOnlyNewlinesAndTabsAmongControlCharacters() {
         assertThat(TextSanitizer.sanitizeLines("a\n\tb\r\u001b[31m\u0085c")).isEqualTo("a\n\tb??[31m?c");
     }
 }

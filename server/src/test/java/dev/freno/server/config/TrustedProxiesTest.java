@@ -31,25 +31,25 @@ class TrustedProxiesTest {
         "10.1.2.3, 203.0.113.9:51234, 203.0.113.9",
         "10.1.2.3, '[2001:db8::1]:51234', 2001:db8::1",
     })
-    void client_isTheNearestThatIsNoProxy(String peer, String told, String client) {
+    void clientAddressIsTheNearestHopThatIsNotATrustedProxy(String peer, String told, String client) {
         assertThat(PROXIES.findClientAddress(peer, false, List.of(told))).isEqualTo(client);
     }
 
     @Test
-    void client_whenThereAreSeveralHeaders_readsThemAsOne() {
+    void severalForwardedForHeadersAreReadAsOneList() {
         assertThat(PROXIES.findClientAddress("10.0.0.1", false, List.of("203.0.113.9", "10.0.0.2")))
                 .isEqualTo("203.0.113.9");
     }
 
     @Test
-    void client_whenAnotherNodeAsksForIt_isTheOneWhomThatNodeSaw() {
+    void requestForwardedByAnotherNodeUsesTheAddressThatNodeAppended() {
         assertThat(TrustedProxies.NONE.findClientAddress("198.51.100.1", true, List.of("1.1.1.1", "203.0.113.9")))
                 .isEqualTo("203.0.113.9");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/", "example.com"})
-    void parse_ofWhatIsNoNetwork_isRefusedWithTheText(String text) {
+    void malformedNetworkIsRejectedQuotingTheInput(String text) {
         assertThatThrownBy(() -> Network.parse(text)).hasMessageStartingWith("'" + text + "' is no address");
     }
 }

@@ -21,7 +21,7 @@ class BackgroundWorkerTest {
 
     /** A step that fails, in whatever way, does not end those that follow. */
     @Test
-    void repeat_whenStepsFail_goesOn() {
+    void periodicTaskKeepsRunningAfterExceptionsAndErrors() {
         AtomicInteger made = new AtomicInteger();
         worker.runPeriodically(() -> Duration.ofMillis(1), () -> {
             switch (made.incrementAndGet()) {
@@ -35,7 +35,7 @@ class BackgroundWorkerTest {
 
     /** Else whoever waits for a result would wait forever. */
     @Test
-    void execute_whenClosed_runsWhatWasGivenBeforeAndThenOnTheCallersThread() {
+    void closeRunsQueuedTasksAndLaterTasksRunOnTheCallersThread() {
         List<Thread> threads = new ArrayList<>();
         worker.execute(() -> threads.add(Thread.currentThread()));
         worker.close(Duration.ofSeconds(60));

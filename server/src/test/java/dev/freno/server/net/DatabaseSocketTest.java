@@ -45,7 +45,7 @@ class DatabaseSocketTest {
     }
 
     @Test
-    void read_afterATimeout_stillGetsTheAnswerAndTheEnd() throws IOException {
+    void socketStaysReadableAfterAReadTimeout() throws IOException {
         InputStream answers = socket.getInputStream();
         socket.setSoTimeout(1);
         assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(answers::read);
@@ -57,7 +57,7 @@ class DatabaseSocketTest {
     }
 
     @Test
-    void read_whenAnotherThreadClosesTheSocket_fails() throws IOException {
+    void blockedReadFailsWhenAnotherThreadClosesTheSocket() throws IOException {
         FutureTask<Integer> read = new FutureTask<>(socket.getInputStream()::read);
         Thread.ofPlatform().daemon().start(read);
         socket.close();
@@ -65,7 +65,7 @@ class DatabaseSocketTest {
     }
 
     @Test
-    void read_whenAVirtualThreadIsInterrupted_fails() throws IOException {
+    void blockedReadFailsWhenItsVirtualThreadIsInterrupted() throws IOException {
         FutureTask<Integer> read = new FutureTask<>(socket.getInputStream()::read);
         Thread.ofVirtual().start(read).interrupt();
         assertFails(read);
@@ -78,7 +78,7 @@ class DatabaseSocketTest {
     }
 
     @Test
-    void connect_withoutAServer_namesThePath() throws IOException {
+    void connectErrorNamesTheMissingSocketPath() throws IOException {
         Path missing = directory.resolve("missing");
         try (DatabaseSocket other = new DatabaseSocket()) {
             assertThatExceptionOfType(ConnectException.class)

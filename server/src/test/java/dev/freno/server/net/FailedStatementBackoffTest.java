@@ -33,20 +33,20 @@ class FailedStatementBackoffTest {
     /** The defect: a typing error in a metric wrote 20 errors a second into PostgreSQL's log, 1.4 GB a day. */
     @ParameterizedTest
     @CsvSource({"42P01, 1", "42501, 1", "0A000, 1", "22012, 12", "XX000, 12"})
-    void check_ofWhatIsAlwaysRefused_letsItThroughMoreAndMoreRarely(String state, int perMinute) {
+    void statementThatAlwaysFailsIsSentLessAndLessOften(String state, int perMinute) {
         assertThat(sent("a", state, Duration.ofMinutes(2))).isLessThan(12 + 2 * perMinute);
         assertThat(sent("a", state, Duration.ofMinutes(60))).isBetween(58 * perMinute, 61 * perMinute);
     }
 
     @Test
-    void check_ofOtherStatements_letsThemThrough() throws SQLException {
+    void backoffOfOneStatementDoesNotDelayOthers() throws SQLException {
         refused.recordFailure("a", new SQLException("no", "42601"), now);
         refused.throwIfBackingOff("b", now);
         assertThatExceptionOfType(SQLException.class).isThrownBy(() -> refused.throwIfBackingOff("a", now));
     }
 
     @Test
-    void check_afterAnAnswer_beginsWithTheShortestWait() throws SQLException {
+    void successResetsTheBackoffToTheShortestDelay() throws SQLException {
         var _ = sent("a", "42601", Duration.ofMinutes(10));
         refused.recordSuccess("a");
         refused.recordFailure("a", new SQLException("no", "42601"), now);
@@ -55,7 +55,7 @@ class FailedStatementBackoffTest {
 
     /** Somebody has corrected the mistake, and reloads the configuration. */
     @Test
-    void forget_letsAllThrough() throws SQLException {
+    void clearEndsTheBackoff() throws SQLException {
         var _ = sent("a", "42601", Duration.ofMinutes(10));
         refused.clear();
         refused.throwIfBackingOff("a", now);

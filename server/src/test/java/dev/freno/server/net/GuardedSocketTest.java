@@ -68,7 +68,7 @@ class GuardedSocketTest {
     }
 
     @Test
-    void read_ofAnAnswer_givesItAndBeginsAnewWithEachQuestion() throws IOException {
+    void responseSizeLimitIsResetByEachRequest() throws IOException {
         InputStream in = connect(false);
         send(GREETING);
         for (int i = 0; i < 5; i++) {
@@ -79,7 +79,7 @@ class GuardedSocketTest {
     }
 
     @Test
-    void read_whenAPacketClaimsTooMuch_failsBeforeAnyOfItCame() throws IOException {
+    void oversizedPacketIsRejectedByItsHeader() throws IOException {
         InputStream in = connect(false);
         send(GREETING);
         send(MAX + 1);
@@ -87,7 +87,7 @@ class GuardedSocketTest {
     }
 
     @Test
-    void read_whenAnAnswerHasNoEnd_fails() throws IOException {
+    void endlessResponseFailsAtTheSizeLimit() throws IOException {
         InputStream in = connect(true);
         send(GREETING);
         for (int i = 0; i < MAX; i++) {
@@ -97,7 +97,7 @@ class GuardedSocketTest {
     }
 
     @Test
-    void read_whenTimeIsUp_failsThoughBytesGoOnToCome() throws IOException {
+    void readFailsAtTheDeadlineEvenAfterAPartialResponse() throws IOException {
         InputStream in = connect(false);
         send(GREETING);
         assertThat(in.read()).isEqualTo(GREETING.length());
@@ -112,7 +112,7 @@ class GuardedSocketTest {
 
     /** A server can ask for one login method after the other. */
     @Test
-    void read_whenTheLoginHasNoEnd_fails() throws IOException {
+    void endlessLoginExchangeTimesOut() throws IOException {
         InputStream in = connect(false);
         for (int i = 0; i < 5; i++) {
             nanos.addAndGet(LIMIT.toNanos());
@@ -127,7 +127,7 @@ class GuardedSocketTest {
 
     /** The driver reads greetings of any length. */
     @Test
-    void greeting_thatHidesTheWishBehindALongText_isRefused() throws IOException {
+    void oversizedServerGreetingIsRejected() throws IOException {
         socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, 1 << 20);
         socket.connect(listener.getLocalSocketAddress());
         server = listener.accept();
@@ -139,7 +139,7 @@ class GuardedSocketTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"HTTP/1.1 400 Bad Request\r\n\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "\4\0\0\0\267abc", "\1\0\0\0\0"})
-    void greeting_ofAnotherProgram_isNoConnection(String greeting) throws IOException {
+    void greetingOfANonMySqlServerIsAConnectError(String greeting) throws IOException {
         InputStream in = connect(false);
         server.getOutputStream().write(greeting.getBytes(StandardCharsets.ISO_8859_1));
         assertThatExceptionOfType(ConnectException.class).isThrownBy(in::readAllBytes);

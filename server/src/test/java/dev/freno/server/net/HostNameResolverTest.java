@@ -17,7 +17,7 @@ class HostNameResolverTest {
     }
 
     @Test
-    void find_onAVirtualThread_saysTheSameAsOnAnyOther() throws Exception {
+    void virtualAndPlatformThreadsResolveNamesAlike() throws Exception {
         InetAddress found = HostNameResolver.resolve("127.0.0.1");
         assertThat(found.isLoopbackAddress()).isTrue();
         assertThat(onAVirtualThread(() -> HostNameResolver.resolve("127.0.0.1")))

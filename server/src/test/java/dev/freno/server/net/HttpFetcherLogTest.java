@@ -25,7 +25,7 @@ class HttpFetcherLogTest {
 
     /** D44: whoever asks again and again says once that a server is broken; nobody else says it each time. */
     @Test
-    void get_whenTheAnswerIsNoHttp_failsAndLogsNothing() throws Exception {
+    void malformedHttpResponseFailsWithoutLogging() throws Exception {
         Vertx vertx = Vertx.vertx();
         List<String> answers = List.of("\u0000\nno HTTP\n", "HTTP/1.1 200 OK\r\nX: " + "x".repeat(64 * KIB));
         try (HttpFetcher fetcher = new HttpFetcher(vertx);

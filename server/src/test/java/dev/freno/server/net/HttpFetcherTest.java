@@ -61,7 +61,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_sendsPathQueryAndAccountAndGivesStatusAndBody() throws Exception {
+    void getSendsPathQueryAndCredentialsAndReturnsStatusAndBody() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         int port = serve("127.0.0.1", request -> {
             seen.add(request.uri() + " " + request.getHeader("Authorization") + " " + request.getHeader("Host"));
@@ -74,7 +74,7 @@ class HttpFetcherTest {
 
     /** {@link URI#getHost()} gives null for such a name. */
     @Test
-    void get_ofANameWithAnUnderscore_asksForItsAddress() {
+    void unresolvableHostNameWithAnUnderscoreIsNamedInTheError() {
         URI url = URI.create("http://us:pw@no_such_host.invalid:1/x");
         assertThatThrownBy(() -> await(fetcher.get(url, LONG, KIB)))
                 .cause()
@@ -83,7 +83,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_ofAnIpv6Address_works() throws Exception {
+    void getSupportsIpv6Addresses() throws Exception {
         List<String> hosts = new CopyOnWriteArrayList<>();
         int port = serve("::1", request -> {
             hosts.add(request.getHeader("Host"));
@@ -94,7 +94,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_ofAHostWithAnUnderscore_works() throws Exception {
+    void getSupportsHostNamesWithAnUnderscore() throws Exception {
         int port = serve("127.0.0.1", request -> request.response().end(request.getHeader("Host")));
         Vertx named = Vertx.vertx(new VertxOptions()
                 .setAddressResolverOptions(
@@ -108,7 +108,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenTheBodyNeverEnds_failsAtItsDeadlineAndClosesTheConnection() throws Exception {
+    void endlessBodyFailsAtTheDeadlineAndClosesTheConnection() throws Exception {
         AtomicInteger open = new AtomicInteger();
         int port = serve("127.0.0.1", request -> {
             open.incrementAndGet();
@@ -125,7 +125,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenTheBodyIsTooLarge_fails() throws Exception {
+    void oversizedBodyFailsTheRequest() throws Exception {
         int port = serve("127.0.0.1", request -> {
             int size = Integer.parseInt(request.uri().substring(1));
             request.response().setChunked(size % 2 == 0).end(Buffer.buffer(new byte[size]));
@@ -138,7 +138,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenTheBodyIsCutShort_fails() throws Exception {
+    void truncatedBodyFailsTheRequest() throws Exception {
         int port = serve("127.0.0.1", request -> {
             request.response().putHeader("Content-Length", "100").write("half");
             request.connection().close();
@@ -147,7 +147,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenNobodyListens_fails() throws IOException {
+    void refusedConnectionFailsTheRequest() throws IOException {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -156,7 +156,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenTheServerAcceptsAndIsSilent_failsAtItsDeadline() throws IOException {
+    void serverThatNeverRespondsFailsTheRequestAtTheDeadline() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             URI url = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             assertFails(fetcher.get(url, SHORT, KIB), "no complete answer");
@@ -164,7 +164,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_ofARedirect_givesItAndDoesNotFollow() throws Exception {
+    void redirectIsReturnedAndNotFollowed() throws Exception {
         int port = serve(
                 "127.0.0.1",
                 request -> request.response()
@@ -176,7 +176,7 @@ class HttpFetcherTest {
 
     /** The thread that asks may be a moment behind the one that closes: it logged an error with each orderly stop. */
     @Test
-    void get_whenItIsClosed_fails() {
+    void closedFetcherFailsRequests() {
         fetcher.close();
         assertFails(fetcher.get(URI.create("http://127.0.0.1:1"), LONG, KIB), "closed");
         assertThatThrownBy(() -> await(status("127.0.0.1", 1, LONG)))
@@ -191,7 +191,7 @@ class HttpFetcherTest {
 
     /** What a host sends behind its status is of no interest, and must not be able to hide it. */
     @Test
-    void status_whenTheBodyIsLargeOrNeverEnds_isThereAtOnceAndTheConnectionIsClosed() throws Exception {
+    void statusRequestDoesNotWaitForTheBodyAndClosesTheConnection() throws Exception {
         AtomicInteger open = new AtomicInteger();
         List<String> seen = new CopyOnWriteArrayList<>();
         int port = serve("127.0.0.1", request -> {
@@ -207,7 +207,7 @@ class HttpFetcherTest {
 
     /** D42: the address was put into the URL as it is. */
     @Test
-    void status_ofAnIpv6Address_works() throws Exception {
+    void statusRequestSupportsIpv6Addresses() throws Exception {
         List<String> hosts = new CopyOnWriteArrayList<>();
         int port = serve("::1", request -> {
             hosts.add(request.getHeader("Host"));
@@ -218,7 +218,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void status_whenThereIsNone_fails() throws IOException {
+    void statusRequestFailsOnTimeoutRefusalOrUnknownHost() throws IOException {
         int free;
         try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             free = closed.getLocalPort();
@@ -234,7 +234,7 @@ class HttpFetcherTest {
     }
 
     @Test
-    void get_whenManyHugeAnswersNeverEnd_holdsABoundedAmountAndServesOthersAfterwards() throws Exception {
+    void manyHugeResponsesUseBoundedMemoryAndLaterRequestsSucceed() throws Exception {
         Buffer chunk = Buffer.buffer(new byte[5 << 20]);
         int port = serve("127.0.0.1", request -> {
             if (request.path() != null && request.path().equals("/small")) {

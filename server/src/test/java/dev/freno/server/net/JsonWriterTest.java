@@ -38,18 +38,18 @@ class JsonWriterTest {
         "1e7, 10000000",
         "123456789.125, 123456789.125",
     })
-    void number_isWrittenAsGoWritesIt(double value, String expected) {
+    void numbersAreFormattedAsInGo(double value, String expected) {
         assertThat(number(value)).isEqualTo(expected);
     }
 
     @Test
-    void number_thatIsNotFinite_isRefused() {
+    void nanAndInfinityAreRejected() {
         assertThatThrownBy(() -> number(Double.NaN)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> number(Double.POSITIVE_INFINITY)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void string_isEscapedAsGoEscapesIt() {
+    void stringsAreEscapedAsInGo() {
         assertThat(JsonWriter.serialize("a\"b\\c\n\r\t\u0001</>&\u2028é\ud83d\ude00")
                         .toString())
                 .isEqualTo("\"a\\\"b\\\\c\\n\\r\\t\\u0001\\u003c/\\u003e\\u0026\\u2028é\ud83d\ude00\"\n");
@@ -57,7 +57,7 @@ class JsonWriterTest {
     }
 
     @Test
-    void nesting_putsCommasWhereTheyBelong() {
+    void nestedObjectsAndArraysGetCorrectCommas() {
         String body = JsonWriter.startObject()
                 .put("a", 1)
                 .openObject("b")

@@ -11,7 +11,7 @@ class LogRateLimiterTest {
     private final LogRateLimiter budget = new LogRateLimiter(2, Duration.ofSeconds(10));
 
     @Test
-    void tryTake_pastTheBudget_refusesAndCounts() {
+    void messagesOverTheBudgetAreSuppressedAndCounted() {
         budget.advanceWindow(0);
         assertThat(budget.tryAcquire()).isTrue();
         assertThat(budget.tryAcquire()).isTrue();
@@ -22,7 +22,7 @@ class LogRateLimiterTest {
     }
 
     @Test
-    void tick_whenAWindowBegins_givesANewBudget() {
+    void newWindowRestoresTheBudget() {
         budget.advanceWindow(0);
         budget.tryAcquire();
         assertThat(budget.advanceWindow(10 * SECOND)).isZero();

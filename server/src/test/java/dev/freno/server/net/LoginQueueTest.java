@@ -28,7 +28,7 @@ class LoginQueueTest {
 
     /** When a node started with a thousand stores, half of the logins were late, and were made again. */
     @Test
-    void connect_ofSocketsThatLogIn_takesAPlaceUntilTheyAreInOrClosed() throws IOException {
+    void socketHoldsALoginSlotUntilItIsLoggedInOrClosed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             TimeLimitedDatabaseSocket first = connect(server);
             TimeLimitedDatabaseSocket second = connect(server);
@@ -42,7 +42,7 @@ class LoginQueueTest {
     }
 
     @Test
-    void leave_ofThoseThatAreLate_leavesFewPlacesUntilOthersAreNot() {
+    void slowLoginsShrinkTheSlotCountAndTimelyLoginsRestoreIt() {
         for (int i = 0; i < 10; i++) {
             queue.acquireSlot();
             queue.releaseSlot(true);

@@ -48,19 +48,19 @@ class MySqlFailureTest {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void of_whenTheServerWasReached_tellsTheKind(SQLException error, ProbeFailureKind kind) {
+    void errorsFromAReachableServerAreClassifiedByKind(SQLException error, ProbeFailureKind kind) {
         assertThat(MySqlFailure.of(error).kind()).isEqualTo(kind);
     }
 
     /** During a restart, freno advised checking the query and the account's privileges. */
     @Test
-    void of_whenTheServerShutsDown_advisesToWait() {
+    void serverShutdownErrorIsClassifiedAsStartingOrStopping() {
         assertThat(MySqlFailure.of(sql(1053, "08S01")).why().cause()).isEqualTo(KnownProblem.STARTING_OR_STOPPING);
     }
 
     /** The advice was to look for a wrong password, whatever had kept freno out. */
     @Test
-    void cause_isKnownWhereTheServerTellsIt() {
+    void errorCodesMapToTheirSpecificCauses() {
         assertThat(Stream.of(1040, 1045, 1227, 1862, 3032, 3118, 3159)
                         .map(code -> MySqlFailure.of(sql(code, "HY000")).why().cause()))
                 .containsExactly(
@@ -78,7 +78,7 @@ class MySqlFailureTest {
 
     /** Such failures can be excused by configuration. */
     @Test
-    void of_whenTheHostIsNotReached_isOneToConnect() {
+    void unreachableHostIsAConnectFailure() {
         assertThat(Stream.of(
                         new ConnectException("refused"),
                         new UnknownHostException("db1"),
@@ -88,7 +88,7 @@ class MySqlFailureTest {
 
     /** A server counts the logins that its client breaks off, and bars the client's machine when there are too many. */
     @Test
-    void retry_isSoonWhereItMayHealByItselfAndRareWhereALoginBreaksOff() {
+    void reconnectIsFastForTransientErrorsAndRareForAbortedLogins() {
         assertThat(MySqlFailure.of(sql(1064, "42000")).retry()).isEqualTo(ReconnectPolicy.SOON);
         assertThat(Stream.of(sql(1040, "08004"), sql(1203, "42000"), sql(1226, "42000")))
                 .allMatch(error -> MySqlFailure.of(error).retry() == ReconnectPolicy.SLOWLY);
@@ -103,14 +103,14 @@ class MySqlFailureTest {
     }
 
     @Test
-    void detail_whenTheServerRefuses_hasItsOwnWordsAndNoAccount() {
+    void accessDeniedDetailOmitsTheAccountName() {
         SQLException denied =
                 new SQLException("(conn=12) Access denied for user 'a'@'b' (using password: YES)", "28000", 1045);
         assertThat(MySqlFailure.of(denied).detail()).isEqualTo("Access denied for user … (using password: YES)");
     }
 
     @Test
-    void detail_whenTheMessageIsEndless_isShortened() {
+    void overlongErrorMessageIsTruncated() {
         assertThat(MySqlFailure.of(new ConnectException("x".repeat(10_000))).detail())
                 .hasSizeLessThan(300);
         assertThat(MySqlFailure.of(new SQLException()).detail()).isEqualTo("SQLException");

@@ -8,20 +8,20 @@ class OutageTrackerTest {
     private final OutageTracker outage = new OutageTracker();
 
     @Test
-    void begins_whileItFails_isNewsOnce() {
+    void repeatedFailureIsReportedOnce() {
         assertThat(outage.recordFailure()).isTrue();
         assertThat(outage.recordFailure()).isFalse();
     }
 
     @Test
-    void begins_forAnotherReason_isNews() {
+    void failureWithANewReasonIsReportedAgain() {
         outage.recordFailure("refused");
         assertThat(outage.recordFailure("no answer")).isTrue();
         assertThat(outage.recordFailure("no answer")).isFalse();
     }
 
     @Test
-    void ends_onlyAfterAFailure_isNews() {
+    void recoveryIsReportedOnlyAfterAFailure() {
         assertThat(outage.recordSuccess()).isFalse();
         outage.recordFailure();
         assertThat(outage.recordSuccess()).isTrue();

@@ -10,7 +10,7 @@ class UnhandledErrorLoggerTest {
     private long now;
 
     @Test
-    void handle_whenErrorsFlood_logsOneInAWhileAndCountsTheRest() {
+    void floodOfErrorsLogsOnePerIntervalAndCountsTheRest() {
         UnhandledErrorLogger errors = new UnhandledErrorLogger(() -> new Moment(now, 0));
         try (CapturedLog log = new CapturedLog(UnhandledErrorLogger.class)) {
             for (int i = 0; i < 1_000; i++) {

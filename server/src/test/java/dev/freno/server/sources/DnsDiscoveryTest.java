@@ -65,7 +65,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_ofAddresses_givesThemTheConfiguredPort() throws Exception {
+    void addressRecordsGetTheConfiguredPort() throws Exception {
         server.dns.respondWith(question -> question.type() == DnsResponseBuilder.A
                 ? new DnsResponseBuilder(question).withAddress("10.0.0.1")
                 : new DnsResponseBuilder(question).withAddress("fd00::1").withAddress("fd00::2"));
@@ -82,7 +82,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
 
     /** What the DNS specification of Kubernetes wants for a headless service none of whose pods is ready. */
     @Test
-    void fetch_ofANameWithoutRecords_givesNoHosts() throws Exception {
+    void nameWithoutRecordsYieldsNoHosts() throws Exception {
         server.dns.respondWith(DnsResponseBuilder::new);
         assertThat(fetchHosts(server.source("replicas", RecordType.ADDRESSES))).isEmpty();
         assertThat(fetchHosts(server.newDiscovery())).isEmpty();
@@ -90,14 +90,14 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
 
     /** What CoreDNS says in that case: the hosts known before are kept. */
     @Test
-    void fetch_ofANameThatDoesNotExist_fails() {
+    void nonexistentNameFailsDiscovery() {
         server.dns.respondWith(
                 question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
         assertFetchFails(server.source("replicas", RecordType.ADDRESSES), "there is no name replicas");
     }
 
     @Test
-    void fetch_ofRecordsThatNameNoHost_fails() {
+    void srvRecordWithAnInvalidHostOrPortFailsDiscovery() {
         server.dns.respondWith(question -> new DnsResponseBuilder(question).withSrv(3306, "a\n b"));
         assertFetchFails(server.newDiscovery(), "a record names no host: 'a\\010\\032b' is not a host name or address");
         server.dns.respondWith(question -> new DnsResponseBuilder(question).withSrv(0, "db1"));
@@ -105,7 +105,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheServersCannotBeRead_fails() {
+    void unreadableResolverConfigurationFailsDiscovery() {
         HostDiscoverySource source = new DnsDiscovery(
                 new HostDiscoverySettings.Dns("db", RecordType.A, 3310),
                 () -> {
@@ -116,7 +116,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void describe_namesNameAndRecords() {
+    void descriptionNamesTheDnsNameAndRecordTypes() {
         assertThat(server.source("replicas", RecordType.ADDRESSES).describe())
                 .isEqualTo("DNS name replicas (A and AAAA)");
         assertThat(server.source("replicas", RecordType.AAAA).describe()).isEqualTo("DNS name replicas (AAAA)");

@@ -80,7 +80,7 @@ class DnsFuzzTest {
     }
 
     @Test
-    void search_whateverIsSent_findsHostsOrFails() {
+    void mutatedDnsResponsesYieldHostsOrACleanFailure() {
         List<Integer> types = List.of(DnsResponseBuilder.A, DnsResponseBuilder.AAAA, DnsResponseBuilder.SRV);
         int[] successes = new int[1];
         InputFuzzer.runWithSeeds(20_000, random -> {
@@ -98,7 +98,7 @@ class DnsFuzzTest {
 
     /** The right answer comes after some nonsense, or alone; any of it is what the look-up ends with. */
     @Test
-    void lookup_whenTheServerSendsNonsense_endsAllTheSame() throws Exception {
+    void lookupTerminatesWhenTheServerSendsGarbage() throws Exception {
         try (ScriptedDnsServer server = new ScriptedDnsServer()) {
             MovableMoments moments = new MovableMoments();
             int[] successes = new int[1];

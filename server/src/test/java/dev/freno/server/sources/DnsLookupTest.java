@@ -87,7 +87,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofBothKindsOfAddresses_givesAllOfThem() throws Exception {
+    void lookupReturnsBothIpv4AndIpv6Addresses() throws Exception {
         server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES))
                 .containsExactly(address("10.0.0.1"), address("10.0.0.2"), address("fd00::1"));
@@ -95,7 +95,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofServices_givesTheirTargetsAndPorts() throws Exception {
+    void srvLookupReturnsTargetsAndPorts() throws Exception {
         server.respondWith(question -> new DnsResponseBuilder(question)
                 .withSrv(3306, "DB-0.Example")
                 .withSrv(3307, "db-1.example")
@@ -106,7 +106,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_askedAgain_asksAgain() throws Exception {
+    void repeatedLookupIsNotCached() throws Exception {
         AtomicInteger count = new AtomicInteger();
         server.respondWith(
                 question -> new DnsResponseBuilder(question).withAddress("10.0.0." + count.incrementAndGet()));
@@ -115,7 +115,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofAnAlias_followsIt() throws Exception {
+    void cnameChainInTheResponseIsResolved() throws Exception {
         server.respondWith(question -> new DnsResponseBuilder(question)
                 .withCname("DB.example", "middle.example")
                 .withAddress("other.example", "10.9.9.9")
@@ -126,7 +126,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofAnAliasWhoseTargetIsNotInTheAnswer_asksForIt() throws Exception {
+    void cnameTargetMissingFromTheResponseIsQueriedSeparately() throws Exception {
         server.respondWith(question -> question.name().equals("db.example")
                 ? new DnsResponseBuilder(question)
                         .withAddress("other.example", "10.9.9.9")
@@ -137,7 +137,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofAShortName_isCompletedUntilANameExists() throws Exception {
+    void shortNameTriesSearchDomainsUntilOneExists() throws Exception {
         server.respondWith(question -> question.name().equals("db.svc.cluster.local")
                 ? bothKinds(question)
                 : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
@@ -153,7 +153,7 @@ class DnsLookupTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, DnsResponseBuilder.SERVFAIL})
-    void lookup_whenASearchDomainHasNoRecordsOrFails_goesOn(int code) throws Exception {
+    void emptyOrFailingSearchDomainIsSkipped(int code) throws Exception {
         server.respondWith(question -> question.name().equals("db.shop.example")
                 ? new DnsResponseBuilder(question).withResponseCode(code)
                 : bothKinds(question));
@@ -162,7 +162,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofANameThatHasNoRecordsAnywhere_isEmpty() throws Exception {
+    void nameWithoutRecordsInAnySearchDomainYieldsNoHosts() throws Exception {
         server.respondWith(question -> question.name().equals("db.shop.example")
                 ? new DnsResponseBuilder(question)
                 : new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
@@ -173,7 +173,7 @@ class DnsLookupTest {
 
     /** The failing one may be the right one: its hosts stay as they are. */
     @Test
-    void lookup_whenOneSearchDomainFailsAndNoneHasRecords_fails() {
+    void lookupFailsWhenOneSearchDomainFailsAndNoOtherHasRecords() {
         server.respondWith(question -> new DnsResponseBuilder(question)
                 .withResponseCode(
                         question.name().equals("db.a") ? DnsResponseBuilder.SERVFAIL : DnsResponseBuilder.NXDOMAIN));
@@ -181,7 +181,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofANameThatDoesNotExist_fails() {
+    void nonexistentNameFailsTheLookup() {
         server.respondWith(question -> new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.NXDOMAIN));
         assertFails(
                 server.toResolverConfig("a.example", "b.example"),
@@ -192,7 +192,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_whenOneTypeFails_failsAsAWhole() {
+    void failureOfOneRecordTypeFailsTheWholeLookup() {
         server.respondWith(question -> question.type() == DnsResponseBuilder.AAAA
                 ? new DnsResponseBuilder(question).withResponseCode(DnsResponseBuilder.SERVFAIL)
                 : bothKinds(question));
@@ -201,7 +201,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_whenTheFirstServerFailsOrIsSilent_asksTheNext() throws Exception {
+    void failingOrUnreachableNameServerFallsBackToTheNext() throws Exception {
         ResolverConfig both = new ResolverConfig(List.of(server.address(), second.address()), List.of("a", "b"), 1);
         second.respondWith(question -> question.name().equals("db")
                 ? bothKinds(question)
@@ -215,7 +215,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_whenADatagramIsLost_asksAgain() throws Exception {
+    void lostUdpQueryIsRetried() throws Exception {
         AtomicInteger count = new AtomicInteger();
         server.setScript(question -> count.getAndIncrement() == 0
                 ? List.of()
@@ -226,7 +226,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_atAServerOfIpv6_works() throws Exception {
+    void nameServerMayHaveAnIpv6Address() throws Exception {
         try (ScriptedDnsServer six = new ScriptedDnsServer(InetAddress.ofLiteral("::1"))) {
             six.respondWith(question ->
                     question.overTcp() ? bothKinds(question) : new DnsResponseBuilder(question).truncated());
@@ -236,7 +236,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofAnAnswerThatDoesNotFit_asksOverTcp() throws Exception {
+    void truncatedResponseIsRetriedOverTcp() throws Exception {
         server.respondWith(question -> {
             DnsResponseBuilder message = new DnsResponseBuilder(question);
             if (!question.overTcp()) {
@@ -253,7 +253,7 @@ class DnsLookupTest {
 
     /** Half of the hosts would look like all of them. */
     @Test
-    void lookup_ofAnAnswerThatDoesNotFitWithoutTcp_fails() {
+    void truncatedResponseFailsWhenTcpIsUnavailable() {
         server.respondWith(question ->
                 new DnsResponseBuilder(question).withAddress("10.0.0.1").truncated());
         server.closeTcp();
@@ -261,7 +261,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofAnAnswerThatDoesNotFitOverTcp_fails() {
+    void responseTruncatedOverTcpTooFailsTheLookup() {
         server.respondWith(question ->
                 new DnsResponseBuilder(question).withAddress("10.0.0.1").truncated());
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
@@ -269,7 +269,7 @@ class DnsLookupTest {
 
     /** What hangs is not used again, as a connection that is kept would be. */
     @Test
-    void lookup_whenAConnectionHangs_opensAnother() throws Exception {
+    void hangingTcpConnectionIsReplacedWithANewOne() throws Exception {
         AtomicInteger connections = new AtomicInteger();
         server.setScript(question -> {
             DnsResponseBuilder message = bothKinds(question);
@@ -284,7 +284,7 @@ class DnsLookupTest {
 
     /** A question without an answer in it would look like a name without records. */
     @Test
-    void lookup_whenTheQuestionComesBack_fails() {
+    void echoedQueryIsNotAcceptedAsAResponse() {
         server.setScript(question -> {
             byte[] message = new DnsResponseBuilder(question).truncated().toBytes();
             message[2] ^= (byte) (question.overTcp() ? 0x82 : 0);
@@ -294,13 +294,13 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofRecordsBesideAnError_fails() {
+    void servfailFailsTheLookupEvenWithRecordsInTheResponse() {
         server.respondWith(question -> bothKinds(question).withResponseCode(DnsResponseBuilder.SERVFAIL));
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "asked for A of db.example., answered SERVFAIL");
     }
 
     @Test
-    void lookup_whenTheServerIsSilent_failsAtItsDeadlineAndLeavesNoSocketBehind() throws Exception {
+    void unresponsiveNameServerFailsAtTheDeadlineWithoutLeakingSockets() throws Exception {
         server.respondWith(DnsLookupTest::bothKinds);
         assertThat(lookup("db.example", ADDRESSES)).hasSize(3);
         silenceServer();
@@ -313,14 +313,14 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_whenNoServerGivesAnAnswer_saysWhich() {
+    void timeoutErrorNamesTheNameServer() {
         silenceServer();
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "127.0.0.1", "gave no answer within 1000 ms");
         Eventually.eventually(LONG, () -> assertThat(server.receivedQueries()).hasSize(DnsLookup.ROUNDS));
     }
 
     @Test
-    void lookup_whenOthersAnswerFirst_waitsForTheRightAnswer() throws Exception {
+    void unrelatedDatagramsAreIgnoredUntilTheMatchingResponseArrives() throws Exception {
         server.setScript(question -> {
             byte[] right = bothKinds(question).toBytes();
             byte[] otherId = right.clone();
@@ -334,7 +334,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_whenSomethingElseIsAnswered_fails() {
+    void responseToAnotherQuestionFailsTheLookup() {
         server.respondWith(question -> {
             DnsQuestion other = new DnsQuestion(question.id(), "x.example", DnsResponseBuilder.A, false);
             return new DnsResponseBuilder(other).withAddress("10.9.9.9");
@@ -343,7 +343,7 @@ class DnsLookupTest {
     }
 
     @Test
-    void lookup_ofRecordsThatCannotBe_fails() {
+    void invalidRecordDataFailsTheLookup() {
         List<byte[]> contents =
                 List.of(new byte[0], new byte[3], new byte[5], new byte[4], new byte[] {(byte) 224, 0, 0, 1});
         for (byte[] content : contents) {
@@ -361,7 +361,7 @@ class DnsLookupTest {
 
     /** Half of the hosts would look like all of them here, too. */
     @Test
-    void lookup_ofAnAnswerThatIsCut_fails() {
+    void responseCutOffMidRecordFailsTheLookup() {
         server.setScript(question -> {
             byte[] whole = bothKinds(question).toBytes();
             return List.of(Arrays.copyOf(whole, whole.length - 20));
@@ -371,7 +371,7 @@ class DnsLookupTest {
 
     /** A chain of aliases in a circle, and one that is too long. */
     @Test
-    void lookup_ofEndlessAliases_fails() {
+    void circularOrOverlongCnameChainFailsTheLookup() {
         server.respondWith(question -> new DnsResponseBuilder(question)
                 .withCname("db.example", "b.example")
                 .withCname("b.example", "db.example"));

@@ -112,7 +112,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_fromSeveralAddresses_isTheirUnion() {
+    void hostsOfSeveralHaProxiesAreMerged() {
         first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE, TWO)));
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO, THREE)));
         assertThat(fetch(union())).containsExactlyInAnyOrder(ONE, TWO, THREE);
@@ -120,7 +120,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     /** D32: one dead address of several ended each refresh. */
     @Test
-    void fetch_whenOneAddressIsDead_givesTheHostsOfTheOthers() {
+    void deadHaProxyDoesNotHideTheHostsOfTheOthers() {
         first.close();
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         assertThat(fetch(union())).containsExactly(ONE);
@@ -130,7 +130,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     /** D11: a truncated page ended the process; here it is an error of its address alone. */
     @Test
-    void fetch_whenOnePageIsCutShort_givesTheHostsOfTheOthers() {
+    void truncatedStatsPageDoesNotHideTheHostsOfOtherHaProxies() {
         first.setPage("# pxname,svname,qcur,status\nmain_ro,127.0.0.1,0,UP\nmain_ro,127.0");
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         assertThat(fetch(union())).containsExactly(ONE);
@@ -140,7 +140,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     /** D33: a page that never ended kept every other HAProxy from being read. */
     @Test
-    void fetch_whenAnAddressStalls_delaysNobodyElse() {
+    void stalledHaProxyDoesNotDelayRequestsToAnother() {
         first.startHanging();
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         var stalled = IntStream.range(0, 50)
@@ -153,7 +153,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenAllAddressesFail_namesEach() {
+    void errorNamesEachHaProxyWhenAllFail() {
         first.setStatus(503);
         second.setPage("# pxname,svname,status\nother,db1,UP\n");
         assertThatThrownBy(() -> fetch(union()))
@@ -163,7 +163,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     /** Five minutes after one HAProxy had failed, replicas that no other one had no longer held jobs. */
     @Test
-    void fetch_whenAnAddressFailsThatGaveHosts_warnsAndDoubtsThem() {
+    void hostsOfAFailingHaProxyBecomeUnconfirmedWithAWarning() {
         HostDiscoverySource source = union();
         first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
@@ -180,7 +180,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenAnAddressIsLate_goesOnWithoutIt() {
+    void slowHaProxyIsLeftOutWithAWarning() {
         first.startHanging();
         second.setPage(HaProxyStatsPages.pageWithHosts(List.of(TWO)));
         // Cache the second page, because a busy machine may not deliver it within its share of the short deadline.
@@ -192,7 +192,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
 
     /** One proxy may have taken a server out, and another one still sends it queries. */
     @Test
-    void fetch_whenOneAddressHasAServerThatAnotherHasRemoved_hasIt() {
+    void serverStaysAHostWhileAnyHaProxyHasItInService() {
         first.setPage("# pxname,svname,status\nmain_ro,db1,MAINT\nmain_ro,db2,MAINT\n");
         second.setPage("# pxname,svname,status\nmain_ro,db1,UP 1/2\nmain_ro,db2,DRAIN\n");
         DiscoveredHosts list = answer(union());
@@ -201,7 +201,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_byManyStores_isOneRequestAndOneReading() {
+    void manyStoresShareOneStatsPageRequest() {
         first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         List<HostDiscoverySource> stores = IntStream.range(0, 300)
                 .mapToObj(i -> of(i < 299 ? HaProxyStatsPages.POOL : "missing", first.address()))
@@ -215,7 +215,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_ofAPageThatAnotherStoreHasJustSeen_sharesItForASecond() {
+    void statsPageIsSharedBetweenStoresForOneSecond() {
         first.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
         List<HostDiscoverySource> stores = new ArrayList<>();
         IntStream.range(0, 3).forEach(i -> stores.add(of(HaProxyStatsPages.POOL, first.address())));
@@ -230,21 +230,21 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenThePageIsTooLarge_fails() {
+    void oversizedStatsPageFailsDiscovery() {
         first.setPage("# pxname,svname,status\n" + "x".repeat(HaProxyStatsFetcher.MAX_BYTES));
         assertThatThrownBy(() -> fetch(of(HaProxyStatsPages.POOL, first.address())))
                 .hasMessageContaining("larger than 8388608 bytes");
     }
 
     @Test
-    void fetch_whenTheAccountIsRefused_saysSo() {
+    void refusedLoginIsReportedWithItsHttpStatus() {
         first.requireAuthorization("Basic x");
         assertThatThrownBy(() -> fetch(of(HaProxyStatsPages.POOL, first.address())))
                 .hasMessageContaining("HTTP status 401");
     }
 
     @Test
-    void fetch_whenPagesFailAndHeal_saysItOnceForAllStores() {
+    void failureAndRecoveryOfAHaProxyAreLoggedOnceForAllStores() {
         try (CapturedLog log = new CapturedLog(ProxyResponseCache.class)) {
             List<HostDiscoverySource> stores = List.of(union(), union());
             second.setPage(HaProxyStatsPages.pageWithHosts(List.of(ONE)));
@@ -266,7 +266,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void describe_namesPoolAndAddressesWithoutAccountAndQuery() {
+    void descriptionNamesPoolAndAddressesWithoutCredentialsOrQuery() {
         HostDiscoverySource source =
                 of("main", URI.create("https://u:p@ha_1.example:8404/a?token=t"), URI.create("http://[::1]:1"));
         assertThat(source.describe()).isEqualTo("HAProxy pool main at https://ha_1.example:8404/a, http://[::1]:1");

@@ -25,7 +25,7 @@ class HaProxyInventoryFuzzTest {
     private static final Duration DEADLINE = Duration.ofSeconds(15);
 
     @Test
-    void fetch_besideAHostileAddress_isNotDisturbed() throws Exception {
+    void garbageFromOneHaProxyDoesNotDisturbDiscoveryThroughAnother() throws Exception {
         Vertx vertx = Vertx.vertx();
         AtomicLong now = new AtomicLong();
         try (FakeHaProxy hostile = new FakeHaProxy(vertx);

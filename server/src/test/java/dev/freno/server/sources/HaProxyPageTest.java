@@ -17,7 +17,7 @@ class HaProxyPageTest {
         "http://[::1]:1, http://[::1]:1/;csv;norefresh",
         "http://h?stats, http://h/?stats;csv;norefresh",
     })
-    void csv_ofAnAddress_isWhereHaProxyLooksForIt(String address, String csv) {
+    void csvUrlIsDerivedFromTheStatsPageAddress(String address, String csv) {
         assertThat(HaProxyStatsFetcher.csvUrl(URI.create(address))).isEqualTo(URI.create(csv));
     }
 }

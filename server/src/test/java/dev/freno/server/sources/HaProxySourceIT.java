@@ -74,7 +74,7 @@ class HaProxySourceIT {
     }
 
     @Test
-    void fetch_whenServersAreSwitched_followsThem() throws FetchException {
+    void hostListTracksDisabledDrainedAndEnabledServers() throws FetchException {
         HaProxyConfig config = HaProxyConfig.of(POOL, unchecked("db1"), unchecked("db2:3307"), unchecked("fd00::3"));
         try (HaProxy proxy = HaProxy.start(config);
                 HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
@@ -92,7 +92,7 @@ class HaProxySourceIT {
     }
 
     @Test
-    void fetch_whenServersAreChecked_knowsThoseThatAreUpAndThoseThatAreDown() throws IOException {
+    void serversThatAreUpOrDownAreBothDiscovered() throws IOException {
         try (ServerSocket up = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 HaProxy proxy = HaProxy.start(HaProxyConfig.of(
                         POOL,
@@ -113,7 +113,7 @@ class HaProxySourceIT {
      * that of the second server comes half a minute after the first, which finds nobody.
      */
     @Test
-    void fetch_whenHaProxyHasJustReloaded_hasAllServers() throws FetchException {
+    void allServersAreDiscoveredRightAfterAHaProxyReload() throws FetchException {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db1")));
                 HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
             HostDiscoverySource source = source(sources, proxy.address());
@@ -126,7 +126,7 @@ class HaProxySourceIT {
     }
 
     @Test
-    void fetch_whenOneOfTwoIsKilledAndRestarted_goesOnWithTheOther() throws FetchException {
+    void discoveryContinuesWhileOneOfTwoHaProxiesIsDown() throws FetchException {
         try (HaProxy one = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db1")));
                 HaProxy two = HaProxy.start(HaProxyConfig.of(POOL, unchecked("db2")));
                 HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
@@ -144,7 +144,7 @@ class HaProxySourceIT {
 
     /** F4: the names of servers are labels in most configurations. */
     @Test
-    void fetch_byAddress_needsTheLegends() {
+    void useServerAddressRequiresStatsShowLegends() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of(POOL, new Server("replica1", "127.0.0.1:7", "")));
                 HostDiscoveryFactory sources = new HostDiscoveryFactory(vertx, moments)) {
             HostDiscoverySource source =
@@ -156,7 +156,7 @@ class HaProxySourceIT {
     }
 
     @Test
-    void fetch_overTlsWithAnAccount_worksOnceTheAuthorityIsTrusted() throws Exception {
+    void tlsStatsPageWithALoginWorksOnceItsCaIsTrusted() throws Exception {
         HaProxyConfig config =
                 HaProxyConfig.of(POOL, unchecked("db1")).withAccount(ACCOUNT).withTls();
         try (HaProxy proxy = HaProxy.start(config)) {

@@ -44,7 +44,7 @@ class HaProxyStatsPageTest {
     }
 
     @Test
-    void hosts_ofARecordedPage_areTheServersInService() throws FetchException {
+    void recordedPageYieldsTheServersInService() throws FetchException {
         DiscoveredHosts readers = HaProxyStatsPages.recordedPage("main_ro");
         assertThat(texts(readers.hosts()))
                 .containsExactly(
@@ -64,7 +64,7 @@ class HaProxyStatsPageTest {
 
     /** F7: "cut short" was said of a frontend. */
     @Test
-    void hosts_ofAPoolThatIsNone_areRefusedWithThoseThatAre() {
+    void unknownPoolIsRejectedListingTheExistingPools() {
         assertThatThrownBy(() -> HaProxyStatsPages.recordedPage("mysql_in"))
                 .hasMessage(
                         "pool mysql_in is a frontend; pools on the page: main_ro, reloading, main_rw, empty, fronted");
@@ -96,7 +96,7 @@ class HaProxyStatsPageTest {
         "UPS, ?",
         "'', ?",
     })
-    void hosts_ofAServerInAnyState_areThoseThatNobodyHasTakenOut(String status, String kind) throws FetchException {
+    void serverStatusDecidesBetweenListedUnconfirmedAndRemoved(String status, String kind) throws FetchException {
         DiscoveredHosts list = list(HEADER + "p,db1,0," + status + "\n", "p", PORT);
         String found = (list.hosts().isEmpty() ? "" : "=")
                 + (list.unconfirmed().isEmpty() ? "" : "?")
@@ -112,7 +112,7 @@ class HaProxyStatsPageTest {
         "UP, ?",
         "MAINT (via checks/db2), ?",
     })
-    void hosts_ofAServerThatTracksAnother_areOutForItsReason(String tracked, String kind) throws FetchException {
+    void trackingServerInheritsTheMaintenanceReasonOfTheTrackedOne(String tracked, String kind) throws FetchException {
         String page = HEADER + "p,db1,0,MAINT (via checks/db2)\nchecks,db2,0," + tracked + "\n";
         DiscoveredHosts list = list(page, "p", PORT);
         assertThat(list.removed()).hasSize(kind.equals("-") ? 1 : 0);
@@ -132,7 +132,7 @@ class HaProxyStatsPageTest {
                 "# pxname,svname,status\np,db1,UP",
                 "# pxname,svname,status,type\np,db1,UP,2\np,sock-1,OPEN,3\np,BACKEND,UP,1\n",
             })
-    void hosts_howeverThePageIsWritten_areFound(String page) throws FetchException {
+    void columnsAreFoundByNameInAnyLayout(String page) throws FetchException {
         assertThat(hosts(page)).containsExactly("db1:3306");
     }
 
@@ -155,23 +155,23 @@ class HaProxyStatsPageTest {
             # pxname,svname,status\\np,,UP\\n                                   | server '' of pool p
             # pxname,svname,status\\np,db1:99999,UP\\n                          | server 'db1:99999' of pool p
             """)
-    void hosts_whenThePageIsNotWhole_areRefused(String page, String message) {
+    void incompletePageIsRejected(String page, String message) {
         assertRefused(page.replace("\\n", "\n"), message);
     }
 
     @Test
-    void parse_ofNothing_isRefused() {
+    void emptyPageIsRejected() {
         assertRefused("", "no columns");
     }
 
     /** A server that is out of service may be called anything. */
     @Test
-    void hosts_whenAServerOutOfServiceHasNoHostName_leaveItOut() throws FetchException {
+    void disabledServerWithAnInvalidHostNameIsIgnored() throws FetchException {
         assertThat(hosts(HEADER + "p,not a host,0,MAINT\np,db1,0,UP\n")).containsExactly("db1:3306");
     }
 
     @Test
-    void hosts_byAddress_areThoseOfTheColumn() throws FetchException {
+    void useServerAddressReadsTheAddrColumn() throws FetchException {
         String page = """
                 # pxname,svname,status,addr
                 p,replica1,UP,127.0.0.1:23301
@@ -196,17 +196,17 @@ class HaProxyStatsPageTest {
             [::]:3306         | no address that can be asked
             unix              | no address that can be asked
             """)
-    void hosts_byAnAddressThatIsNone_areRefused(String address, String message) {
+    void invalidAddrValueIsRejected(String address, String message) {
         assertRefused("# pxname,svname,status,addr\np,db1,UP," + address + "\n", "p", BY_ADDRESS, message);
     }
 
     @Test
-    void hosts_byAddress_whenThePageHasNoSuchColumn_areRefused() {
+    void useServerAddressFailsWithoutAnAddrColumn() {
         assertRefused(HEADER + "p,db1,0,UP\n", "p", BY_ADDRESS, "stats show-legends");
     }
 
     @Test
-    void hosts_whenANameIsALabelAndTheAddressIsThere_namesTheKey() {
+    void serverNameThatIsNoHostNameSuggestsUseServerAddress() {
         assertRefused(
                 "# pxname,svname,status,addr\np,replica one,UP,127.0.0.1:23301\n",
                 "to use their addresses, set UseServerAddress");
@@ -214,7 +214,7 @@ class HaProxyStatsPageTest {
 
     /** replica1 is a valid host name, so that all that one heard was "could not connect". */
     @Test
-    void hosts_whenALabelLooksLikeAHost_namesTheKeyWhereThePortsDiffer() throws FetchException {
+    void portMismatchWithTheAddrColumnSuggestsUseServerAddress() throws FetchException {
         String page = "# pxname,svname,status,addr\np,replica1,UP,127.0.0.1:%s\n";
         assertThat(list(page.formatted(23301), "p", PORT).warning())
                 .isEqualTo("server replica1 is probed at replica1:3306, but HAProxy connects to 127.0.0.1:23301: if its"
@@ -224,25 +224,25 @@ class HaProxyStatsPageTest {
     }
 
     @Test
-    void hosts_whenANameIsLongAndUnprintable_areRefusedWithAShortMessage() {
+    void longUnprintableServerNameIsRejectedWithAShortMessage() {
         assertThatThrownBy(() -> hosts(HEADER + "p,\u0000" + "x".repeat(5_000) + ",0,UP\n"))
                 .satisfies(refused ->
                         assertThat(refused.getMessage()).hasSizeLessThan(300).contains("'?xxx"));
     }
 
     @Test
-    void parse_whenAFieldIsEndless_isRefused() {
+    void oversizedFieldIsRejected() {
         assertRefused(HEADER + "p,\"" + "x".repeat(HaProxyStatsPage.MAX_FIELD_CHARS) + "\",0,UP\n", "no CSV");
     }
 
     @Test
-    void parse_whenThereAreTooManyRows_isRefused() {
+    void pageWithTooManyRowsIsRejected() {
         assertRefused(HEADER + "p,d,0,UP\n".repeat(HaProxyStatsPage.MAX_ROWS + 1), "more than 100000 rows");
     }
 
     /** Wherever a real page is cut, a pool is as it was or refused: no host vanishes silently. */
     @Test
-    void hosts_whereverAPageIsCut_areAllOrRefused() throws FetchException {
+    void pageTruncatedAtAnyPointYieldsAllHostsOrAnError() throws FetchException {
         byte[] page = HaProxyStatsPages.recordedPage();
         DiscoveredHosts whole = HaProxyStatsPages.recordedPage("main_ro");
         List<Integer> taken = new ArrayList<>();

@@ -97,7 +97,7 @@ public abstract class HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenHostsAreListed_givesThemAndWhatBecomesOfThem() throws Exception {
+    void discoveryReturnsTheCurrentlyListedHosts() throws Exception {
         HostDiscoverySource source = backend.newDiscovery();
         backend.setHosts(List.of(one, two));
         assertThat(fetchHosts(source)).containsExactlyInAnyOrder(one, two);
@@ -106,7 +106,7 @@ public abstract class HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheBackendFails_failsAndGivesHostsOnceItIsHealed() throws Exception {
+    void discoveryFailsWithItsBackendAndThenRecovers() throws Exception {
         HostDiscoverySource source = backend.newDiscovery();
         backend.startFailing();
         assertFetchFails(source);
@@ -115,7 +115,7 @@ public abstract class HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheBackendHangs_failsByItselfAndGivesHostsOnceItIsHealed() throws Exception {
+    void discoveryTimesOutOnAHangingBackendAndThenRecovers() throws Exception {
         HostDiscoverySource source = backend.newDiscovery();
         backend.startHanging();
         assertFetchFails(source);
@@ -124,14 +124,14 @@ public abstract class HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenNobodyIsThere_fails() {
+    void unreachableBackendFailsDiscovery() {
         HostDiscoverySource source = backend.newDiscovery();
         backend.becomeUnreachable();
         assertFetchFails(source);
     }
 
     @Test
-    void fetch_ofTwoSources_doNotDisturbEachOther() throws Exception {
+    void concurrentDiscoveriesDoNotInterfere() throws Exception {
         HostDiscoverySource first = backend.newDiscovery();
         HostDiscoverySource second = backend.newDiscovery();
         backend.setHosts(List.of(one, two));
@@ -141,7 +141,7 @@ public abstract class HostDiscoverySourceContract {
     }
 
     @Test
-    void describe_hasNoSecrets() {
+    void descriptionContainsNoSecrets() {
         assertThat(backend.newDiscovery().describe()).isNotBlank().doesNotContain(SECRET);
     }
 }

@@ -64,7 +64,7 @@ class HostInventoryTest {
     }
 
     @Test
-    void start_whenSomeSourcesHangOrFail_servesTheOthersAtOnce() throws InterruptedException {
+    void hangingOrFailingDiscoveryDoesNotDelayOtherStores() throws InterruptedException {
         try (HostInventory inventory = inventory(Map.of(
                 new StoreKey("mysql", "a"), HUNG,
                 new StoreKey("mysql", "b"), BUGGY,
@@ -80,7 +80,7 @@ class HostInventoryTest {
     }
 
     @Test
-    void refreshNow_whenClosed_doesNothing() {
+    void refreshAfterCloseDoesNothing() {
         HostInventory inventory = inventory(Map.of(new StoreKey("mysql", "a"), FIXED));
         inventory.close();
         inventory.close();
@@ -89,7 +89,7 @@ class HostInventoryTest {
     }
 
     @Test
-    void refreshNow_whenNotStarted_asksAllSources() throws InterruptedException {
+    void refreshWorksBeforeTheInventoryIsStarted() throws InterruptedException {
         try (HostInventory inventory = inventory(Map.of(new StoreKey("mysql", "a"), FIXED))) {
             inventory.refreshHostsNow();
             assertThat(heard.poll(60, TimeUnit.SECONDS)).isEqualTo("mysql/a [db1:3306]");
@@ -98,7 +98,7 @@ class HostInventoryTest {
 
     /** The sources that hang had all places again before the last ones had a turn. */
     @Test
-    void refreshNow_whenMoreSourcesHangThanThereArePlaces_asksEachOfThem() {
+    void everyDiscoveryGetsATurnWhenMoreHangThanTheConcurrencyLimit() {
         int count = HostInventory.MAX_FETCHES + 50;
         Set<Integer> asked = ConcurrentHashMap.newKeySet();
         AtomicReference<CountDownLatch> hang = new AtomicReference<>(new CountDownLatch(1));

@@ -137,7 +137,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
                 "'role':'leader','tags':{'noloadbalance':true}; =",
                 "'role':'promoted','tags':{'noloadbalance':true}; =",
             })
-    void hosts_ofAMember_countsItOrNot(String said, String kind) throws FetchException {
+    void memberAttributesDecideBetweenListedUnconfirmedAndRemoved(String said, String kind) throws FetchException {
         InstanceKey host = new InstanceKey("db2", 5433);
         DiscoveredHosts list =
                 list("{'members':[{'name':'a','host':'db1','port':5432},{'name':'b','host':'db2','port':5433," + said
@@ -149,14 +149,14 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void hosts_whenAMemberTellsNoPort_haveThatOfTheStore() throws FetchException {
+    void memberWithoutAPortUsesTheStoresPort() throws FetchException {
         assertThat(list("{'members':[{'name':'a','host':'db1'},{'name':'b','host':'::1','port':1}]}")
                         .hosts())
                 .containsExactlyInAnyOrder(new InstanceKey("db1", PORT), new InstanceKey("::1", 1));
     }
 
     @Test
-    void hosts_whenAMemberTellsNoHost_areThoseOfTheOthersWithAWarning() throws FetchException {
+    void memberWithoutAHostIsLeftOutWithAWarning() throws FetchException {
         DiscoveredHosts list = list("{'members':[{'name':'a','host':'db1'},{'name':'new','state':'stopped'}]}");
         assertThat(list.hosts()).hasSize(1);
         assertThat(list.warning()).isEqualTo("members that do not tell their host yet: new");
@@ -183,7 +183,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
                 "{'members':[{'name':'a','host':'db1'}]",
                 "{'members':[{'name':'a','host':'db1'}]}}",
             })
-    void hosts_ofWhatNamesNoneOrIsNotUnderstood_isAFailure(String json) {
+    void emptyOrMalformedClusterResponseFailsDiscovery(String json) {
         assertThatThrownBy(() -> list(json))
                 .isInstanceOf(FetchException.class)
                 .message()
@@ -191,7 +191,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenAMemberIsDownOrHangs_asksTheNextAndComesBackLater() throws FetchException {
+    void failingOrHangingApiAddressIsSkippedAndRetriedLater() throws FetchException {
         Member second = new Member();
         Member third = new Member();
         third.setHosts(List.of(new InstanceKey("db3", 1)));
@@ -212,7 +212,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenNobodyAnswers_saysWhatEachSaid() {
+    void errorNamesEachApiAddressWhenAllFail() {
         Member second = new Member();
         second.answers("{}");
         first.startFailing();
@@ -229,7 +229,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
 
     /** Patroni was stopped on one machine, and freno forgot the standby there, though readers did not. */
     @Test
-    void fetch_whenAMemberIsNoLongerNamedButRuns_saysSo() throws Exception {
+    void runningServerThatPatroniNoLongerListsIsReportedAsUnlisted() throws Exception {
         HostDiscoverySource source = first.newDiscovery();
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         int port = server.getLocalPort();
@@ -263,7 +263,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
 
     /** Only four unlisted members were tested, so dead members hid a running standby from the store. */
     @Test
-    void fetch_whenManyMembersAreNoLongerListed_findsEachThatRuns() throws Exception {
+    void everyRunningServerIsFoundWhenManyMembersAreNoLongerListed() throws Exception {
         List<ServerSocket> servers = new ArrayList<>();
         try {
             for (int member = 0; member < 8; member++) {
@@ -286,7 +286,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenAMemberDied_doesNotNameItLonger() throws Exception {
+    void deadServerThatPatroniNoLongerListsIsForgotten() throws Exception {
         HostDiscoverySource source = first.newDiscovery();
         int port;
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
@@ -300,7 +300,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
 
     /** A node that started while Patroni was paused took a logical subscriber of the primary for a host of the store. */
     @Test
-    void fetch_whilePatroniIsPaused_asksForNoLogicalSubscribers() throws Exception {
+    void pausedClusterDoesNotAddLogicalSubscribersAsHosts() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             HostDiscoverySource source = new PatroniDiscovery(
                     new HostDiscoverySettings.Patroni(List.of(first.address()), server.getLocalPort()),
@@ -325,7 +325,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
 
     /** A node that started while Patroni was stopped on one machine knew nothing of the standby there. */
     @Test
-    void fetch_whilePatroniIsPaused_asksTheLeaderForItsStandbys() throws Exception {
+    void pausedClusterAddsStandbysFromThePrimarysReplicationList() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             HostDiscoverySource source = new PatroniDiscovery(
                     new HostDiscoverySettings.Patroni(List.of(first.address()), server.getLocalPort()),

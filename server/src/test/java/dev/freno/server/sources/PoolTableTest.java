@@ -26,7 +26,7 @@ class PoolTableTest {
     }
 
     @Test
-    void servers_areThoseOfTheHostgroup() throws FetchException {
+    void serversAreGroupedByHostgroup() throws FetchException {
         ConnectionPoolTable table = table(
                 row("1", "db1", "3306", "ONLINE"),
                 row("2", "::1", "65535", "SHUNNED"),
@@ -52,7 +52,7 @@ class PoolTableTest {
         db1, 3306.0, 'port ''3306.0'''
         db1, 99999999999, 'port ''99999999999'''
         """)
-    void servers_whenARowNamesNone_failForItsHostgroupAlone(@Nullable String host, @Nullable String port, String why)
+    void rowWithAnInvalidAddressFailsOnlyItsHostgroup(@Nullable String host, @Nullable String port, String why)
             throws FetchException {
         ConnectionPoolTable table = table(
                 row("1", "db1", "3306", "ONLINE"), row("1", host, port, "ONLINE"), row("2", "db2", "3306", "ONLINE"));
@@ -64,20 +64,20 @@ class PoolTableTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "x", "-1", "12345678901"})
-    void table_whenARowIsOfNoHostgroup_isRefused(String hostgroup) {
+    void rowWithAnInvalidHostgroupFailsTheWholeTable(String hostgroup) {
         assertThatThrownBy(() -> table(row("1", "db1", "3306", "ONLINE"), row(hostgroup, "db2", "3306", "ONLINE")))
                 .hasMessage("a server of hostgroup '" + hostgroup + "'");
     }
 
     @Test
-    void table_whenAnAnswerIsTooLong_isRefused() {
+    void resultWithTooManyRowsIsRejected() {
         assertThatThrownBy(() ->
                         new ConnectionPoolTable(new QueryResult(COLUMNS, List.of(), ConnectionPoolTable.MAX_ROWS + 1)))
                 .hasMessage("an answer of more than 100000 rows");
     }
 
     @Test
-    void servers_whenACellIsLong_failWithAShortMessage() throws FetchException {
+    void overlongCellFailsWithAShortMessage() throws FetchException {
         ConnectionPoolTable table = table(row("1", "x".repeat(1_000_000), "3306", "ONLINE"));
         assertThatThrownBy(() -> table.serversOfHostgroup(1)).message().hasSizeLessThan(200);
     }

@@ -54,7 +54,7 @@ class ProxySqlAdminIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"5.5.30 (ProxySQL Admin Module)", "8.0.27 (ProxySQL Admin Module)", "8.4.0"})
-    void fetch_saysNothingButItsStatement(String version) throws Exception {
+    void discoverySendsOnlyTheConnectionPoolQuery(String version) throws Exception {
         try (ScriptedMySqlServer admin = admin(version, List.of(List.of("7", "db1", "3306", "ONLINE")))) {
             assertThat(fetch(7, admin).get(LONG.toSeconds(), SECONDS).hosts()).containsExactly(HOST);
             assertThat(admin.queries()).containsExactly(ConnectionPoolTable.SQL);
@@ -62,7 +62,7 @@ class ProxySqlAdminIT {
     }
 
     @Test
-    void fetch_byManySources_takesFewStatements() throws Exception {
+    void manyStoresShareFewQueries() throws Exception {
         try (ScriptedMySqlServer admin = admin("8.0.27", List.of(List.of("300", "db1", "3306", "ONLINE")))) {
             List<CompletableFuture<DiscoveredHosts>> fetches = new ArrayList<>();
             for (int hostgroup = 1; hostgroup <= 300; hostgroup++) {
@@ -75,7 +75,7 @@ class ProxySqlAdminIT {
     }
 
     @Test
-    void fetch_whenTheAnswerIsRefused_quotesItWithTheAddress() {
+    void queryErrorIsQuotedWithTheProxySqlAddress() {
         try (ScriptedMySqlServer admin = ScriptedMySqlServer.of(
                 "5.5.30 (ProxySQL Admin Module)",
                 sql -> new Answer.Refusal(1045, "28000", "ProxySQL Admin Error: no such table"))) {
@@ -86,7 +86,7 @@ class ProxySqlAdminIT {
     }
 
     @Test
-    void fetch_whenTheServerHangsUp_takesTheNextAddress() throws Exception {
+    void droppedConnectionFallsBackToTheNextAddress() throws Exception {
         try (ScriptedMySqlServer broken = ScriptedMySqlServer.of("8.0.27", sql -> new Answer.HangUp());
                 ScriptedMySqlServer admin = admin("8.0.27", List.of(List.of("7", "db1", "3306", "ONLINE")))) {
             assertThat(fetch(7, broken, admin).get(LONG.toSeconds(), SECONDS).hosts())
@@ -95,7 +95,7 @@ class ProxySqlAdminIT {
     }
 
     @Test
-    void fetch_whenRowsMakeNoSense_failsForTheirHostgroupAlone() throws Exception {
+    void invalidRowFailsOnlyItsHostgroup() throws Exception {
         List<@Nullable String> nameless = new ArrayList<>();
         Collections.addAll(nameless, "7", null, "3306", "ONLINE");
         List<List<@Nullable String>> rows = List.of(nameless, List.of("8", "db1", "3306", "ONLINE"));
@@ -107,7 +107,7 @@ class ProxySqlAdminIT {
     }
 
     @Test
-    void fetch_whenTheAnswerHasOtherColumns_fails() {
+    void resultWithUnexpectedColumnsFailsDiscovery() {
         try (ScriptedMySqlServer admin = ScriptedMySqlServer.of("8.0.27", sql -> ScriptedMySqlServer.number("1"))) {
             assertThatThrownBy(() -> fetch(7, admin).get(LONG.toSeconds(), SECONDS))
                     .hasMessageContaining("1 columns instead of 4");

@@ -112,7 +112,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     /** D13: every cluster opened a connection of its own, from many threads into one map. */
     @Test
-    void fetch_ofManySourcesFromManyThreads_takesFewConnections() throws Exception {
+    void manyConcurrentStoresShareFewConnections() throws Exception {
         List<HostDiscoverySource> many = IntStream.rangeClosed(1, 100)
                 .mapToObj(hostgroup -> source(hostgroup, key(relay)))
                 .toList();
@@ -130,7 +130,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     /** After a reload with another password or address, the connection with the one before stayed open. */
     @Test
-    void fetch_whenItIsOver_leavesNoConnection() throws Exception {
+    void discoveryLeavesNoConnectionOpen() throws Exception {
         table.addServer(HOSTGROUP, HOST, "ONLINE");
         assertThat(fetchHosts(source(HOSTGROUP, key(relay)))).containsExactly(HOST);
         eventually("no connection", () -> table.connectionCount() == 0);
@@ -138,7 +138,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
 
     /** D13: marks were kept by host, whatever the hostgroup. */
     @Test
-    void fetch_whenAServerIsShunnedInOneHostgroup_hasItInTheOther() throws Exception {
+    void serverShunnedInOneHostgroupStaysAHostOfTheOther() throws Exception {
         HostDiscoverySource writers = source(1, key(relay));
         HostDiscoverySource readers = source(2, key(relay));
         table.addServer(1, HOST, "SHUNNED");
@@ -153,7 +153,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheFirstAddressFails_takesTheNextAndGoesBackAfterItsRest() throws Exception {
+    void failingAddressFallsBackToTheNextAndIsRetriedAfterABackoff() throws Exception {
         table.addServer(HOSTGROUP, HOST, "ONLINE");
         try (FaultProxy first = FaultProxy.startForPort(table.port());
                 CapturedLog log = new CapturedLog(ProxyResponseCache.class)) {
@@ -179,7 +179,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenAllAddressesFail_saysWhatIsWrongWithEach() {
+    void errorNamesEachAddressAndItsFailureWhenAllFail() {
         InstanceKey server = new InstanceKey("127.0.0.1", table.port());
         relay.closeAndRefuseConnections();
         HostDiscoverySettings.ProxySql settings =
@@ -194,7 +194,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheServerIsSilent_failsInTimeNamingItAndHoldsNobodyElseUp() throws Exception {
+    void hangingProxySqlTimesOutWithoutDelayingOtherStores() throws Exception {
         table.addServer(HOSTGROUP, HOST, "ONLINE");
         try (FaultProxy silent = FaultProxy.startForPort(table.port())) {
             silent.blockTraffic();
@@ -208,7 +208,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenTheFirstAddressHangs_letsAllSourcesMoveOnTogether() throws Exception {
+    void allStoresFailOverTogetherFromAHangingAddress() throws Exception {
         try (FaultProxy silent = FaultProxy.startForPort(table.port())) {
             silent.blockTraffic();
             List<CompletableFuture<DiscoveredHosts>> fetches = IntStream.rangeClosed(1, 50)
@@ -224,7 +224,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenItFailsManyTimes_leavesNoSocketsBehind() throws Exception {
+    void repeatedFailuresLeakNoSockets() throws Exception {
         table.dropTable();
         HostDiscoverySource source = source(HOSTGROUP, key(relay));
         for (int i = 0; i < 50; i++) {
@@ -252,7 +252,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         "OFFLINE_HARD, -",
         "OF THE FUTURE, ?",
     })
-    void fetch_ofAServerInAnyState_saysWhetherItCounts(String status, String kind) throws Exception {
+    void serverStatusDecidesBetweenListedUnconfirmedAndRemoved(String status, String kind) throws Exception {
         HostDiscoverySource source = source(HOSTGROUP, key(relay));
         table.addServer(HOSTGROUP, HOST, status);
         DiscoveredHosts list = source.fetchHosts(LONG);
@@ -272,7 +272,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
      * Five minutes later it held no job back any more.
      */
     @Test
-    void fetch_whenAServerWasMovedToAnotherHostgroup_isInDoubtForAsLong() throws Exception {
+    void serverMovedToAnotherHostgroupStaysUnconfirmedWhileItIsThere() throws Exception {
         table.addServer(HOSTGROUP, HOST, "OFFLINE_HARD");
         table.addServer(99, HOST, "ONLINE");
         table.addServer(HOSTGROUP, OTHER, "OFFLINE_HARD");

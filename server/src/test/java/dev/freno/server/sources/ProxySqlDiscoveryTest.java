@@ -35,7 +35,7 @@ class ProxySqlDiscoveryTest {
     /** ProxySQL tries a dead server again and again. Each time that freno saw it online, checks were answered 500. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 30})
-    void hosts_whenADeadServerIsOnlineForAMoment_areWithoutIt(int ttlSeconds) throws FetchException {
+    void flappingServerIsAHostOnlyAfterStayingOnlineForTheTtl(int ttlSeconds) throws FetchException {
         ProxySqlDiscovery source = new ProxySqlDiscovery(
                 new HostDiscoverySettings.ProxySql(
                         List.of(), "u", Secret.NONE, TlsSettings.DISABLED, 1, Duration.ofSeconds(ttlSeconds)),

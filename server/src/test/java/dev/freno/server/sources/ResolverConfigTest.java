@@ -27,7 +27,7 @@ class ResolverConfigTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void parse_ofAFile_readsItAsTheCLibraryDoes(String text, String expected) {
+    void resolvConfIsParsedAsByTheCLibrary(String text, String expected) {
         assertThat(parsed(text)).isEqualTo(expected);
     }
 
@@ -49,13 +49,13 @@ class ResolverConfigTest {
     }
 
     @Test
-    void parse_ofManySearchDomains_usesABoundedNumber() {
+    void numberOfSearchDomainsIsBounded() {
         assertThat(ResolverConfig.parse("search" + " a.example".repeat(1000)).searchDomains())
                 .hasSize(ResolverConfig.MAX_SEARCH_DOMAINS);
     }
 
     @Test
-    void candidates_completeANameAsItsDotsSay() {
+    void searchDomainsAreAppliedAccordingToNdots() {
         ResolverConfig servers = ResolverConfig.parse(KUBERNETES);
         assertThat(servers.candidateNames("mysql-replicas"))
                 .containsExactly(
@@ -69,7 +69,7 @@ class ResolverConfigTest {
     }
 
     @Test
-    void candidates_thatWouldBeTooLong_areLeftOut() {
+    void searchDomainIsSkippedWhenTheNameWouldBeTooLong() {
         String longName = "a.".repeat(120) + "b";
         assertThat(new ResolverConfig(ResolverConfig.parse("").addresses(), List.of("search.example"), 500)
                         .candidateNames(longName))
@@ -77,7 +77,7 @@ class ResolverConfigTest {
     }
 
     @Test
-    void ofSystem_namesAServer() throws IOException {
+    void systemConfigurationYieldsANameServer() throws IOException {
         assertThat(ResolverConfig.readResolvConf().addresses()).isNotEmpty();
     }
 }

@@ -64,7 +64,7 @@ class StatsPageFuzzTest {
     private int refused;
 
     @Test
-    void parse_ofGeneratedAndMutatedBodies_givesHostsOrTheTypedFailure() {
+    void generatedAndMutatedPagesYieldHostsOrAFetchException() {
         for (int seed = 0; seed < BODIES; seed++) {
             Random random = new Random(seed);
             byte[] body =

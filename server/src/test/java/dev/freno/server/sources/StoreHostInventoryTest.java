@@ -105,13 +105,13 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenNew_fetchesAtOnceAndTellsTheHostsInOrder() {
+    void firstRefreshIsImmediateAndPublishesSortedHosts() {
         answers(0, TWO, ONE);
         assertThat(heard).containsExactly(List.of(ONE, TWO));
     }
 
     @Test
-    void tick_whenTenSecondsHavePassed_fetchesAgainAndTellsOnlyChanges() {
+    void periodicRefreshPublishesOnlyChanges() {
         answers(0, ONE);
         // The second fetch is due within the jitter of the first.
         answers(12 * SECOND, ONE);
@@ -122,7 +122,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenTheSourceFails_keepsTheHosts() {
+    void failedDiscoveryKeepsTheKnownHosts() {
         answers(0, ONE);
         fails(12 * SECOND, "down");
         answers(24 * SECOND, ONE);
@@ -132,7 +132,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenTheSourceHangs_saysSoAndAsksAgainOnlyOnceItIsDone() {
+    void hangingDiscoveryIsReportedAndNotStartedTwice() {
         inventory.refreshIfDue(0);
         inventory.refreshIfDue(4 * SECOND);
         assertThat(inventory.state().failure()).isNull();
@@ -148,7 +148,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenTheSourceHasADeadlineOfItsOwn_waitsThatLong() {
+    void discoveryWithItsOwnTimeoutIsGivenThatLong() {
         source.deadline = Duration.ofSeconds(30);
         inventory.refreshIfDue(0);
         inventory.refreshIfDue(29 * SECOND);
@@ -158,7 +158,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenTooManySourcesAreAsked_triesAtTheNext() {
+    void refreshOverTheConcurrencyLimitIsRetriedAtTheNextTick() {
         isFull = true;
         inventory.refreshIfDue(0);
         isFull = false;
@@ -167,7 +167,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenNothingIsKnownYet_triesEverySecond() {
+    void discoveryIsRetriedQuicklyUntilItFirstSucceeds() {
         fails(0, "down");
         fails(2 * SECOND, "down");
         assertThat(heard).isEmpty();
@@ -176,7 +176,7 @@ class StoreHostInventoryTest {
 
     /** The log had the first reason only, which may be one of the time when the node was starting. */
     @Test
-    void tick_whenTheSourceFailsForAnotherReason_tellsItAtMostOnceAMinute() {
+    void changedFailureReasonIsPublishedAtMostOnceAMinute() {
         fails(0, "no answer");
         fails(2 * SECOND, "no such pool");
         fails(4 * SECOND, "no such pool");
@@ -191,13 +191,13 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenTheSourceHasNoHosts_tellsThat() {
+    void emptyHostListIsPublished() {
         answers(0);
         assertThat(heard).containsExactly(List.of());
     }
 
     @Test
-    void tick_whenTheSourceGivesTooManyHosts_isAFailure() {
+    void tooManyHostsAreADiscoveryFailure() {
         answers(
                 0,
                 DiscoveredHosts.of(IntStream.rangeClosed(0, StoreHostInventory.MAX_HOSTS)
@@ -208,7 +208,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void refreshSoon_whenCalled_fetchesAtTheNextTickButNotTwiceAtOnce() {
+    void requestedRefreshRunsAtTheNextTickButNeverConcurrently() {
         answers(0, ONE);
         inventory.refreshSoon();
         inventory.refreshIfDue(SECOND);
@@ -218,7 +218,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void state_tellsTheSourceAndHowOldItsHostsAre() {
+    void statusReportsHostCountAgeWarningAndFailure() {
         assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 0, null, null, null));
         DiscoveredHosts both =
                 new DiscoveredHosts(Set.of(ONE, TWO), Map.of(), Set.of(), Duration.ofSeconds(1), "one of two is dead");
@@ -234,7 +234,7 @@ class StoreHostInventoryTest {
 
     /** F1: a replica that stood still was gone from the verdict as soon as its pool noticed. */
     @Test
-    void tick_whenAHostIsMissingThatAnswers_keepsItAndSaysWhy() {
+    void hostMissingFromDiscoveryIsKeptWhileItIsReachable() {
         answers(0, ONE, TWO);
         answers(12 * SECOND, ONE);
         inventory.refreshIfDue(20 * SECOND);
@@ -255,7 +255,7 @@ class StoreHostInventoryTest {
 
     /** A replica that was behind no longer held jobs, because the machine of the node had stood still for four seconds. */
     @Test
-    void tick_afterTheNodeStoodStill_countsNoSilence() {
+    void pauseOfTheNodeDoesNotCountAsAHostBeingUnreachable() {
         answers(0, ONE, TWO);
         answers(12 * SECOND, ONE);
         dead.add(TWO);
@@ -269,7 +269,7 @@ class StoreHostInventoryTest {
 
     /** After a failover by Patroni, jobs waited for ten seconds more, for a dead server that its list did not have any longer. */
     @Test
-    void tick_whenAHostIsSilent_asksSoonerAndLosesItAtOnceWhenItIsMissing() {
+    void unreachableHostSpeedsUpDiscoveryAndIsDroppedOnceUnlisted() {
         answers(0, ONE, TWO);
         answers(12 * SECOND, ONE, TWO);
         dead.add(TWO);
@@ -284,7 +284,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenAHostHasBeenSilentForLong_asksAsEver() {
+    void longUnreachableHostNoLongerSpeedsUpDiscovery() {
         answers(0, ONE);
         dead.add(ONE);
         int lately = 0;
@@ -298,7 +298,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void tick_whenAHostWasRemovedAndTheNextRefreshFails_doesNotBringItBack() {
+    void failedRefreshDoesNotRestoreARemovedHost() {
         answers(0, ONE, TWO);
         answers(12 * SECOND, new DiscoveredHosts(Set.of(ONE), Map.of(), Set.of(TWO), Duration.ZERO, null));
         fails(24 * SECOND, "down");
@@ -309,7 +309,7 @@ class StoreHostInventoryTest {
 
     /** F6: a list that nobody confirmed for hours counted as if it were new. */
     @Test
-    void tick_whenNobodyConfirmsTheHostsForAnHour_tellsThatThereAreNone() {
+    void hostListExpiresAfterAnHourOfFailedDiscovery() {
         answers(0, ONE);
         fails(12 * SECOND, "404 page not found");
         inventory.refreshIfDue(60 * MINUTE - 1);
@@ -325,7 +325,7 @@ class StoreHostInventoryTest {
 
     /** After a reload of any key, a host that is left out because it is overloaded was forgotten, and writes went on. */
     @Test
-    void add_whenAHostIsInDoubt_hasItForTheRestOfItsTime() {
+    void newSubscriberKeepsAMissingHostForItsRemainingTime() {
         answers(0, ONE, TWO);
         answers(20 * SECOND, ONE);
         List<List<InstanceKey>> heardByNext = new ArrayList<>();
@@ -337,7 +337,7 @@ class StoreHostInventoryTest {
 
     /** A webhook forgot that a source failed when its store was changed, and heard no more of it. */
     @Test
-    void add_whileTheSourceFails_publishesThatAgain() {
+    void ongoingDiscoveryFailureIsPublishedAgainForANewSubscriber() {
         fails(0, "refused");
         fails(20 * SECOND, "refused");
         assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
@@ -351,7 +351,7 @@ class StoreHostInventoryTest {
      * checks long after the other one knew it.
      */
     @Test
-    void remove_afterAReload_leavesTheHostsToTheOtherStore() {
+    void removingOneSubscriberKeepsUpdatesFlowingToTheOther() {
         answers(0, ONE);
         HostProbeStatus next = host -> true;
         List<List<InstanceKey>> heardByNext = new ArrayList<>();
@@ -367,7 +367,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void succeed_whenTheSourceIsAnotherOne_doubtsTheHostsThatItDoesNotName() {
+    void changedDiscoveryKeepsUnlistedHostsOnlyIfTheListsOverlap() {
         answers(0, ONE, TWO);
         ScriptedSource other = new ScriptedSource();
         other.answer = DiscoveredHosts.of(List.of(ONE));
@@ -387,7 +387,7 @@ class StoreHostInventoryTest {
     }
 
     @Test
-    void succeed_whenAPersonHasListedTheHosts_keepsNoOther() {
+    void switchToAStaticListKeepsNoOtherHost() {
         answers(0, ONE, TWO);
         StoreHostInventory next = inventory(new HostDiscoveryFactory.StaticDiscovery(List.of(ONE)));
         next.inheritHostsFrom(inventory);

@@ -64,7 +64,7 @@ class StoreHostListTest {
             a ; b ; a ; b                         | -           | a b
             a ; b ; c                             | a           | b c
             """, useHeadersInDisplayName = true)
-    void hosts_afterAStory_areThoseThatCount(String story, @Nullable String dead, String wanted) {
+    void sequenceOfDiscoveryResultsYieldsTheExpectedHosts(String story, @Nullable String dead, String wanted) {
         StoreHostList members = null;
         long now = 0;
         for (String said : story.replace("''", "").split(";", -1)) {
@@ -88,7 +88,7 @@ class StoreHostListTest {
     }
 
     @Test
-    void hosts_whenOneIsNotNamedForFiveMinutes_loseItThen() {
+    void hostUnlistedForFiveMinutesIsDropped() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         assertThat(repeated("a", both, 10, 300).hosts()).isEqualTo(answer("a b").hosts());
         assertThat(repeated("a", both, 10, 310).hosts()).isEqualTo(answer("a").hosts());
@@ -96,7 +96,7 @@ class StoreHostListTest {
 
     /** The source still has it on its list, and may send it readers at any moment. */
     @Test
-    void hosts_whenOneIsInDoubtForAnHour_keepIt() {
+    void unconfirmedHostIsStillKeptAfterAnHour() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         StoreHostList later = repeated("a b?", both, 10, 3600);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
@@ -109,7 +109,7 @@ class StoreHostListTest {
 
     /** Nobody was there to name it while the source failed. */
     @Test
-    void hosts_whenOneIsMissingAfterALongSilenceOfTheSource_keepItFiveMinutesFromThen() {
+    void fiveMinutesForAMissingHostStartOnlyWhenDiscoveryRecovers() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         assertThat(repeated("a", both, 3600, 3890).hosts())
                 .isEqualTo(answer("a b").hosts());
@@ -117,7 +117,7 @@ class StoreHostListTest {
 
     /** An overloaded server does not answer each question in time. */
     @Test
-    void hosts_whenOneInDoubtIsSilentForAMoment_keepIt() {
+    void unconfirmedHostSurvivesBeingBrieflyUnreachable() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 10 * SECOND);
         StoreHostList doubted = StoreHostList.fromDiscoveredHosts(both, answer("a b?"), 10 * SECOND);
         StoreHostList silent = doubted.dropUnreachableHosts(host -> false, 12 * SECOND);
@@ -130,7 +130,7 @@ class StoreHostListTest {
     }
 
     @Test
-    void kept_whenNobodyIsInDoubt_isNothing() {
+    void noWarningIsGivenWhileAllHostsAreListed() {
         assertThat(StoreHostList.fromDiscoveredHosts(null, answer("a"), 0).describeHostsMissingFromDiscovery())
                 .isNull();
     }
@@ -163,7 +163,7 @@ class StoreHostListTest {
 
     /** While Patroni was stopped on a standby's machine, the standby left after five minutes, and at once when it restarted. */
     @Test
-    void hosts_whenOneRunsUnnamed_keepItWhileItFollowsThePrimary() {
+    void unlistedServerIsKeptWhileItReplicatesFromThePrimary() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         DiscoveredHosts said =
                 answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
@@ -181,7 +181,7 @@ class StoreHostListTest {
     }
 
     @Test
-    void hosts_whenOneRunsUnnamedForOthers_loseItAfterFiveMinutesUntilItIsNamed() {
+    void unlistedServerThatReplicatesElsewhereIsDroppedAfterFiveMinutes() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         DiscoveredHosts said =
                 answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());

@@ -39,7 +39,7 @@ class TabletsJsonTest {
     }
 
     @Test
-    void replicas_ofVtctldWithStatistics_areThoseThatServe() throws Exception {
+    void responseWithStatisticsYieldsTheServingReplicas() throws Exception {
         byte[] recorded = recorded("tablets-with-stats.json");
         assertThat(names(list(recorded)))
                 .containsExactly("db101.zone1.example:17101", "db102.zone1.example:17102", "db201.zone2.example:3306");
@@ -48,20 +48,20 @@ class TabletsJsonTest {
 
     /** While vtctld could not ask one cell, its replicas left the store, however far they were behind. */
     @Test
-    void replicas_whenAConfiguredCellIsMissing_areNotKnown() throws Exception {
+    void configuredCellWithoutTabletsFailsDiscovery() throws Exception {
         byte[] recorded = recorded("tablets-with-stats.json");
         assertThatThrownBy(() -> list(recorded, "zone2", "zone3"))
                 .hasMessageStartingWith("vtctld lists no tablet of the cell zone3. ");
     }
 
     @Test
-    void replicas_ofOlderVtctld_haveTheMappedPortOfTheirOwnHost() throws Exception {
+    void olderVtctldResponseTakesThePortFromThePortMap() throws Exception {
         assertThat(names(list(recorded("tablets-older.json"))))
                 .containsExactly("10.2.0.2:3306", "db301.zone1.example:3307");
     }
 
     @Test
-    void replicas_ofTypesByName_areFound() throws Exception {
+    void tabletTypesGivenByNameAreRecognized() throws Exception {
         assertThat(names(list(recorded("tablets-by-name.json")))).containsExactly("db401.zone1.example:3306");
     }
 
@@ -96,7 +96,7 @@ class TabletsJsonTest {
                 "'type':2,'unknown':[{'deep':[[1,2],{}]}]; =",
                 "'type':2,'alias':null; =",
             })
-    void replicas_ofATablet_countsItOrNot(String said, String kind) throws FetchException {
+    void tabletTypeAndHealthDecideWhetherItIsAHost(String said, String kind) throws FetchException {
         DiscoveredHosts list =
                 list(("[{" + said.replace('\'', '"') + "," + HOST + "}]").getBytes(StandardCharsets.UTF_8));
         String found = (list.hosts().isEmpty() ? "" : "=")
@@ -106,7 +106,7 @@ class TabletsJsonTest {
     }
 
     @Test
-    void replicas_whenCellsAreWanted_onlyThoseCount() throws FetchException {
+    void onlyReplicasInTheConfiguredCellsAreHosts() throws FetchException {
         String json = "[{\"type\":2,\"alias\":{\"uid\":1,\"cell\":\"a\"}," + HOST
                 + "},{\"type\":2,\"hostname\":\"db2\",\"mysql_port\":3306}]";
         assertThat(replicas(json, "a")).hasSize(1);
@@ -114,7 +114,7 @@ class TabletsJsonTest {
     }
 
     @Test
-    void replicas_whoseMySqlIsNotKnownYet_areLeftOutWithAWarning() throws FetchException {
+    void replicaWithoutAMySqlAddressIsLeftOutWithAWarning() throws FetchException {
         String tablets = "[{\"type\":2,\"hostname\":\"h\"},{\"type\":2,\"mysql_port\":3306},"
                 + "{\"type\":2,\"hostname\":\"h\",\"mysql_port\":0,\"port_map\":{\"vt\":1}},{\"type\":1}]";
         DiscoveredHosts list = list(tablets.getBytes(StandardCharsets.UTF_8));
@@ -123,7 +123,7 @@ class TabletsJsonTest {
     }
 
     @Test
-    void replicas_ofAnEmptyList_areNone() throws FetchException {
+    void emptyTabletListYieldsNoHosts() throws FetchException {
         assertThat(replicas("[]")).isEmpty();
         assertThat(replicas("[\n]\n")).isEmpty();
     }
@@ -157,7 +157,7 @@ class TabletsJsonTest {
                 "[{'type':2,'alias':'zone1-101'}]",
                 "[{'type':2,'port_map':[]}]",
             })
-    void replicas_ofWhatIsNotUnderstood_isAFailure(String json) {
+    void malformedTabletFailsDiscovery(String json) {
         assertThatThrownBy(() -> replicas(json.replace('\'', '"')))
                 .isInstanceOf(FetchException.class)
                 .message()
@@ -165,7 +165,7 @@ class TabletsJsonTest {
     }
 
     @Test
-    void replicas_ofADocumentBeyondItsBounds_isAFailure() {
+    void tooDeepOrTooLongJsonFailsDiscovery() {
         String deep = "[".repeat(JsonFile.MAX_DEPTH) + "]".repeat(JsonFile.MAX_DEPTH);
         assertThatThrownBy(() -> replicas("[{\"x\":" + deep + "}]")).isInstanceOf(FetchException.class);
         String longText = "h".repeat(JsonFile.MAX_STRING_LENGTH + 10);

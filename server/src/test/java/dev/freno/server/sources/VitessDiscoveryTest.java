@@ -97,7 +97,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_ofRecordedAnswers_givesTheReplicas() throws Exception {
+    void recordedVtctldResponsesYieldTheReplicas() throws Exception {
         for (String name : List.of("tablets-with-stats.json", "tablets-older.json", "tablets-by-name.json")) {
             byte[] body = TabletsJsonTest.recorded(name);
             vtctld.handler = request -> request.response()
@@ -110,7 +110,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_asksForKeyspaceShardAndCells() throws Exception {
+    void requestUrlEncodesKeyspaceShardAndCells() throws Exception {
         vtctld.setHosts(List.of());
         fetchHosts(vtctld.source("commerce", "-80"));
         fetchHosts(vtctld.source("commerce", ""));
@@ -126,7 +126,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
 
     /** An older vtctld takes no notice of cells in its URL. */
     @Test
-    void fetch_whenVtctldListsOtherCells_leavesThemOut() throws Exception {
+    void tabletsOfOtherCellsAreFilteredOut() throws Exception {
         byte[] body = TabletsJsonTest.recorded("tablets-with-stats.json");
         vtctld.handler = request -> request.response().end(Buffer.buffer(body));
         assertThat(fetchHosts(vtctld.source("commerce", "-80", "zone2")))
@@ -134,25 +134,25 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenVtctldKnowsNoSuchShard_saysWhatItSays() {
+    void httpErrorFromVtctldIsQuoted() {
         vtctld.handler =
                 request -> request.response().setStatusCode(404).end("404 page\nnot found\n" + "x".repeat(10_000));
         assertFetchFails(vtctld.newDiscovery(), "vtctld answered with status 404: 404 page?not found?xxx");
     }
 
     @Test
-    void fetch_whenTheAnswerIsTooLarge_fails() {
+    void oversizedResponseFailsDiscovery() {
         vtctld.answers("[" + " ".repeat(VitessDiscovery.MAX_BODY_BYTES) + "]");
         assertFetchFails(vtctld.newDiscovery(), "larger than " + VitessDiscovery.MAX_BODY_BYTES + " bytes");
     }
 
     @Test
-    void deadline_isTheConfiguredTimeout() {
+    void fetchTimeoutIsTheConfiguredOne() {
         assertThat(vtctld.newDiscovery().fetchTimeout()).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
-    void describe_namesKeyspaceShardAndServer() {
+    void descriptionNamesKeyspaceShardAndVtctld() {
         assertThat(vtctld.newDiscovery().describe())
                 .isEqualTo("Vitess keyspace commerce, shard -80, by vtctld 127.0.0.1:" + vtctld.port);
     }

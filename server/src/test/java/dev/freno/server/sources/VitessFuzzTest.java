@@ -120,7 +120,7 @@ class VitessFuzzTest {
 
     /** The same tablets as bytes of gRPC. */
     @Test
-    void read_ofAnyBytes_isHostsOrAFailure() {
+    void mutatedGrpcResponsesYieldHostsOrACleanFailure() {
         byte[] whole = FakeVtctld.encodeTabletsResponse(
                 FakeVtctld.encodeTablet("zone1", "-80", 2, "db1", 3306),
                 FakeVtctld.encodeTablet("zone2", "80-", 1, "db2", 3307));
@@ -148,7 +148,7 @@ class VitessFuzzTest {
     }
 
     @Test
-    void replicas_ofAnyBody_areHostsOrAFailure() throws Exception {
+    void mutatedJsonResponsesYieldHostsOrACleanFailure() throws Exception {
         InputFuzzer mutations = mutations();
         InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(mutations.nextMutatedInput(random)));
         InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(generated(random)));
@@ -156,7 +156,7 @@ class VitessFuzzTest {
 
     /** Nothing is built of what is passed over: the parser's own garbage is what it takes. */
     @Test
-    void replicas_ofAHugeBody_takeNoMoreThanTheBodyItself() {
+    void parsingAHugeResponseAllocatesLessThanTwiceTheSizeLimit() {
         long allowed = 2L * VitessDiscovery.MAX_BODY_BYTES;
         assertThat(allocated("[{\"x\":[", "[],")).isLessThan(allowed);
         assertThat(allocated("[{\"x\":[", "{\"a\":1},")).isLessThan(allowed);
@@ -174,7 +174,7 @@ class VitessFuzzTest {
 
     /** Another store of the same inventory gets its hosts all the while. */
     @Test
-    void fetch_whenVtctldSendsNonsense_disturbsNoOtherStore() throws Exception {
+    void garbageFromVtctldDoesNotDisturbOtherStores() throws Exception {
         int rounds = 60;
         InputFuzzer mutations = mutations();
         AtomicInteger sent = new AtomicInteger();

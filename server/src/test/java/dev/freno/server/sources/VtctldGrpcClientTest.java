@@ -95,7 +95,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_ofTabletsOfAllKinds_givesTheReplicas() throws FetchException {
+    void onlyReplicaTabletsBecomeHosts() throws FetchException {
         vtctld.server.setHandler(request -> encodeTabletsResponse(
                 encodeTablet("zone1", "-80", 1, "primary", 3306),
                 encodeTablet("zone1", "-80", 2, "db1", 3306),
@@ -110,7 +110,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
 
     /** With a shard in the question, vtctld would take no notice of the cells. */
     @Test
-    void fetch_withCells_asksForNoShardAndLooksAfterItHere() throws FetchException {
+    void shardIsFilteredLocallyWhenCellsAreConfigured() throws FetchException {
         vtctld.server.setHandler(request -> encodeTabletsResponse(
                 encodeTablet("zone1", "-80", 2, "db1", 3306),
                 encodeTablet("zone1", "80-", 2, "db2", 3306),
@@ -135,7 +135,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenVtctldRefuses_saysWhatItSays() {
+    void grpcErrorFromVtctldIsQuoted() {
         vtctld.startFailing();
         assertThatThrownBy(() -> vtctld.newDiscovery().fetchHosts(LONG))
                 .isInstanceOf(FetchException.class)
@@ -144,21 +144,21 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     }
 
     @Test
-    void fetch_whenNobodyListens_saysSo() {
+    void refusedConnectionIsReportedAsUnavailable() {
         vtctld.becomeUnreachable();
         assertThatThrownBy(() -> vtctld.newDiscovery().fetchHosts(LONG))
                 .hasMessageContainingAll("UNAVAILABLE", "refused");
     }
 
     @Test
-    void fetch_whenTheAnswerIsTooLarge_fails() {
+    void oversizedResponseFailsDiscovery() {
         vtctld.server.setHandler(
                 request -> encodeMessage(out -> out.writeByteArray(9, new byte[VitessDiscovery.MAX_BODY_BYTES])));
         assertThatThrownBy(() -> vtctld.newDiscovery().fetchHosts(LONG)).hasMessageContaining("RESOURCE_EXHAUSTED");
     }
 
     @Test
-    void fetch_whenATabletNamesNoHost_fails() {
+    void tabletWithAnInvalidHostNameFailsDiscovery() {
         vtctld.server.setHandler(request -> encodeTabletsResponse(encodeTablet("zone1", "-80", 2, "a b", 3306)));
         assertThatThrownBy(() -> vtctld.newDiscovery().fetchHosts(LONG)).hasMessageContaining("a tablet names no host");
     }

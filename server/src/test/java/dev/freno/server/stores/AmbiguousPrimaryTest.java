@@ -46,7 +46,7 @@ class AmbiguousPrimaryTest {
 
     /** The newest primary had no transactions of its own, so the two primaries passed for two separate clusters. */
     @Test
-    void twoFailovers_whenTheFirstPrimaryReturnsWritableWithAReplica_refusesUntilBothAreSkipped() {
+    void oldPrimaryBackAfterTwoFailoversRefusesWritesUntilItAndItsReplicaAreSkipped() {
         ScriptedDatabase third = cluster.addServer().changeSource(primary);
         ScriptedDatabase stranded = cluster.addServer().changeSource(primary);
         cluster.startWatching(primary, second, third, stranded);
@@ -72,7 +72,7 @@ class AmbiguousPrimaryTest {
 
     /** Pointing a replica at the relay passed for a promotion, and the primary's last transaction counted as lost. */
     @Test
-    void unfinishedSwitchover_whenAReplicaIsPointedAtAWritableRelay_refusesUntilThePrimaryIsSkipped() {
+    void unfinishedSwitchoverToAWritableRelayRefusesWritesUntilThePrimaryIsSkipped() {
         ScriptedDatabase third = cluster.addServer().changeSource(primary);
         cluster.startWatching(first, second, third);
         List.of(first, second, third).forEach(replica -> replica.stallApplier(true));
@@ -90,7 +90,7 @@ class AmbiguousPrimaryTest {
     }
 
     @Test
-    void finishedSwitchover_whenTheOldPrimaryGetsAnErrantTransaction_allows() {
+    void errantTransactionOnTheOldPrimaryAfterASwitchoverAllowsWrites() {
         cluster.startWatching(first, second);
         primary.write().setReadOnly(true);
         cluster.advanceMillis(1_500);
@@ -102,7 +102,7 @@ class AmbiguousPrimaryTest {
     }
 
     @Test
-    void finishedFailover_whenTheOldPrimaryReturnsReadOnlyWithALostTransaction_allows() {
+    void oldPrimaryReturningReadOnlyWithALostTransactionAllowsWrites() {
         cluster.startWatching(first, second);
         first.stopReplica();
         second.stopReplica();
@@ -119,7 +119,7 @@ class AmbiguousPrimaryTest {
 
     /** One stray write made the old primary the only primary, although it lacked the writes of the new one. */
     @Test
-    void splitBrain_whenTheNewPrimaryIsMadeReadOnlyAndTheOldOneWrites_refusesUntilOneIsSkipped() {
+    void splitBrainPersistsWhenTheNewPrimaryTurnsReadOnlyAndTheOldOneWrites() {
         ScriptedDatabase third = cluster.addServer().changeSource(primary);
         cluster.startWatching(primary, first, second, third);
         primary.shutDown();
@@ -141,7 +141,7 @@ class AmbiguousPrimaryTest {
 
     /** The promoted server passed for a stopped replica, because all of its own transactions had been errant. */
     @Test
-    void promotionOfAReplicaWithAnErrantTransaction_whenTheOldPrimaryReturnsWritable_refusesUntilItReplicates() {
+    void oldPrimaryReturningAfterPromotionOfAnErrantReplicaIsASplitBrain() {
         cluster.startWatching(primary, first);
         first.write();
         cluster.advanceMillis(2_500);
@@ -158,7 +158,7 @@ class AmbiguousPrimaryTest {
     }
 
     @Test
-    void restartOfThePrimary_whileAReadOnlyReplicaWithAnErrantTransactionIsStopped_allows() {
+    void primaryRestartWhileAnErrantReadOnlyReplicaIsStoppedAllowsWrites() {
         cluster.startWatching(primary, first);
         first.write();
         cluster.advanceMillis(2_500);
@@ -172,7 +172,7 @@ class AmbiguousPrimaryTest {
 
     /** Moving a second replica below the relay passed for a promotion, although the relay was behind. */
     @Test
-    void crashOfThePrimary_whenAReplicaIsPointedAtALaggingHeartbeatRelay_refusesUntilThePrimaryIsSkipped() {
+    void repointingAReplicaAtALaggingRelayAfterACrashIsAnUnconfirmedPromotion() {
         ScriptedDatabase third = cluster.addServer().changeSource(primary);
         second.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(first, second, third);
@@ -191,7 +191,7 @@ class AmbiguousPrimaryTest {
 
     /** freno had seen no write on the new primary since the promotion, so read_only turned it back into a replica. */
     @Test
-    void promotionOfAReplicaWithAnErrantTransaction_whenItIsMadeReadOnly_refusesUntilItReplicates() {
+    void makingAPromotedErrantReplicaReadOnlyDoesNotEndTheSplitBrain() {
         cluster.startWatching(primary, first, second);
         first.write();
         cluster.advanceMillis(2_500);

@@ -15,7 +15,7 @@ class DivergedMySqlPrimariesTest {
     /** After a restart of freno, neither server had the most recent write, so they passed for two separate clusters. */
     @ParameterizedTest
     @EnumSource
-    void failoverWithALostTransaction_whenTheOldPrimaryReturnsWritableWithAReplica_refuses(Interruption interruption) {
+    void divergedOldPrimaryReturningWritableWithAReplicaRefusesWrites(Interruption interruption) {
         try (ScriptedCluster cluster = new ScriptedCluster(new Variant(Flavor.MYSQL, false, interruption))) {
             ScriptedDatabase primary =
                     cluster.addServer().becomeWritablePrimary().write();

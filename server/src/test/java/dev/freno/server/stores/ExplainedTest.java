@@ -75,7 +75,7 @@ class ExplainedTest {
     }
 
     @Test
-    void explain_inAnyState_saysWhatACheckIsAnswered() {
+    void explainGivesTheSameVerdictAsACheckInRandomStates() {
         for (int seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
             Moment now = new Moment(10_000_000_000L, 1_767_323_045_000L);

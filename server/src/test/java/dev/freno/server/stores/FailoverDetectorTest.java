@@ -47,7 +47,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** Nobody followed it yet, so that freno did not ask whether it writes: a yes once the old one was up again. */
     @Test
-    void lag_whenTheNewPrimaryFailsBeforeAnyReplicaFollowsIt_isNotKnown() {
+    void writesStayRefusedWhenTheNewPrimaryDiesBeforeItHasReplicas() {
         store.advanceTime(Duration.ofSeconds(3));
         stops(one);
         starts(primary);
@@ -58,7 +58,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** What was known of it at its former address held jobs forever. */
     @Test
-    void lag_whenTheNewPrimaryMovesAndFollowsTheOldOneAgain_isKnown() {
+    void writesAreAllowedWhenTheNewPrimaryRejoinsAsAReplicaAtAnotherAddress() {
         store.advanceTime(Duration.ofSeconds(3));
         stops(one);
         ScriptedServer moved = new ScriptedServer(5).replicatingFrom(primary);
@@ -71,7 +71,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** It has another address since, and is idle, and the old primary had written more. */
     @Test
-    void lag_behindTheOldPrimary_whenTheNewOneHasMoved_isNotKnown() {
+    void oldPrimaryStaysReplacedWhenTheNewOneChangesItsAddress() {
         store.advanceTime(Duration.ofSeconds(3));
         stops(one);
         ScriptedServer moved = new ScriptedServer(5);
@@ -90,7 +90,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** MariaDB numbers do not show whether two servers have a common history if the old primary had written more. */
     @Test
-    void lag_behindAnOldPrimaryOfMariaDbThatHadWrittenMore_isNotKnown() {
+    void oldMariaDbPrimaryStaysReplacedDespiteHigherSequenceNumbers() {
         replicateOnMariaDb();
         stops(primary);
         primary.position = MariaDbPosition.parse("0-id1-20", false);
@@ -107,7 +107,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** What is known of it goes with it, even if its former address leaves the list at once. */
     @Test
-    void lag_behindAnOldPrimaryOfMariaDb_whenTheNewOneMovedBeforeItWrote_isNotKnown() {
+    void oldMariaDbPrimaryStaysReplacedWhenTheNewOneMovesBeforeItsFirstWrite() {
         replicateOnMariaDb();
         ScriptedServer moved = new ScriptedServer(5);
         moved.id = one.id;
@@ -124,7 +124,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** The old primary leads again, without what the other one had written meanwhile. */
     @Test
-    void lag_ofTheReplicaOfAPrimaryThatWasReplacedInTurn_isNotKnown() {
+    void writesAreRefusedWhileAReplicaStaysOnThePrimaryFromBeforeAFailback() {
         two.replicatingFrom(one);
         store.advanceTime(Duration.ofSeconds(3));
         stops(one);
@@ -143,7 +143,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** The copy has the UUID of the new primary, and lacks what that one wrote later. */
     @Test
-    void lag_behindACopyOfTheNewPrimary_isNotKnown() {
+    void writesAreRefusedWhileAReplicaUsesAnOutdatedCloneOfTheNewPrimary() {
         one.id = "uuid-2";
         one.machine = "two";
         store.world = () -> one.position = parseGtids("id1:1-18,uuid-2:1-" + ++written);
@@ -163,7 +163,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** The old primary was once a copy of the one before, and never seen to follow it. */
     @Test
-    void lag_behindAnOldPrimaryWithTheChangesOfTheSameFormerOne_isNotKnown() {
+    void oldPrimaryIsRecognizedByGtidsSharedWithTheNewOne() {
         ScriptedServer three = new ScriptedServer(4);
         three.position = two.position = parseGtids("id1:1-18,id4:1-3");
         two.replicatingFrom(three);
@@ -175,7 +175,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** The same on MariaDB, where the one in between had followed the old primary at the address of a service. */
     @Test
-    void lag_ofTheReplicaOfAPrimaryThatFollowedAService_isNotKnown() {
+    void failbackIsRecognizedWhenTheInterimPrimaryHadReplicatedThroughAServiceAddress() {
         replicateOnMariaDb();
         ScriptedServer three = new ScriptedServer(4);
         three.sources = List.of(new SourceChannel(SERVICE, primary.id, true));
@@ -200,7 +200,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** Since a reload, nobody knew how far the old one had come: a yes until the new one was asked again. */
     @Test
-    void lag_fromTheFirstAnswerOfTheOldPrimaryOnSinceAReload_isNotKnown() {
+    void oldPrimaryReturningAfterAReloadNeverAllowsWrites() {
         ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
         primary.position = two.position = parseGtids("id1:1-18,id3:1-2"); // two has led, too
         store.world = () -> one.position = three.position = parseGtids("id1:1-18,id3:1-2,id2:1-" + ++written);
@@ -218,7 +218,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** An operator skips a server that was promoted by mistake. */
     @Test
-    void lag_whenAnOperatorSkipsTheNewPrimary_isThatBehindTheOldOne() {
+    void skippingTheNewPrimaryMeasuresLagAgainstTheOldOne() {
         starts(primary);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isFalse();
@@ -229,7 +229,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
 
     /** Freno never reached the new primary, and its replica lost the connection: a yes behind the old one. */
     @Test
-    void lag_whenOnlyAReplicaHasToldOfTheNewPrimary_isNotKnown() {
+    void promotionSeenOnlyInAReplicasGtidsStillRefusesWrites() {
         one.replicatingFrom(primary).refuses = one.breaks = STOPPED;
         store.advanceTime(Duration.ofSeconds(3));
         two.replicatingFrom(one);

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailoverTest extends ThreeServerFixture {
     /** What was said until then: "not a replica", forever. */
     @Test
-    void promotion_whenTheListStays_isUnderstoodWithinSeconds() {
+    void promotionWithinTheHostListIsRecognizedWithinSeconds() {
         store.listHosts(primary, one, two).advanceTime(MOMENT);
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         primary.breaks = primary.refuses;
@@ -61,7 +61,7 @@ class FailoverTest extends ThreeServerFixture {
      * taken for up to date until it was asked again.
      */
     @Test
-    void failover_whenAReplicaHadAllOfTheOldPrimary_thatCountsNoMore() {
+    void replicaCaughtUpWithTheOldPrimaryIsMeasuredAgainstTheNewOne() {
         restartWithCache(Duration.ZERO);
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(5));
         primary.isReadOnly = true;
@@ -79,7 +79,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The cache kept a lag that the failover had disproved, so that jobs were refused until it ended. */
     @Test
-    void failover_whileTheLagIsCached_isOverWhenTheReplicasHaveAnswered() {
+    void failoverInvalidatesTheCachedLag() {
         setup.threshold = 60;
         restartWithCache(Duration.ofSeconds(30));
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
@@ -93,7 +93,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The first was never counted again once the second took writes, too: a yes while it was 16 s behind. */
     @Test
-    void lag_ofAPairOfPrimaries_countsForEachFromWhenTheOtherWrites() {
+    void primaryPairMeasuresLagBothWaysOnceBothAreWritable() {
         primary.replicatingFrom(one);
         one.isReadOnly = true;
         long[] written = {0, 0};
@@ -119,7 +119,7 @@ class FailoverTest extends ThreeServerFixture {
      * refused until somebody wrote.
      */
     @Test
-    void lag_ofAPairOfPrimaries_whenOneCatchesUpAfterTheLastWrite_isKnown() {
+    void primaryPairAllowsWritesWhenOneCatchesUpAfterTheLastWrite() {
         primary.replicatingFrom(one);
         primary.position = parseGtids("id1:1-100,id2:1-50");
         store.listHosts(primary, one);
@@ -143,7 +143,7 @@ class FailoverTest extends ThreeServerFixture {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void failover_whenTheNewPrimaryStillNamesTheOldOne_countsWhatTheNewOneWrites(boolean isMariaDb) {
+    void newPrimarysWritesAreMeasuredAlthoughItsOldChannelWasNotReset(boolean isMariaDb) {
         Function<Long, ReplicationPosition> written = isMariaDb
                 ? number -> MariaDbPosition.parse("0-id2-" + number + ";0-id1-18", false)
                 : number -> parseGtids("id1:1-18,id2:1-" + number);
@@ -178,7 +178,7 @@ class FailoverTest extends ThreeServerFixture {
      * for as long as the old one lacked what the new one wrote.
      */
     @Test
-    void failover_whenTheNewPrimaryConnectsToTheOldOneAgain_leavesThatBehind() {
+    void newPrimaryReconnectingToTheOldOneDoesNotUndoTheFailover() {
         long[] written = {0};
         primary.position = one.position = two.position = parseGtids("id1:1-18");
         two.replicatingFrom(one);
@@ -217,7 +217,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The new primary took no writes any more, since a switchover was to follow: the old one counted as one again. */
     @Test
-    void failover_whileTheNewPrimaryTakesNoWrites_leavesTheOldOneBehind() {
+    void newPrimaryTurningReadOnlyDoesNotUndoTheFailover() {
         for (int millis = 0; millis < 1_000; millis += 83) {
             restart();
             one.isReadOnly = false;
@@ -242,7 +242,7 @@ class FailoverTest extends ThreeServerFixture {
      * although it lacked all that the new one had written.
      */
     @Test
-    void failover_whenTheNewPrimaryIsDownAndNotListed_leavesTheOldOneBehindUntilItWrites() {
+    void oldPrimaryStaysReplacedUntilItWritesWhenTheNewOneIsDownAndUnlisted() {
         long[] written = {0};
         primary.position = one.position = two.position = parseGtids("id1:1-18");
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
@@ -268,7 +268,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** A replica was lost in a failover: a yes for as long as the old primary ran, as if both were shards. */
     @Test
-    void lag_ofAReplicaThatStillFollowsTheOldPrimary_countsWhatTheNewOneWrites() {
+    void replicaStrandedOnTheOldPrimaryIsMeasuredAgainstTheNewOne() {
         long[] written = {0};
         primary.position = parseGtids("id1:1-18");
         one.replicatingFrom();
@@ -298,7 +298,7 @@ class FailoverTest extends ThreeServerFixture {
      * now.
      */
     @Test
-    void lag_ofAReplicaThatStillFollowsTheOldPrimary_countsAlsoIfTheNewOneNamesAnotherServer() {
+    void strandedReplicaIsDetectedWhenTheNewPrimaryHasAStaleChannelToItsOwnReplica() {
         long[] written = {0};
         primary.position = parseGtids("id1:1-18");
         two.replicatingFrom(primary);
@@ -318,7 +318,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** Two shards write side by side, and share no history. */
     @Test
-    void lag_ofTheReplicasOfTwoShards_countsForEachBehindItsOwnPrimary() {
+    void replicasOfTwoShardsAreEachMeasuredAgainstTheirOwnPrimary() {
         long[] written = {0};
         one.replicatingFrom();
         ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
@@ -336,7 +336,7 @@ class FailoverTest extends ThreeServerFixture {
      * primaries: a yes for as long as that one stood still.
      */
     @Test
-    void lag_whenTheAddressOfThePrimaryLeadsToAnotherDatabase_isNotKnown() {
+    void writesAreRefusedWhenThePrimarysAddressLeadsFrenoToAnotherDatabase() {
         long[] written = {4_000};
         primary.id = "1";
         primary.position = MariaDbPosition.parse("0-1-6;0-1-6", false);
@@ -350,7 +350,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** A replica that was written to by mistake is no primary: its own replicas may lack what the primary writes. */
     @Test
-    void lag_behindAReplicaThatWasWrittenTo_countsFromThePrimaryOn() {
+    void relayWithErrantTransactionsIsStillMeasuredAgainstThePrimary() {
         long[] written = {100};
         boolean[] isCutOff = {false};
         two.replicatingFrom(one);
@@ -373,7 +373,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** It was written to by mistake long ago, and has lost its connection: the idle primary was called replaced. */
     @Test
-    void lag_ofAReadOnlyReplicaWithWritesOfItsOwn_isKnownWhileItHasNoConnection() {
+    void disconnectedReadOnlyReplicaWithErrantTransactionsIsNotAFailover() {
         primary.position = two.position = parseGtids("id1:1-18");
         one.position = parseGtids("id1:1-18,id2:1-3");
         one.isReadOnly = true;
@@ -385,7 +385,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** It led while freno stood still, and takes no writes now: a yes by what the old primary has. */
     @Test
-    void lag_behindTheOldPrimary_whenTheNewOneHasWrittenUnseen_isNotKnown() {
+    void failoverDuringAPauseOfFrenoStillRefusesWrites() {
         primary.position = one.position = two.position = parseGtids("id1:1-18");
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         store.now += Duration.ofSeconds(5).toNanos();
@@ -401,7 +401,7 @@ class FailoverTest extends ThreeServerFixture {
      * that does not write, and then a no forever.
      */
     @Test
-    void failover_behindAnAddressThatMoves_isFollowedThere() {
+    void failoverBehindAServiceAddressReconnectsToTheNewPrimary() {
         store.listHosts(two);
         pointServiceAddressTo(primary);
         store.advanceTime(Duration.ofSeconds(3));
@@ -425,7 +425,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** Where the old connection stays, it is tried again every few seconds, and never believed. */
     @Test
-    void failover_whileFrenoReachesTheOldPrimaryOnly_isRefusedAndNamesTheAddress() {
+    void serviceAddressThatStillLeadsToTheOldPrimaryIsNamedInTheRefusal() {
         two.sources = List.of(new SourceChannel(SERVICE, one.id, true));
         store.listHosts(two);
         store.servers.put(SERVICE, primary);
@@ -440,7 +440,7 @@ class FailoverTest extends ThreeServerFixture {
      * about the store.
      */
     @Test
-    void lag_ofAnotherDatabaseAtAKnownAddress_countsOnlyOnceTheSourceNamesItAgain() {
+    void foreignDatabaseAtAKnownAddressCountsOnlyOnceDiscoveryConfirmsIt() {
         ScriptedServer foreign = new ScriptedServer(2).replicatingFrom(new ScriptedServer(7));
         foreign.id = "foreign";
         store.listHosts(one, two)
@@ -462,7 +462,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** After a reload, the other team's database would have passed for the replica that had the address. */
     @Test
-    void lag_ofAnotherDatabaseAtAKnownAddress_doesNotCountAfterAReload() {
+    void foreignDatabaseAtAKnownAddressStaysRejectedAfterAReload() {
         for (Duration known : List.of(Duration.ZERO, Duration.ofSeconds(20))) {
             restart();
             ScriptedServer foreign = new ScriptedServer(2).replicatingFrom(new ScriptedServer(7));
@@ -495,7 +495,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** A replica that was set up again, or another one of the same primary. */
     @Test
-    void lag_ofAnotherReplicaAtAKnownAddress_countsWhileTheSourceIsSilent() {
+    void rebuiltReplicaAtAKnownAddressCountsWhileDiscoveryIsFailing() {
         ScriptedServer rebuilt = new ScriptedServer(2).replicatingFrom(primary);
         rebuilt.id = "rebuilt";
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
@@ -511,7 +511,7 @@ class FailoverTest extends ThreeServerFixture {
      * to count.
      */
     @Test
-    void switchover_ofAReplicaThatJoinedLater_disprovesItsLastReading() {
+    void switchoverInvalidatesTheLastReadingOfAReplicaThatJoinedLater() {
         for (int offset = 0; offset < 1_000; offset += 83) {
             restart();
             primary.replicatingFrom();
@@ -548,7 +548,7 @@ class FailoverTest extends ThreeServerFixture {
      * something else at the service's: by that it led on, and its replicas were up to date.
      */
     @Test
-    void switchover_ofAPrimaryWithTwoAddresses_countsByItsLatestWord() {
+    void switchoverOfAPrimaryWithTwoAddressesUsesItsLatestStatus() {
         ScriptedServer service = new ScriptedServer(9);
         service.id = primary.id;
         one.sources = two.sources = List.of(new SourceChannel(service.address, primary.id, true));
@@ -575,7 +575,7 @@ class FailoverTest extends ThreeServerFixture {
      * forgotten.
      */
     @Test
-    void lag_whenThePrimaryTakesWritesAgain_countsWhatItDidNotHaveBefore() {
+    void transactionsThePrimaryReceivedWhileReadOnlyCountAsLag() {
         setup.threshold = 0.3;
         restart();
         setPrimaryPosition(1);
@@ -597,7 +597,7 @@ class FailoverTest extends ThreeServerFixture {
      * refused until the source answered.
      */
     @Test
-    void failover_behindAnAddressThatMoves_isFollowedWhileTheSourceIsSilent() {
+    void failoverBehindAServiceAddressIsRecognizedWhileDiscoveryIsFailing() {
         store.listHosts(two);
         pointServiceAddressTo(primary);
         store.advanceTime(Duration.ofSeconds(3));
@@ -613,7 +613,7 @@ class FailoverTest extends ThreeServerFixture {
      * over: a yes while the old one was silent.
      */
     @Test
-    void failover_toAReplicaThatHasMoved_leavesTheOldPrimaryBehind() {
+    void failoverToAReplicaWithANewAddressRefusesWritesWhileTheOldPrimaryIsUnreachable() {
         ScriptedServer moved = new ScriptedServer(12).replicatingFrom(primary);
         moved.id = one.id;
         store.listHosts(primary, one, two).advanceTime(MOMENT);
@@ -638,7 +638,7 @@ class FailoverTest extends ThreeServerFixture {
      * as long.
      */
     @Test
-    void lag_ofAnOldPrimary_countsFromTheInstantWhenAReplicaOfItJoins() {
+    void replicaOfAReadOnlyOldPrimaryRefusesWritesFromTheMomentItJoins() {
         ScriptedServer old = new ScriptedServer(4);
         old.isReadOnly = true;
         one.replicatingFrom(old);
@@ -660,7 +660,7 @@ class FailoverTest extends ThreeServerFixture {
      * below that.
      */
     @Test
-    void lag_behindALeader_isKnownExactlyFromTheFirstReplicaOn() {
+    void postgresPrimaryIsProbedOftenEnoughForALowThresholdFromTheStart() {
         setup.threshold = 0.3;
         restart();
         primary.term = new Timeline(true, 1, "c");
@@ -674,7 +674,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** Its successor may be back under another address. Once that one has not answered either, nobody else leads. */
     @Test
-    void lag_behindALeaderWhoseSuccessorIsGone_isKnownAgain() {
+    void oldPostgresPrimaryCountsAgainOnceItsSuccessorIsGone() {
         primary.term = new Timeline(true, 1, "c");
         two.term = new Timeline(false, 1, "c");
         one.term = new Timeline(true, 2, "c");
@@ -693,7 +693,7 @@ class FailoverTest extends ThreeServerFixture {
      * wrote while a slot was over its limit.
      */
     @Test
-    void slots_ofAStoreWithTwoClusters_countForEachOfThem() {
+    void replicationSlotsOfBothClustersInAStoreCount() {
         setup.ask = ProbeTarget.ALL;
         setup.others = List.of(
                 new MetricSpec("slots", 0.5, 5_000_000_000L, MetricUnitKind.SHARE, false, ProbeTarget.FOLLOWERS));
@@ -714,7 +714,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** A logical subscriber leads a cluster of its own. It counted with 0 s while it had been stuck for a minute. */
     @Test
-    void lag_ofALogicalSubscriber_isNotMeasuredAndDoesNotCount() {
+    void logicalSubscriberIsReportedAsNotMeasuredAndDoesNotCount() {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 1, "a");
@@ -732,7 +732,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The defect: after an upgrade of the primary, freno said of an old standby only that it follows no server. */
     @Test
-    void lag_ofAStandbyOfAClusterThatIsGone_saysSo() {
+    void standbyOfAnotherClusterRefusesWritesWithThatCause() {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 1, "new");
@@ -750,7 +750,7 @@ class FailoverTest extends ThreeServerFixture {
      * explain.
      */
     @Test
-    void lag_ofAPrimaryWithStandbysThatNobodyLists_saysSo() {
+    void primaryWithUnlistedStandbysCausesAWarning() {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 1, "c");
@@ -781,7 +781,7 @@ class FailoverTest extends ThreeServerFixture {
      * A standby was promoted by mistake. An operator had it left out, and it still was the primary: jobs were refused.
      */
     @Test
-    void lag_whenAnOperatorSkipsAServerThatLeadsByMistake_isThatBehindTheOtherOne() {
+    void skippingAStandbyPromotedByMistakeAllowsWritesAgain() {
         primary.term = new Timeline(true, 1, "c");
         one.term = new Timeline(false, 1, "c");
         two.replicatingFrom().term = new Timeline(true, 2, "c");
@@ -797,7 +797,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** After a restart of freno, a standby that was skipped and promoted for a drill counted as the primary. */
     @Test
-    void lag_whenASkippedStandbyIsPromotedAndThePrimaryIsNotListed_isThatBehindThePrimary() {
+    void skippedPromotedStandbyDoesNotReplaceAnUnlistedPrimary() {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 1, "c");
@@ -814,7 +814,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** Without GTIDs, Seconds_Behind_Source is 0 just after START REPLICA: one check was allowed. */
     @Test
-    void lag_justAfterAChannelWithoutGtidsHasStarted_isNotWhatTheReplicaReports() {
+    void secondsBehindSourceIsNotTrustedRightAfterStartReplica() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.position = parseGtids("id1:1-18");
@@ -834,7 +834,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The new primary applied its relay log, and seemed to have been reset: checks were refused until a write. */
     @Test
-    void lag_whenThePrimaryHasCaughtUpWithItsReplica_isKnown() {
+    void primaryThatCatchesUpWithItsReplicaIsNotABinlogReset() {
         primary.position = parseGtids("id9:1-10");
         one.position = parseGtids("id9:1-100");
         store.addUnlistedServer(primary).listHosts(one);
@@ -848,7 +848,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The binary log of the primary alone had been reset: checks were allowed for a moment after freno started. */
     @Test
-    void lag_ofAReplicaThatIsAheadOfItsPrimaryFromTheStart_isNotKnown() {
+    void replicaAheadOfItsPrimaryAtStartupRefusesWrites() {
         primary.position = parseGtids("id1:1-2");
         one.position = parseGtids("id1:1-18");
         store.addUnlistedServer(primary).listHosts(one);
@@ -860,7 +860,7 @@ class FailoverTest extends ThreeServerFixture {
      * although that one had no replica that was measured.
      */
     @Test
-    void lag_whenAnOperatorSkipsTheOnlyLeaderThatAnswers_isThatBehindIt() {
+    void skippingTheOnlyReachablePostgresPrimaryDoesNotAllowWrites() {
         primary.term = new Timeline(true, 1, "c");
         one.replicatingFrom().term = new Timeline(true, 2, "c");
         ScriptedServer other = new ScriptedServer(4);
@@ -876,7 +876,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** An operator skipped the new primary while the old one was down, which counted again: a yes. */
     @Test
-    void lag_whenAnOperatorSkipsTheNewPrimaryWhileTheOldOneIsDown_isNotKnown() {
+    void skippingTheNewPrimaryWhileTheOldOneIsDownDoesNotAllowWrites() {
         long[] written = {0};
         ScriptedServer other = new ScriptedServer(4);
         primary.position = one.position = parseGtids("id1:1-18");
@@ -892,7 +892,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** An old primary was kept, and took no writes: jobs were refused for as long as the new one named it. */
     @Test
-    void failover_whenTheOldPrimaryIsKeptReadOnly_isOver() {
+    void oldPrimaryKeptReadOnlyAllowsWritesAfterTheFailover() {
         long[] written = {0};
         primary.position = parseGtids("id1:1-18");
         primary.isReadOnly = true;
@@ -908,7 +908,7 @@ class FailoverTest extends ThreeServerFixture {
      * number.
      */
     @Test
-    void lag_ofSeveralLeadersOfOneTerm_isMissingAndSaysWhy() {
+    void twoPrimariesOnOneTimelineRefuseWritesWithThatReason() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         setup.ask = ProbeTarget.ALL;
         restart();
@@ -924,7 +924,7 @@ class FailoverTest extends ThreeServerFixture {
 
     /** The reason was said to be a primary that does not count bytes, with the advice to create an account there. */
     @Test
-    void unreplayed_ofAStandbyThatDoesNotFollowTheNewPrimaryYet_isMissingAndSaysWhy() {
+    void unreplayedWalMetricNamesAStandbyStillOnTheOldTimeline() {
         setup.lag = ServerSettings.LagMethod.TO_COME;
         restart();
         primary.term = new Timeline(true, 2, "c");

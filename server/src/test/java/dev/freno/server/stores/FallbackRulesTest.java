@@ -69,7 +69,7 @@ class FallbackRulesTest {
 
     /** Rules for a name that the fallback answers for were kept and listed, but held no app. */
     @Test
-    void check_whenARuleIsForTheNameThatWasAskedFor_appliesIt() {
+    void ruleForTheRequestedNameAppliesWhenTheFallbackStoreAnswers() {
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders-0017", 1)))
                 .isEqualTo(CheckReason.APP_DENIED);
         assertThat(check("job", "orders-0017", 0, throttle("all", "orders-0017", 1)))
@@ -86,14 +86,14 @@ class FallbackRulesTest {
     }
 
     @Test
-    void check_whenARuleIsForTheFallbackItself_appliesItToEachNameThatItAnswersFor() {
+    void ruleForTheFallbackStoreAppliesToEveryNameItServes() {
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders", 1))).isEqualTo(CheckReason.APP_DENIED);
         assertThat(check("job", "orders-0017", 60, new Exemption("job", "orders", SOON, RuleOrigin.ofTimestampOnly(0))))
                 .isEqualTo(CheckReason.EXEMPT);
     }
 
     @Test
-    void check_whenARuleIsForAnotherName_doesNotApplyIt() {
+    void ruleForAnotherStoreNameDoesNotApply() {
         assertThat(check("job", "orders-0018", 0, throttle("job", "orders-0017", 1)))
                 .isEqualTo(CheckReason.OK);
         assertThat(check("job", "orders", 0, throttle("job", "orders-0017", 1))).isEqualTo(CheckReason.OK);
@@ -101,7 +101,7 @@ class FallbackRulesTest {
 
     /** As with all other rules: the more special name first, and of its rules the strictest. */
     @Test
-    void check_whenBothNamesHaveRules_goesByTheStrictestOfTheMostSpecialApp() {
+    void mostSpecificAppWinsAndThenTheStrictestRuleOfBothStoreNames() {
         assertThat(check("job:a", "orders-0017", 0, throttle("job", "orders", 1), throttle("job:a", "orders-0017", 0)))
                 .isEqualTo(CheckReason.OK);
         assertThat(check("job:a", "orders-0017", 0, throttle("job:a", "orders", 1), throttle("job", "orders-0017", 0)))

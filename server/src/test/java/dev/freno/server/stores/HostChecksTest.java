@@ -73,7 +73,7 @@ class HostChecksTest {
 
     /** A new host is not known to be in before its first check has ended. */
     @Test
-    void result_beforeTheFirstAnswer_isAwaited() {
+    void resultIsPendingUntilTheFirstResponse() {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
@@ -85,7 +85,7 @@ class HostChecksTest {
     }
 
     @Test
-    void result_ofAnyAnswerBut404_isPassed() {
+    void everyStatusExcept404Passes() {
         checks.setHosts(List.of(ONE));
         long asked = nextAsked(0);
         for (int status : List.of(404, 200, 404, 500, 404, 302, 404, 403, 404, 410)) {
@@ -101,7 +101,7 @@ class HostChecksTest {
     }
 
     @Test
-    void result_whenThereIsNoAnswer_isFailedAndNotNotFound() {
+    void missingResponseIsAFailureAndNotA404() {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         answer(404);
@@ -112,7 +112,7 @@ class HostChecksTest {
     }
 
     @Test
-    void result_withoutACheck_isPassedAndCounted() {
+    void hostsPassWhenNoHttpCheckIsConfigured() {
         HostHttpChecks none = checks(null);
         none.setHosts(List.of(ONE, TWO, IGNORED));
         none.startDueChecks(0);
@@ -123,7 +123,7 @@ class HostChecksTest {
     }
 
     @Test
-    void tick_whenAnswered_asksAgainAtTheInterval() {
+    void checkIsRepeatedAtTheInterval() {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         answer(200);
@@ -134,7 +134,7 @@ class HostChecksTest {
     }
 
     @Test
-    void tick_whenAThousandHostsJoinTogether_spreadsTheirLaterChecks() {
+    void checksOfAThousandHostsAreSpreadOverTheInterval() {
         checks.setHosts(hosts(1_000));
         tickAndAnswer(0, INTERVAL);
         questions.clear();
@@ -163,7 +163,7 @@ class HostChecksTest {
 
     /** Hosts whose checks time out were due again before the last of them had a turn: 3,720 of 5,000 were never asked. */
     @Test
-    void tick_whenAllOfThousandsOfHostsTimeOut_asksEachOfThem() {
+    void everyHostIsCheckedEvenWhenThousandsTimeOut() {
         int count = 5_000;
         checks.setHosts(hosts(count));
         int answered = 0;
@@ -178,7 +178,7 @@ class HostChecksTest {
 
     /** A host that was being asked when it left and joined again was asked twice as often from then on. */
     @Test
-    void ended_ofAHostThatHasJoinedAgain_asksItOnceAtATime() {
+    void hostThatRejoinsDuringItsCheckIsNotCheckedTwiceAsOften() {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         checks.setHosts(List.of());
@@ -194,7 +194,7 @@ class HostChecksTest {
 
     /** After a reload no host counted before it was asked again, which takes a while where there are many. */
     @Test
-    void succeed_goesOnWithTheResultsOfHostsThatStay() {
+    void reloadKeepsTheResultsOfRemainingHosts() {
         checks.setHosts(List.of(ONE, TWO));
         checks.startDueChecks(0);
         questions.getFirst().answer().complete(404);
@@ -222,7 +222,7 @@ class HostChecksTest {
     }
 
     @Test
-    void tick_whenHostsHang_asksNoMoreThanTheBoundAtOnceAndEachInTurn() {
+    void hangingHostsAreCheckedInTurnWithinTheConcurrencyLimit() {
         int count = 3 * HostHttpChecks.MAX_CONCURRENT;
         checks.setHosts(hosts(count));
         for (int round = 0; round < 4; round++) {
@@ -238,14 +238,14 @@ class HostChecksTest {
     }
 
     @Test
-    void hostsChanged_whenAHostIsIgnored_itIsNotAsked() {
+    void ignoredHostIsNotChecked() {
         checks.setHosts(List.of(ONE, IGNORED));
         checks.startDueChecks(0);
         assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
     }
 
     @Test
-    void hostsChanged_whenAHostLeftAndCameBack_isAskedAtOnceAndKnowsNothing() {
+    void returningHostLosesItsOldResultAndIsCheckedImmediately() {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         checks.setHosts(List.of());
@@ -258,7 +258,7 @@ class HostChecksTest {
     }
 
     @Test
-    void events_tellEachChangeOnce() {
+    void eachChangeOfResultIsPublishedOnce() {
         checks.setHosts(List.of(ONE));
         long asked = nextAsked(0);
         for (int status : List.of(200, 404, 404, 503, 503)) {
@@ -278,7 +278,7 @@ class HostChecksTest {
 
     @ParameterizedTest
     @CsvSource({"up, /up", "ä?b=ü#c, /%C3%A4?b=%C3%BC", "'', /"})
-    void target_isSentInAsciiAndWithoutAFragment(String path, String sent) {
+    void requestPathIsSentAsAsciiWithoutAFragment(String path, String sent) {
         assertThat(HostHttpChecks.encodePathAndQuery(path)).isEqualTo(sent);
     }
 }

@@ -29,7 +29,7 @@ class HostWatchLogTest {
 
     /** The documentation said so, and nothing was logged. */
     @Test
-    void accept_whenAStoreGoesByItsReplicasOwnWord_logsTheBeginningAndTheEndOnce() {
+    void startAndEndOfTheFallbackToReplicaReportedLagAreLoggedOnce() {
         ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SOON);
         try (CapturedLog log = new CapturedLog(HostFailureTracker.class);
@@ -52,7 +52,7 @@ class HostWatchLogTest {
 
     /** PostgreSQL's was said to have no binary log, when it had just become a standby. */
     @Test
-    void accept_whenThePrimaryIsAStandbySinceAMoment_logsNothing() {
+    void freshlyDemotedPostgresPrimaryLogsNothing() {
         primary.term = new Timeline(true, 1, "c");
         one.term = new Timeline(false, 1, "c");
         try (CapturedLog log = new CapturedLog(HostFailureTracker.class);

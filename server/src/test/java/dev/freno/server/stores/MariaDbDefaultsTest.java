@@ -19,19 +19,19 @@ class MariaDbDefaultsTest {
 
     @ParameterizedTest
     @MethodSource("variants")
-    void promotion_whenTheOldPrimaryIsDown_allows(Variant variant) {
+    void promotionAllowsWritesWhenTheOldPrimaryIsDown(Variant variant) {
         promote(variant, ScriptedDatabase::shutDown);
     }
 
     @ParameterizedTest
     @MethodSource("variants")
-    void promotion_whenTheOldPrimaryIsReadOnly_allows(Variant variant) {
+    void promotionAllowsWritesWhenTheOldPrimaryIsReadOnly(Variant variant) {
         promote(variant, old -> old.setReadOnly(true));
     }
 
     @ParameterizedTest
     @MethodSource("variants")
-    void promotion_whenTheOldPrimaryStaysWritable_allows(Variant variant) {
+    void promotionAllowsWritesWhenTheOldPrimaryStaysWritable(Variant variant) {
         promote(variant, old -> old.setReadOnly(true).setReadOnly(false));
     }
 

@@ -185,14 +185,14 @@ class MetricHostSelectorTest {
 
     /** A primary that is not listed has no HTTP check, and was waited for without end: 404. */
     @Test
-    void status_ofAMetricOfAnUnlistedPrimary_whereHostsHaveHttpChecks_counts() {
+    void unlistedPrimarysMetricCountsWithoutAnHttpCheck() {
         listed = List.of(REPLICA);
         assertLoadDecides();
     }
 
     /** What leaves the primary out as a host left its metric without any: 500. */
     @Test
-    void status_ofAMetricOfThePrimary_whateverLeavesItOutAsAHost_counts() {
+    void primarysMetricCountsEvenIfThePrimaryIsIgnoredSkippedOrReturns404() {
         ignored = List.of("p:");
         assertLoadDecides();
         ignored = List.of();
@@ -205,14 +205,14 @@ class MetricHostSelectorTest {
 
     /** A primary that took over had the grace of a replica, and one that hosts may do without was left out: its load did not count. */
     @Test
-    void metricOfThePrimary_isNotExcusedAsAReplicaIs() {
+    void hostIgnoreRulesDoNotApplyToThePrimarysMetric() {
         mayMisbehave = new HostIgnoreRules(1, 0, true);
         assertLoadDecides();
     }
 
     /** With its only standby taken out by its HTTP check, a store refused all writes; with skip-host it did not. */
     @Test
-    void lag_whenTheOnlyStandbyIsTakenOut_isThatOfThePrimary() {
+    void primaryDecidesTheLagWhenItsOnlyStandbyIsExcluded() {
         Store store = lag(0);
         values.put(REPLICA, 7200.0);
         assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
@@ -231,7 +231,7 @@ class MetricHostSelectorTest {
 
     /** The first standby of a lone primary had its grace, and meanwhile nobody counted: 404 until it had caught up. */
     @Test
-    void lag_whenTheFirstStandbyJoinsWithAGrace_isThatOfThePrimary() {
+    void primaryDecidesTheLagDuringTheFirstStandbysGracePeriod() {
         Store store = lag(3600 * SECOND);
         listed = List.of(PRIMARY);
         assertThat(store.pass(2).verdict().reason()).isEqualTo(CheckReason.OK);
@@ -248,7 +248,7 @@ class MetricHostSelectorTest {
 
     /** The 0 of the primary must not make up for a standby of which nothing is known yet. */
     @Test
-    void lag_atFirst_waitsForTheStandbyAndItsHttpCheck() {
+    void primarysZeroLagDoesNotReplaceAStandbyThatWasNeverRead() {
         hasHttpCheck = false;
         values.remove(REPLICA);
         Store store = lag(0);
@@ -258,7 +258,7 @@ class MetricHostSelectorTest {
 
     /** A metric that another program knows of one host only had none while an operator had that host skipped for its lag: 500. */
     @Test
-    void metricOfAnotherProgram_whoseOnlySeriesIsOfASkippedHost_stillCounts() {
+    void onlySeriesOfAnExternalMetricCountsEvenIfItsHostIsSkipped() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         Store store = new Store(0, metric);
         Map<InstanceKey, StandbyOrSlotReading> told =
@@ -273,7 +273,7 @@ class MetricHostSelectorTest {
 
     /** Prometheus names a series by the port of the exporter, so it held jobs although its host was skipped as r:3306. */
     @Test
-    void metricOfAnotherProgram_whoseHostIsSkippedOrIgnoredWithItsPort_doesNotCount() {
+    void externalSeriesIsExcludedWhenItsHostIsSkippedOrIgnoredByDatabasePort() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
         InstanceKey other = new InstanceKey("p", 9104);
         StandbyOrSlotReading follower = new StandbyOrSlotReading(new MetricReading.Value(0, SECOND), false);

@@ -28,7 +28,7 @@ class NodeGroupEventDispatcherTest {
 
     /** D35: a new leader of the original waited for the next round, up to ten seconds, before it knew any host. */
     @Test
-    void leadershipChanged_whenItBegins_asksForTheHostsAtOnce() {
+    void becomingLeaderRefreshesTheHostsImmediately() {
         connect();
         events.leadershipChanged(true);
         assertThat(fetches).hasValue(1);
@@ -38,7 +38,7 @@ class NodeGroupEventDispatcherTest {
     }
 
     @Test
-    void leadershipChanged_eachTime_isCounted() {
+    void everyLeadershipChangeIsCounted() {
         connect();
         assertThat(changes).hasValue(0);
         events.leadershipChanged(true);
@@ -47,7 +47,7 @@ class NodeGroupEventDispatcherTest {
     }
 
     @Test
-    void rulesChanged_whenTheTimeOfOneIsOver_tellsItWhileThisNodeLeads() {
+    void onlyTheLeaderPublishesAnExpiredRule() {
         Throttle over = new Throttle("archiver", null, 1, new Expiry(NOW), RuleOrigin.ofTimestampOnly(0));
         Throttle ended = new Throttle("copy", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         Rules rules = Rules.of(List.of(over, ended));
@@ -63,14 +63,14 @@ class NodeGroupEventDispatcherTest {
     }
 
     @Test
-    void connect_whenLeadershipCameBefore_knowsIt() {
+    void leadershipGainedBeforeTheStoresAreConnectedIsCounted() {
         events.leadershipChanged(true);
         connect();
         assertThat(changes).hasValue(1);
     }
 
     @Test
-    void membersChanged_isToldByTheLeaderOnly() {
+    void onlyTheLeaderPublishesMembershipChanges() {
         events.membersChanged(Set.of("a:1"), Set.of("a:1", "b:1"));
         assertThat(told).isEmpty();
 

@@ -38,7 +38,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void primaryWithoutReplicas_allowsWritesOnlyWhileItIsWritable() {
+    void primaryWithoutReplicasAllowsWritesOnlyWhileItIsWritable() {
         cluster.startWatchingDiscovered(primary);
         primary.setReadOnly(true);
         cluster.expectRefused(ReplicationSituation.PRIMARY_READ_ONLY);
@@ -49,7 +49,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void primaryWithoutReplicas_thatRestartsReadOnly_neverAllowsAWrite() {
+    void primaryWithoutReplicasThatRestartsReadOnlyNeverAllowsWrites() {
         cluster.startWatchingDiscovered(primary);
         primary.shutDown();
         cluster.expectRefused();
@@ -60,7 +60,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void switchoverToASkippedReplica_makesJobsWaitForTheOldPrimary() {
+    void switchoverToASkippedReplicaMeasuresTheOldPrimaryAsItsReplica() {
         cluster.startWatchingDiscovered(primary, replica);
         cluster.skipHost(replica);
         cluster.expectAllowed();
@@ -77,7 +77,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void failoverWithReset_allowsWritesOnceTheOldPrimaryIsSkipped() {
+    void failoverWithResetReplicaAllowsWritesOnceTheOldPrimaryIsSkipped() {
         cluster.startWatchingDiscovered(primary, replica);
         primary.shutDown();
         replica.stopReplica().resetReplicaAll().becomeWritablePrimary();
@@ -90,7 +90,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void failoverWithoutReset_allowsWritesOnceTheOldPrimaryIsSkipped() {
+    void failoverWithoutResetReplicaAllowsWritesOnceTheOldPrimaryIsSkipped() {
         cluster.startWatchingDiscovered(primary, replica);
         primary.shutDown();
         cluster.advanceMillis(1_500);
@@ -103,7 +103,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void writableReplicaOfASkippedPrimaryThatIsDown_isNoPrimaryUntilItIsWrittenTo() {
+    void idleWritableReplicaOfADeadSkippedPrimaryDoesNotCountAsPromoted() {
         replica.setReadOnly(false);
         cluster.startWatchingDiscovered(primary, replica);
         primary.shutDown();
@@ -113,7 +113,7 @@ class PairAndSingleServerTest {
     }
 
     @Test
-    void formerPrimaryThatStopsReplicatingFromASkippedPrimary_holdsJobs() {
+    void formerPrimaryThatStopsReplicatingFromASkippedPrimaryRefusesWrites() {
         cluster.startWatchingDiscovered(primary, replica);
         cluster.skipHost(replica);
         replica.stopReplica().resetReplicaAll().becomeWritablePrimary().write();

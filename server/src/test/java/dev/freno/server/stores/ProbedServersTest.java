@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** What the servers of a store are asked, and what their lag is while all goes on as ever. */
 class ProbedServersTest extends ThreeServerFixture {
     @Test
-    void lag_whileReplicasHaveAll_isTheTimeSinceThePrimaryWasAsked() {
+    void lagOfCaughtUpReplicasIsTheTimeSinceThePrimaryWasProbed() {
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
         assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isLessThan(0.11);
@@ -40,7 +40,7 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     @Test
-    void lag_whenAReplicaLacksSomething_growsFromThenOnAndRefuses() {
+    void lagGrowsFromTheFirstMissingTransactionUntilWritesAreRefused() {
         store.listHosts(primary, one, two).advanceTime(MOMENT);
         setPrimaryPosition(1);
         one.position = ScriptedPosition.of("p", 1);
@@ -59,7 +59,7 @@ class ProbedServersTest extends ThreeServerFixture {
      * any more.
      */
     @Test
-    void lag_whenThePrimaryCountsAnew_isAFailureUntilTheReplicaFollows() {
+    void binlogResetOnThePrimaryRefusesWritesUntilTheReplicaReplicatesAgain() {
         setPrimaryPosition(1_000);
         one.position = primary.position;
         store.listHosts(primary, one).advanceTime(MOMENT);
@@ -82,7 +82,7 @@ class ProbedServersTest extends ThreeServerFixture {
      * What the replica got from its other primary hid that nothing came from the one that was reset: a yes without end.
      */
     @Test
-    void lag_whenOneOfTwoPrimariesCountsAnew_isAFailure() {
+    void binlogResetOnOneOfTwoSourcesIsBrokenReplication() {
         one.replicatingFrom(primary, two.replicatingFrom());
         long[] written = {0};
         store.world = () -> {
@@ -98,7 +98,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** Its primary was asked seconds ago, which is no lag of the replicas. */
     @Test
-    void lag_ofAStoreThatWakes_isKnownOnceThePrimaryWasAskedAnew() {
+    void dormantStoreProbesThePrimaryAgainBeforeAnsweringACheck() {
         setup.sleeps = true;
         restart();
         store.listHosts(one, two)
@@ -118,7 +118,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** The replicas were asked as fast as they answered until the cache ended, and checks were refused meanwhile. */
     @Test
-    void lag_whichIsCachedForLongerThanItProvesAnything_isReadInTime() {
+    void cachedLagIsRefreshedBeforeItCouldExceedTheThreshold() {
         restartWithCache(Duration.ofSeconds(5));
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
         for (int i = 0; i < 10_000; i++) {
@@ -133,7 +133,7 @@ class ProbedServersTest extends ThreeServerFixture {
      * moment.
      */
     @Test
-    void lag_whichIsCached_leavesTimeForASlowAnswer() {
+    void cachedLagIsRefreshedEarlyEnoughForASlowProbe() {
         restartWithCache(Duration.ofSeconds(5));
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
         for (int i = 0; i < 10_000; i++) {
@@ -149,7 +149,7 @@ class ProbedServersTest extends ThreeServerFixture {
      * answered sooner were asked again much later.
      */
     @Test
-    void lag_whenACheckBringsALowerThreshold_isMeasuredAnewAtOnce() {
+    void checkWithALowerThresholdTriggersAnImmediateProbe() {
         setup.threshold = 10;
         setup.probe = new ProbeSettings(Duration.ofMillis(300), Duration.ZERO, Duration.ofSeconds(1));
         for (int offset = 0; offset < 500; offset += 37) {
@@ -170,7 +170,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** After a reload, the old store had to go after ten seconds, when a steady lag of twelve was not known yet. */
     @Test
-    void lag_thatIsSteadyAndWithinTheThreshold_isKnownBeforeTheLimitOfAReload() {
+    void steadyLagBelowTheThresholdIsMeasuredBeforeTheReloadTimeout() {
         setup.threshold = 30;
         restart();
         CompletableFuture<Void> read =
@@ -193,7 +193,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** Whom it follows was asked once a second, whatever was configured. */
     @Test
-    void servers_ofADormantStore_areAskedAsRarelyAsConfigured() {
+    void dormantStoreIsProbedAtTheConfiguredLowRate() {
         setup.sleeps = true;
         restart();
         store.listHosts(one, two)
@@ -206,7 +206,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** The page showed a healthy store in red: its lag contained the time since the primary was last asked. */
     @Test
-    void report_ofADormantStore_leavesOutTheTimeSinceThePrimaryWasAsked() {
+    void dormantStoresReportDoesNotCountTheProbeIntervalAsLag() {
         setup.sleeps = true;
         restart();
         store.listHosts(one, two)
@@ -227,7 +227,7 @@ class ProbedServersTest extends ThreeServerFixture {
      * writes in spite of it.
      */
     @Test
-    void report_ofAHostThatIgnoreHostsCountLeavesOut_saysThatItDoesNotCount() {
+    void hostExcludedByIgnoreHostsCountIsReportedAsIgnored() {
         setup.ignoredHosts = 1;
         restart();
         two.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
@@ -261,7 +261,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** Of Aurora PostgreSQL nobody saw which databases are read-only, nor why its writer is. */
     @Test
-    void value_ofAServerThatKnowsItsOwnLag_hasItsNote() {
+    void selfReportedLagKeepsTheServersNote() {
         one.hasOwnSignal = true;
         one.note = "read-only databases: shop";
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
@@ -273,7 +273,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** People ignore their primary, since it has no lag; its position is the clock all the same. */
     @Test
-    void hosts_whenThePrimaryIsIgnored_itIsAskedWhereItIs() {
+    void ignoredPrimaryIsStillProbedForItsPosition() {
         setup.ignored = List.of("db:1");
         restart();
         store.listHosts(primary, one, two).advanceTime(MOMENT);
@@ -282,14 +282,14 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     @Test
-    void lag_ofAServerThatNobodyFollows_isAFailure() {
+    void listedServerWithNeitherSourceNorReplicasFailsAsNotAReplica() {
         store.listHosts(primary, one, two.replicatingFrom()).advanceTime(MOMENT);
         assertThat(failureKind()).isEqualTo(ProbeFailureKind.NOT_A_REPLICA);
     }
 
     /** A store that lists only its primary never had a value of such a metric, and nobody could ever write. */
     @Test
-    void metricOfThePrimary_whenNobodyFollowsIt_isAskedOfTheOnlyServer() {
+    void primaryMetricIsReadFromTheOnlyListedServer() {
         setup.others = List.of(new MetricSpec(
                 "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
@@ -300,7 +300,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** Checks said that it does not answer in time, so people looked for load and firewalls. */
     @Test
-    void metricOfThePrimary_whenTheOnlyServerIsAReplicaThatRefusesFreno_failsForThatReason() {
+    void primaryMetricReportsAccessDeniedByTheOnlyListedReplica() {
         setup.others = List.of(new MetricSpec(
                 "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
@@ -317,7 +317,7 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     @Test
-    void metricOfThePrimary_isAskedOfItAlsoWhereItIsNotListedAndAfterAPromotion() {
+    void primaryMetricIsReadFromAnUnlistedPrimaryAndThenFromItsSuccessor() {
         setup.others = List.of(new MetricSpec(
                 "threads", 10, Duration.ofSeconds(2).toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.PRIMARY));
         restart();
@@ -334,7 +334,7 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     @Test
-    void hostsChanged_whenAllLeave_endsAllConnections() {
+    void removingAllHostsClosesAllConnections() {
         store.listHosts(primary, one, two).advanceTime(MOMENT);
         store.listHosts().advanceTime(Duration.ofSeconds(1));
         assertThat(store.loopCount()).isZero();
@@ -343,7 +343,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
     /** freno's sessions kept a database from being dropped or renamed, whatever an operator skipped. */
     @Test
-    void skipHost_ofAllHosts_endsTheConnectionsUntilOneCountsAgain() {
+    void skippingAllHostsClosesTheConnectionsUntilOneIsRecovered() {
         setup.ask = ProbeTarget.ALL;
         restart();
         primary.term = new Timeline(true, 1, "c");
@@ -366,7 +366,7 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     @Test
-    void skipHost_ofAllReplicas_leavesTheConnectionToTheirPrimary() {
+    void skippingAllReplicasKeepsTheConnectionToTheirPrimary() {
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
         store.store.rulesChanged(skipping(one));
         store.advanceTime(MOMENT);

@@ -255,7 +255,7 @@ class ProvenVerdictTest {
     }
 
     @Test
-    void check_whenAnyFollowerIsBehindByMoreThanTheThreshold_isRefusedAtEachMoment() {
+    void checkIsRefusedWheneverAnyReplicasTrueLagExceedsTheThreshold() {
         int allowed = 0;
         int behind = 0;
         int promotions = 0;
@@ -288,7 +288,7 @@ class ProvenVerdictTest {
     /** Whatever the intervals say: a proof never ends for want of a question. */
     @ParameterizedTest
     @ValueSource(doubles = {1, 0.5})
-    void check_whenAllFollowersKeepUp_isAllowedAtEachMoment(double share) {
+    void checkIsAlwaysAllowedWhileAllReplicasKeepUp(double share) {
         for (long seed = 0; seed < HEALTHY_RUNS; seed++) {
             World world = new World(seed, true);
             world.lowestAsked = share * world.threshold;

@@ -69,7 +69,7 @@ class RequiredStoresTest {
 
     /** {@code freno explain} said that nothing is known of a required store, only because nobody had asked about it. */
     @Test
-    void explain_whenARequiredStoreIsDormant_goesByItsLastValues() {
+    void explainUsesTheLastValuesOfADormantRequiredStore() {
         group.leading = true;
         readAll();
         now = new Moment(200 * SECOND, 0);
@@ -88,7 +88,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void mustWait_whenARequiredStoreIsDormant_wakesIt() {
+    void checkWakesADormantRequiredStore() {
         group.leading = true;
         readAll();
         now = new Moment(10 * SECOND, 0);
@@ -110,7 +110,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void check_whenARequiredStoreIsBehind_marksThatOneOnly() {
+    void laggingRequiredStoreBlocksLowPriorityChecksOnlyOnItself() {
         group.leading = true;
         readAll();
         read(primary, 6);
@@ -122,7 +122,7 @@ class RequiredStoresTest {
 
     /** A store that refused for long is asked about less often: by the time of the one that refuses. */
     @Test
-    void retryAfter_whenARequiredStoreRefuses_goesByThatOne() {
+    void retryAfterDependsOnHowLongTheRequiredStoreHasRefused() {
         group.leading = true;
         readAll();
         read(primary, 6);
@@ -133,7 +133,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void isFine_onAFollower_looksAtRequiredStoresToo() {
+    void storeHealthOnAFollowerIncludesRequiredStores() {
         group.leading = false;
         readAll();
         assertThat(checker.isStoreHealthy(orders, now)).isTrue();
@@ -143,7 +143,7 @@ class RequiredStoresTest {
 
     /** A store that requires others was judged without them, as if it had refused since the start: its first refusal said to wait for a minute. */
     @Test
-    void verdict_ofAStoreThatRequiresOthers_isThatOfItsOwnMetricsOrOfAll() {
+    void storeCanBeEvaluatedWithOrWithoutItsRequiredStores() {
         readAll();
         assertThat(Checker.evaluateStore(orders.state(), now).reason()).isEqualTo(CheckReason.OK);
         assertThat(stores.evaluateStore(orders, now).reason()).isEqualTo(CheckReason.OK);

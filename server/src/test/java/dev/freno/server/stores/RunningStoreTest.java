@@ -68,7 +68,7 @@ class RunningStoreTest {
 
     /** It would be judged by those that are well, and the one that is behind may be the last to answer. */
     @Test
-    void hostsChanged_atFirst_waitsForAllOfThemAndLaterForNone() {
+    void storeWaitsForAllInitialHostsButNotForLaterOnes() {
         ScriptedServer silent = new ScriptedServer(2) {
             @Override
             void beforeAnswer(String question) throws ServerException {
@@ -104,7 +104,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void tick_whenRefusedForLong_countsFromTheFirstRefusal() {
+    void refusalDurationCountsFromTheFirstRefusal() {
         store.listHosts(server).advanceTime(SECOND);
         assertThat(store.live.writeRefusalDurationNanos(store.now)).isZero();
         server.number = 7;
@@ -122,7 +122,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void tick_whenNobodyAsks_fallsAsleepUntilTheFirstCheck() {
+    void uncheckedStoreIsDormantUntilTheNextCheck() {
         store.close();
         store = setup(true);
         store.listHosts(server).advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
@@ -143,7 +143,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void tick_whenAWakeBringsNothing_endsItAtItsLimit() {
+    void wakeUpWithoutAReadingEndsAtItsTimeLimit() {
         store.close();
         store = setup(true);
         store.listHosts(server).advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
@@ -168,7 +168,7 @@ class RunningStoreTest {
 
     /** It began with what had been read of it before it left. */
     @Test
-    void hostsChanged_whenAHostComesBack_doesNotCountAsItWas() {
+    void returningHostDoesNotCountWithItsOldReading() {
         ScriptedServer away = new ScriptedServer(2);
         away.number = 600;
         store.listHosts(server, away).advanceTime(SECOND);
@@ -186,7 +186,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void rulesChanged_whenAHostIsSkippedForAWhile_countsItAfterwards() {
+    void skippedHostCountsAgainWhenTheRuleExpires() {
         store.listHosts(server).advanceTime(SECOND);
         Expiry soon = new Expiry(store.currentMoment().epochMillis() + 1_000);
         store.store.rulesChanged(
@@ -198,7 +198,7 @@ class RunningStoreTest {
 
     /** A slot of this name was left out of all stores, although only one of them was meant. */
     @Test
-    void rulesChanged_whenAHostOfAnotherStoreIsSkipped_countsIt() {
+    void skipRuleForAnotherStoreDoesNotAffectTheHost() {
         store.listHosts(server).advanceTime(SECOND);
         for (String name : List.of(server.address.host(), server.address.toString())) {
             skip(name + "@other");
@@ -214,7 +214,7 @@ class RunningStoreTest {
 
     /** What was asked when a host left may be answered later. */
     @Test
-    void hostsChanged_whenAServerIsAskedJustThen_itsAnswerChangesNothing() {
+    void lateProbeResultOfARemovedHostIsIgnored() {
         ScriptedServer leaving = new ScriptedServer(2) {
             @Override
             void afterAnswer() {
@@ -231,7 +231,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void stop_endsAllConnectionsAndSaysNothing() {
+    void stopClosesAllConnectionsAndPublishesNoEvent() {
         store.listHosts(server).advanceTime(SECOND);
         store.events.clear();
         hang();
@@ -243,7 +243,7 @@ class RunningStoreTest {
 
     /** The time in which a store slept counted as one in which it refused, so that the first client that asked was sent away for long. */
     @Test
-    void refusedNanos_ofAStoreThatWasDormant_countFromItsWake() {
+    void refusalDurationExcludesTheTimeAStoreWasDormant() {
         for (double asleep : new double[] {0, 5}) {
             store.close();
             store = setup(true);
@@ -261,7 +261,7 @@ class RunningStoreTest {
 
     /** After nearly each failover, an event and a webhook said that stores refused writes. They only had readings of a node that stood by. */
     @Test
-    void leadershipChanged_whenANodeTakesOverAHealthyStore_publishesNoRefusal() {
+    void newLeaderPublishesNoRefusalForAHealthyStore() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
         ScriptedServer primary = new ScriptedServer(2);
         for (int offset = 0; offset < 1_000; offset += 97) {
@@ -282,7 +282,7 @@ class RunningStoreTest {
 
     /** After a failover, or the first check for a while, clients of healthy stores were told to wait until these had recovered. */
     @Test
-    void recovering_whenHostsWereAskedRarely_isNoHealthyStore() {
+    void rareProbesOnAFollowerOrDormantStoreStartNoRecoveryPeriod() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
         setup.recovery = new StoreSpec.RecoveryPeriod(0.2, Duration.ofMinutes(1).toNanos());
         setup.threshold = 0.2;
@@ -312,7 +312,7 @@ class RunningStoreTest {
 
     /** Replicas without any lag kept a store closed, since their lag was only known to within half a second. */
     @Test
-    void recovering_whenItsThresholdIsLow_ends() {
+    void recoveryPeriodEndsEvenWithALowRecoveryThreshold() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
         setup.recovery = new StoreSpec.RecoveryPeriod(0.1, Duration.ofSeconds(5).toNanos());
         setup.threshold = 10;
@@ -330,7 +330,7 @@ class RunningStoreTest {
 
     /** A series of Prometheus that got another label closed its store for as long as a recovery takes. */
     @Test
-    void recovering_whenTheOnlySeriesChangesItsName_doesNotBegin() {
+    void renamedPrometheusSeriesStartsNoRecoveryPeriod() {
         URI url = URI.create("http://prometheus");
         setup.others = List.of(
                 new MetricSpec("queue", 5, SECOND.toNanos(), MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE));
@@ -348,7 +348,7 @@ class RunningStoreTest {
 
     /** An overloaded replica that had left its pool no longer held jobs once it had no connection left for freno. */
     @Test
-    void answers_whenTheLoginIsRefused_isTrue() {
+    void serverThatRefusesTheLoginCountsAsReachable() {
         store.listHosts(server).advanceTime(SECOND);
         assertThat(store.store.isReachable(server.address)).isTrue();
         server.breaks = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.SLOWLY);
@@ -363,7 +363,7 @@ class RunningStoreTest {
 
     /** It was published by the node that led before. */
     @Test
-    void leadershipChanged_whileAStoreRefuses_publishesItAgainAndItsEnd() {
+    void newLeaderPublishesAnOngoingRefusalAgainAndThenItsEnd() {
         server.number = 5;
         store.listHosts(server).advanceTime(SECOND);
         store.store.leadershipChanged(false);
@@ -381,7 +381,7 @@ class RunningStoreTest {
     }
 
     @Test
-    void report_tellsSinceWhenAHostFailsAndTheStoreRefuses() {
+    void reportShowsWhenAHostFailureAndTheRefusalBegan() {
         store.listHosts(server).advanceTime(Duration.ofSeconds(2));
         long fails = store.now;
         hang();

@@ -212,7 +212,7 @@ class RunningStoresTest {
 
     /** A reload of any key ended the grace of a host that joined, and jobs waited for hours until it had caught up. */
     @Test
-    void replace_whileAHostHasItsGrace_keepsItWhateverHasChanged() {
+    void reloadKeepsTheGracePeriodOfANewHost() {
         lags.put("b", 7200.0);
         start(new Cluster("main", "a"));
         reload("main", new Cluster("main", "a", "b"));
@@ -237,7 +237,7 @@ class RunningStoresTest {
 
     /** A cluster that left the configuration was gone before those that had required it were replaced: 404 for up to 10 s. */
     @Test
-    void replace_whenARequiredClusterGoes_keepsItUntilNoneRequiresIt() {
+    void reloadKeepsARemovedClusterWhileAnotherStillRequiresIt() {
         start(new Cluster("pair", "a"), new Cluster("orders", "b").requires("pair"));
         CountDownLatch late = new CountDownLatch(1);
         hang.put("c", late);
@@ -257,7 +257,7 @@ class RunningStoresTest {
 
     /** After a right was granted, a reload tried servers again, but not those of a configuration that still had to replace the old one. */
     @Test
-    void replace_whileANewConfigurationWaits_triesItsServersAgain() {
+    void reloadRetriesTheServersOfAPendingConfiguration() {
         start(new Cluster("main", "a"));
         hang.put("b", new CountDownLatch(1));
         List<StoreConfig> latest = configuration(new Cluster("main", "b", "c"));
@@ -269,7 +269,7 @@ class RunningStoresTest {
 
     /** While another cluster became the fallback, names that are not configured were answered 404. */
     @Test
-    void replace_whenAnotherClusterBecomesTheFallback_alwaysHasOne() {
+    void reloadThatChangesTheFallbackClusterLeavesNoGapWithoutOne() {
         start(new Cluster("one", "a").isFallback(), new Cluster("two", "b"));
         CountDownLatch late = new CountDownLatch(1);
         hang.put("b", late);
@@ -285,7 +285,7 @@ class RunningStoresTest {
 
     /** After a reload, a refusal was told of a second time, and its end never if the new configuration was the reason for it. */
     @Test
-    void replace_whileAStoreRefuses_tellsItsEndAndNoOtherBeginning() {
+    void reloadDuringARefusalPublishesItsEndButNoSecondStart() {
         start(new Cluster("main", "a"));
         lags.put("a", 5.0);
         Eventually.eventually("refusal", () -> told(Event.StoreRefusesWrites.class) == 1);
@@ -304,7 +304,7 @@ class RunningStoresTest {
 
     /** Until its hosts had been read, a new cluster passed for one that is not configured, and -if-exists allowed writes to it. */
     @Test
-    void replace_whenAClusterIsNew_refusesEvenIfExistsUntilItIsRead() {
+    void checkIfExistsRefusesANewClusterUntilItsHostsAreRead() {
         start(new Cluster("main", "a"));
         CountDownLatch late = new CountDownLatch(1);
         hang.put("b", late);

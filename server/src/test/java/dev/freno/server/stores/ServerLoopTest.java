@@ -59,7 +59,7 @@ class ServerLoopTest {
     }
 
     @Test
-    void step_ofAServerFarBelowTheThreshold_asksRarelyOnceItHasSettled() {
+    void serverFarBelowTheThresholdIsProbedLessOften() {
         store.listHosts(server);
         assertThat(asked(SECOND)).isBetween(19L, 21L);
         store.advanceTime(SECOND);
@@ -70,7 +70,7 @@ class ServerLoopTest {
     }
 
     @Test
-    void step_whileAReadingIsCached_leavesTheServerAlone() {
+    void serverIsNotProbedWhileItsReadingIsCached() {
         setup.threshold = 20;
         probes(Duration.ofMillis(50), Duration.ofSeconds(5));
         store.listHosts(server).advanceTime(SECOND);
@@ -83,7 +83,7 @@ class ServerLoopTest {
 
     /** Servers end connections that were idle, when they restart, and for other good reasons. */
     @Test
-    void step_whenAnIdleConnectionIsBroken_makesAnotherAndSaysNothing() {
+    void brokenIdleConnectionIsReopenedAndWritesAreAllowed() {
         store.listHosts(server).advanceTime(SECOND);
         server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         while (server.open > 0) {
@@ -99,7 +99,7 @@ class ServerLoopTest {
     }
 
     @Test
-    void step_whenTheNextConnectionBreaksToo_itIsAFailure() {
+    void secondBrokenConnectionInARowIsAFailure() {
         store.listHosts(server).advanceTime(SECOND);
         server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         store.advanceTime(SECOND);
@@ -113,7 +113,7 @@ class ServerLoopTest {
 
     /** One metric that the account may not read, and that is only watched, made all others fail every five seconds. */
     @Test
-    void step_whenAConnectionIsGivenUpForItsRights_makesAnotherAndSaysNothing() {
+    void reconnectingForAMissingPrivilegeDoesNotFailOtherMetrics() {
         setup.others = List.of(new MetricSpec(
                 "denied", 1, SECOND.toNanos(), MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true));
         probes(Duration.ofMillis(500), Duration.ZERO);
@@ -139,7 +139,7 @@ class ServerLoopTest {
 
     /** A server bars the machine after a hundred logins that came to nothing. */
     @Test
-    void step_whenTheLoginIsRefused_leavesTheServerAloneWhoeverAsks() {
+    void refusedLoginIsRetriedRarelyDespiteLeadershipChanges() {
         server.refuses = new ServerException(
                 ProbeFailureKind.AUTH,
                 new ReadingExplanation("TLS failed", KnownProblem.BAD_CERTIFICATE),
@@ -168,7 +168,7 @@ class ServerLoopTest {
     }
 
     @Test
-    void step_whenThereIsNoConnection_triesAboutOnceASecond() {
+    void unreachableServerIsRetriedOnceOrTwiceASecond() {
         server.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(server).advanceTime(Duration.ofSeconds(100));
         assertThat(server.countRequests("connect")).isBetween(120L, 260L);
@@ -181,7 +181,7 @@ class ServerLoopTest {
      * machine.
      */
     @Test
-    void step_whileLoginsEndInSilence_makesFewConnectionsAndOneNoticesTheEnd() {
+    void hangingLoginsOpenFewConnectionsYetRecoveryIsNoticedQuickly() {
         AtomicBoolean isFrozen = new AtomicBoolean(true);
         ScriptedServer frozen = new ScriptedServer(1) {
             @Override
@@ -210,7 +210,7 @@ class ServerLoopTest {
 
     /** The defect: a server that let freno in and hung at each question got one a second, until it was full. */
     @Test
-    void step_whileQuestionsEndInSilence_asksMoreAndMoreRarely() {
+    void hangingQueriesAreRetriedWithBackoff() {
         store.listHosts(server).advanceTime(SECOND);
         server.breaks = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         store.advanceTime(Duration.ofMinutes(10));
@@ -222,7 +222,7 @@ class ServerLoopTest {
 
     /** The loop of a server must not end, or the server would be lost until freno starts again. */
     @Test
-    void step_whenADriverHasABug_goesOn() {
+    void probeLoopSurvivesAnErrorInTheDriver() {
         ScriptedServer broken = new ScriptedServer(1) {
             @Override
             void beforeAnswer(String question) throws ServerException {
@@ -238,7 +238,7 @@ class ServerLoopTest {
 
     /** The old server lived on, and freno went on to ask it. */
     @Test
-    void step_whenTheNameStandsForAnotherServer_thatIsWatchedWithinAMinute() throws UnknownHostException {
+    void changedDnsAddressCausesAReconnectWithinAMinute() throws UnknownHostException {
         InetAddress before = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
         InetAddress after = InetAddress.getByAddress(new byte[] {127, 0, 0, 3});
         server.foundAt = before;
@@ -253,7 +253,7 @@ class ServerLoopTest {
     }
 
     @Test
-    void thresholds_thatMeanNever_letTheServerBeAskedAsEver() {
+    void hugeThresholdStillProbesTheServerRegularly() {
         setup.threshold = 1e300;
         store.close();
         store = setup.buildStore();

@@ -42,7 +42,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
 
     /** Another team's database was shut down for the night, and so were all jobs of this one. */
     @Test
-    void lag_whenTheOtherDatabaseIsOff_isThatBehindThePrimaryOfAll() {
+    void stoppedSecondSourceOfOneReplicaDoesNotRefuseWrites() {
         store.listHosts(one, two).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).isTrue();
         stops(true);
@@ -51,7 +51,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
     }
 
     @Test
-    void lag_whenOnlyFrenoCannotReachTheOtherDatabase_isNotKnown() {
+    void secondSourceUnreachableOnlyForFrenoRefusesWrites() {
         store.listHosts(one, two).advanceTime(Duration.ofSeconds(3));
         stops(false);
         store.advanceTime(Duration.ofSeconds(5));
@@ -59,7 +59,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
     }
 
     @Test
-    void lag_ofTheOnlyReplica_isThatBehindBoth() {
+    void onlyReplicaIsMeasuredAgainstBothOfItsSources() {
         store.listHosts(one).advanceTime(Duration.ofSeconds(3));
         stops(true);
         store.advanceTime(Duration.ofSeconds(5));
@@ -69,7 +69,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
     /** It may take writes that nobody gets. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void lag_whenTheOtherOneHadTakenOver_isNotKnown(boolean isMariaDb) {
+    void stoppedSecondSourceRefusesWritesIfItHadBeenPromoted(boolean isMariaDb) {
         others = "id1:1-50,id4:1-7";
         if (isMariaDb) {
             store.world = () -> {
@@ -85,7 +85,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onlyReplicaOfADiscoveredPrimary_isNotComparedWithTheOtherDatabase(boolean isOffAtTheStart) {
+    void onlyReplicaOfADiscoveredPrimaryIsNotMeasuredAgainstItsSecondSource(boolean isOffAtTheStart) {
         Runnable world = store.world;
         setup.findsAllReplicas = true;
         restart();

@@ -97,7 +97,7 @@ class SituationsTest {
     }
 
     @Test
-    void steady_measuresEachReplica() {
+    void steadyTopologyMeasuresReplicasAgainstThePrimary() {
         cluster.startWatching(primary, first, second);
         cluster.interruptFreno();
         cluster.expectAllowed(STEADY);
@@ -105,7 +105,7 @@ class SituationsTest {
     }
 
     @Test
-    void primaryReadOnly_refusesUntilItAcceptsWrites() {
+    void readOnlyPrimaryRefusesWritesUntilItIsWritable() {
         cluster.startWatching(first, second);
         demotePrimary();
         cluster.interruptFreno();
@@ -115,7 +115,7 @@ class SituationsTest {
     }
 
     @Test
-    void primaryUnreachable_refusesUntilItIsBack() {
+    void unreachablePrimaryRefusesWritesUntilItIsBack() {
         cluster.startWatching(first, second);
         primary.shutDown();
         cluster.interruptFreno();
@@ -126,7 +126,7 @@ class SituationsTest {
 
     /** freno advised looking for a lock on a replica that lacked nothing, or skipping that replica. */
     @Test
-    void primaryUnreachable_advisesToLookAfterThePrimary() {
+    void adviceForAnUnreachablePrimaryPointsToThePrimary() {
         cluster.startWatching(first, second);
         primary.shutDown();
         cluster.expectRefused();
@@ -134,7 +134,7 @@ class SituationsTest {
     }
 
     @Test
-    void cleanPromotion_isFollowed() {
+    void cleanPromotionMeasuresReplicasAgainstTheNewPrimary() {
         cluster.startWatching(primary, first, second);
         demotePrimary();
         first.resetReplicaAll().becomeWritablePrimary();
@@ -147,7 +147,7 @@ class SituationsTest {
 
     /** The dead primary had more transactions, and was said to have replaced the new one: 500 until others wrote. */
     @Test
-    void promotionWithLostTransactions_allowsBeforeAnybodyWrites() {
+    void promotionWithLostTransactionsAllowsWritesBeforeTheFirstNewWrite() {
         cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
         first.resetReplicaAll().becomeWritablePrimary();
@@ -158,7 +158,7 @@ class SituationsTest {
     }
 
     @Test
-    void promotionWithLostTransactions_whenTheDeadPrimaryIsListed_allowsOnceThatIsSkipped() {
+    void promotionWithLostTransactionsAllowsWritesOnceTheListedDeadPrimaryIsSkipped() {
         cluster.startWatching(primary, first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
         first.resetReplicaAll().becomeWritablePrimary();
@@ -171,7 +171,7 @@ class SituationsTest {
 
     /** MOCO never runs RESET REPLICA ALL. Checks were refused whenever the former primary was down. */
     @Test
-    void channelNotReset_afterResetReplica_allowsWhileTheOldPrimaryIsDown() {
+    void promotionWithResetReplicaAllowsWritesWhileTheOldPrimaryIsDown() {
         cluster.startWatching(first, second);
         demotePrimary();
         first.resetReplica().becomeWritablePrimary();
@@ -185,7 +185,7 @@ class SituationsTest {
 
     /** After a move to new servers, checks were refused from the shutdown of the old primary on. */
     @Test
-    void channelNotReset_afterStopReplica_allowsWhileTheOldPrimaryIsDown() {
+    void promotionWithOnlyStopReplicaAllowsWritesWhileTheOldPrimaryIsDown() {
         cluster.startWatching(first, second);
         demotePrimary();
         first.stopReplica().becomeWritablePrimary();
@@ -200,7 +200,7 @@ class SituationsTest {
     }
 
     @Test
-    void channelNotReset_afterACrash_allowsOnceAReplicaIsRepointed() {
+    void promotionWithoutResetAfterACrashAllowsWritesOnceAReplicaIsRepointed() {
         cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
         cluster.interruptFreno();
@@ -213,7 +213,7 @@ class SituationsTest {
 
     /** The new primary reconnects to the old one, and a restarted freno cannot know that it was promoted. */
     @Test
-    void channelNotReset_whenItRunsAgain_stillMeasuresTheWritesOfTheNewPrimary() {
+    void newPrimarysWritesAreMeasuredEvenWhenItsOldChannelReconnects() {
         cluster.startWatching(first, second);
         primary.shutDown();
         cluster.advanceMillis(1_500);
@@ -228,7 +228,7 @@ class SituationsTest {
 
     /** A writable relay whose primary is cut off looks like a new primary. */
     @Test
-    void unconfirmedPromotion_whenTheSourceTimesOut_refusesUntilTheSourceIsSkipped() {
+    void writableRelayWithAnUnreachableSourceRefusesWritesUntilTheSourceIsSkipped() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(first, second);
         primary.switchOffMachine();
@@ -240,7 +240,7 @@ class SituationsTest {
     }
 
     @Test
-    void unconfirmedPromotion_ofARelayThatNobodyWritesTo_refusesUntilPrimaryIsSet() {
+    void idleWritableRelayOfADeadPrimaryRefusesWritesUntilPrimaryIsConfigured() {
         second.changeSource(first.setReadOnly(false));
         cluster.startWatching(first, second);
         primary.shutDown();
@@ -251,7 +251,7 @@ class SituationsTest {
     }
 
     @Test
-    void unconfirmedPromotion_whenTheChannelStillRuns_refusesUntilTheOldPrimaryIsSkipped() {
+    void promotionWithARunningChannelRefusesWritesUntilTheOldPrimaryIsSkipped() {
         second.changeSource(first);
         cluster.startWatching(first, second);
         demotePrimary();
@@ -264,7 +264,7 @@ class SituationsTest {
 
     /** The relay wrote last and its source was read-only, so it counted as the primary although it was behind. */
     @Test
-    void unconfirmedPromotion_whenALaggingRelayOutlastsASwitchover_refuses() {
+    void laggingWritableRelayOfADemotedPrimaryIsAnUnconfirmedPromotion() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(first, second);
         first.stopReplica();
@@ -275,7 +275,7 @@ class SituationsTest {
     }
 
     @Test
-    void oldPrimaryReturns_refusesUntilItIsSkipped() {
+    void returningOldPrimaryRefusesWritesUntilItIsSkipped() {
         cluster.startWatching(primary, first, second);
         primary.shutDown();
         cluster.advanceMillis(1_500);
@@ -295,7 +295,7 @@ class SituationsTest {
 
     /** The old primary had written during an earlier outage of the new one, and so seemed to have replaced it. */
     @Test
-    void oldPrimaryReturns_asAReplicaWithLostTransactions_allows() {
+    void oldPrimaryReturningAsAReplicaWithLostTransactionsAllowsWrites() {
         cluster.startWatching(primary, first, second);
         first.shutDown();
         cluster.advanceMillis(1_500);
@@ -310,7 +310,7 @@ class SituationsTest {
     }
 
     @Test
-    void oldPrimaryReturns_withLostTransactionsAndNotListed_changesNothing() {
+    void unlistedOldPrimaryReturningWithLostTransactionsAllowsWrites() {
         cluster.startWatching(first, second);
         crashPrimaryWithAnUnreplicatedTransaction();
         first.resetReplicaAll().becomeWritablePrimary();
@@ -322,7 +322,7 @@ class SituationsTest {
     }
 
     @Test
-    void strandedReplica_refusesUntilItReplicatesFromTheNewPrimary() {
+    void strandedReplicaRefusesWritesUntilItReplicatesFromTheNewPrimary() {
         ScriptedDatabase third = cluster.addServer().changeSource(primary);
         cluster.startWatching(first, second, third);
         demotePrimary();
@@ -337,7 +337,7 @@ class SituationsTest {
 
     /** freno advised making the true primary a replica of the half-restored server. */
     @Test
-    void detachedReplica_whileADumpIsLoaded_blamesOnlyThatReplica() {
+    void detachedReplicaLoadingADumpIsTheOnlyServerBlamed() {
         cluster.startWatching(primary, first, second);
         first.resetReplicaAll().resetBinaryLogsAndGtids().startHeartbeat();
         cluster.interruptFreno();
@@ -349,7 +349,7 @@ class SituationsTest {
     }
 
     @Test
-    void detachedReplica_thatIsWritable_namesBothServersUntilItIsSkipped() {
+    void writableDetachedReplicaRefusesWritesUntilItIsSkipped() {
         first.setReadOnly(false);
         cluster.startWatching(primary, first, second);
         first.resetReplicaAll().startHeartbeat();
@@ -367,7 +367,7 @@ class SituationsTest {
 
     /** After a restart of freno, the passive server counted as the only primary: 500 until it was back. */
     @Test
-    void passivePrimaryDown_allowsOnceItIsSkipped() {
+    void deadPassivePrimaryAllowsWritesOnceItIsSkipped() {
         primary.changeSource(first);
         cluster.startWatching(primary, first, second);
         cluster.skipHost(first);
@@ -382,7 +382,7 @@ class SituationsTest {
 
     /** MySQL answers with errors while it shuts down. freno read that as "writable, without a binary log". */
     @Test
-    void passivePrimaryDown_afterACleanShutdown_allowsWithoutASkip() {
+    void cleanlyStoppedPassivePrimaryAllowsWritesWithoutASkip() {
         primary.changeSource(first);
         cluster.startWatching(second);
         first.answersWithErrors = true;
@@ -394,7 +394,7 @@ class SituationsTest {
 
     /** skip-host did not apply to a server in its role as a replication source. */
     @Test
-    void passivePrimaryDown_whenBothAreWritable_allowsOnceItIsSkipped() {
+    void deadWritablePassivePrimaryAllowsWritesOnceItIsSkipped() {
         primary.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(second);
         first.switchOffMachine();
@@ -406,7 +406,7 @@ class SituationsTest {
     }
 
     @Test
-    void passivePrimaryDown_whenTheActiveOneFailsInstead_refuses() {
+    void deadActivePrimaryOfAPairRefusesWrites() {
         primary.changeSource(first);
         second.changeSource(first);
         cluster.startWatching(first, second);
@@ -417,7 +417,7 @@ class SituationsTest {
 
     /** After a restart of the idle primary, two ANALYZE statements on a replica stopped all jobs. */
     @Test
-    void errantTransaction_afterARestartOfThePrimary_changesNothing() {
+    void errantTransactionsAfterAPrimaryRestartAllowWrites() {
         cluster.startWatching(primary, first, second);
         primary.shutDown();
         cluster.advanceMillis(1_500);
@@ -432,7 +432,7 @@ class SituationsTest {
 
     /** Each outage of the passive server counted as a write on the idle primary, until freno reported a binlog reset. */
     @Test
-    void errantTransaction_whileThePassivePrimaryComesAndGoes_isNoBinlogReset() {
+    void errantTransactionAndAFlappingPassivePrimaryAreNotABinlogReset() {
         primary.changeSource(first.write());
         second.write();
         cluster.startWatching(second);
@@ -447,7 +447,7 @@ class SituationsTest {
 
     /** A nightly backup stops the replication and flushes tables. */
     @Test
-    void errantTransaction_onAStoppedReplica_doesNotPromoteIt() {
+    void errantTransactionOnAStoppedReplicaIsNotAPromotion() {
         cluster.startWatching(primary, first, second);
         first.write();
         cluster.advanceMillis(2_000);
@@ -464,7 +464,7 @@ class SituationsTest {
 
     /** The text alternated, and at times advised making the primary a replica of the stopped server. */
     @Test
-    void errantTransaction_byAHeartbeatOnEachServer_blamesOnlyTheStoppedReplica() {
+    void heartbeatsOnEveryServerBlameOnlyTheStoppedReplica() {
         List.of(primary, first, second).forEach(ScriptedDatabase::startHeartbeat);
         cluster.startWatching(primary, first, second);
         first.stopReplica();
@@ -476,7 +476,7 @@ class SituationsTest {
     }
 
     @Test
-    void writableRelay_addsItsOwnWritesToTheLagOfItsReplicas() {
+    void writesOnARelayCountTowardTheLagOfItsReplicas() {
         second.changeSource(first.setReadOnly(false));
         cluster.startWatching(first, second);
         cluster.interruptFreno();
@@ -488,7 +488,7 @@ class SituationsTest {
 
     /** The heartbeats during the outage made the relay a second primary, until somebody wrote to the true one. */
     @Test
-    void writableRelay_afterARestartOfThePrimary_isStillARelay() {
+    void writableRelayStaysARelayAcrossARestartOfThePrimary() {
         cluster.addServer().changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(cluster.allServers());
         primary.shutDown();
@@ -500,7 +500,7 @@ class SituationsTest {
 
     /** The relay counted as the primary after each of its heartbeats: 200 with the replicas 46 s behind. */
     @Test
-    void splitBrain_whenARelayWithAHeartbeatLosesItsLink_refusesUntilItReplicatesAgain() {
+    void stoppedRelayWithAHeartbeatIsASplitBrainUntilItReplicatesAgain() {
         second.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(first, second);
         first.stopReplica();
@@ -515,7 +515,7 @@ class SituationsTest {
 
     /** The same wrong 200 came although Primary was set. */
     @Test
-    void splitBrain_withPrimarySet_isPlainLag() {
+    void stoppedRelayWithAHeartbeatIsPlainLagWhenPrimaryIsConfigured() {
         cluster.configurePrimary(primary);
         second.changeSource(first.setReadOnly(false).startHeartbeat());
         cluster.startWatching(first, second);
@@ -529,7 +529,7 @@ class SituationsTest {
 
     /** One write on the old primary made it the only primary, and checks got 200 although it lacked newer writes. */
     @Test
-    void splitBrain_whenTheOldPrimaryWritesAfterAQuietTime_isStillReported() {
+    void splitBrainIsStillReportedWhenTheOldPrimaryWritesAfterAnIdlePeriod() {
         cluster.startWatching(primary, first, second);
         primary.shutDown();
         cluster.advanceMillis(1_500);
@@ -544,7 +544,7 @@ class SituationsTest {
     }
 
     @Test
-    void splitBrain_whenTheOldPrimaryGoesOnWriting_refusesUntilTheOperatorChooses() {
+    void splitBrainWithTwoActiveWritersRefusesWritesUntilTheOperatorChooses() {
         second.changeSource(first);
         cluster.startWatching(first, second);
         first.stopReplica().becomeWritablePrimary().startHeartbeat();
@@ -562,7 +562,7 @@ class SituationsTest {
     }
 
     @Test
-    void clonedUuid_refusesUntilTheCloneIsSkipped() {
+    void clonedServerUuidRefusesWritesUntilTheCloneIsSkipped() {
         cluster.startWatching(primary, first, second);
         first.resetReplicaAll().id = primary.id;
         cluster.interruptFreno();
@@ -573,7 +573,7 @@ class SituationsTest {
     }
 
     @Test
-    void cannotTell_whenNoServerReplicates_refuses() {
+    void writesAreRefusedWhenNoServerReplicates() {
         cluster.startWatching(first, second);
         primary.shutDown();
         first.resetReplicaAll();
@@ -587,7 +587,7 @@ class SituationsTest {
 
     /** freno advised looking for an error in the replica's log, which has none. */
     @Test
-    void resetOfOnlyThePrimary_namesTheReset() {
+    void binlogResetOnOnlyThePrimaryIsNamedInTheAdvice() {
         primary.write().write().write().write().write().write().write().write();
         cluster.startWatching(first, second);
         primary.resetBinaryLogsAndGtids();
@@ -601,7 +601,7 @@ class SituationsTest {
 
     /** The replica's position from before the reset was kept: 500 until the primary had written as much again. */
     @Test
-    void resetOfAllBinaryLogs_allowsOnceTheReplicasAreResetToo() {
+    void binlogResetAllowsWritesOnceTheReplicasAreResetToo() {
         primary.write().write().write();
         cluster.startWatching(first, second);
         first.stopReplica();
@@ -618,7 +618,7 @@ class SituationsTest {
 
     /** On MariaDB, the replica behind the relay was behind until somebody wrote to a database that is not filtered. */
     @Test
-    void filteredRelay_doesNotHoldBackItsReplicas() {
+    void transactionsFilteredByARelayAreNotLagOnItsReplicas() {
         second.changeSource(first.filterTables());
         cluster.startWatching(second);
         primary.writeToFilteredDatabase();
@@ -632,7 +632,7 @@ class SituationsTest {
 
     /** The advice for a broken replica was skip-host, after which the store had no hosts: 500. */
     @Test
-    void onlyReplicaSkipped_allowsWhileTheListedPrimaryAcceptsWrites() {
+    void skippingTheOnlyReplicaAllowsWritesWhileTheListedPrimaryIsWritable() {
         cluster.startWatching(primary, first);
         first.shutDown();
         cluster.skipHost(first);

@@ -61,7 +61,7 @@ class SplitBrainCheckTest {
      * A node that was started apart from its cluster was up to date forever, and had nothing of what the others wrote.
      */
     @Test
-    void lag_ofANodeAloneInItsCluster_isNoneOnlyWhileNoOtherMayTakeWrites() {
+    void singleNodeClusterHasNoLagOnlyWhileNoOtherHostMayAcceptWrites() {
         primary.replicatingFrom().view = new ClusterView(1);
         store.listHosts(primary).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
@@ -119,7 +119,7 @@ class SplitBrainCheckTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_ofAClusterInTwoParts_isAFailureOfBoth(String name) {
+    void clusterSplitInTwoFailsOnBothSides(String name) {
         cluster = name;
         ScriptedServer three = new ScriptedServer(4);
         together(primary, one, two, three);
@@ -140,7 +140,7 @@ class SplitBrainCheckTest {
 
     /** As after a wrong {@code group_replication_force_members}. */
     @Test
-    void lag_ofAGroupInTwoParts_isAFailureOfBoth() {
+    void replicationGroupSplitInTwoFailsOnBothSides() {
         ScriptedServer other = new ScriptedServer(4);
         ScriptedServer ofOther = new ScriptedServer(5).replicatingFrom(other);
         List.of(primary, one, other, ofOther).forEach(member -> member.view = new ClusterView(2));
@@ -155,7 +155,7 @@ class SplitBrainCheckTest {
     /** It went on to count as a replica of the other one, which was not asked any more whether it is alone. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_ofTwoNodesOfWhichOneIsSilent_isAFailureAlsoOfTheOther(String name) {
+    void twoNodeClusterRefusesWritesWhileOneNodeTimesOut(String name) {
         begin(name, 1);
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
         together(primary, one);
@@ -171,7 +171,7 @@ class SplitBrainCheckTest {
     /** They counted as a cluster of their own, by what they had said at last. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_ofTheLastOfThree_whenTheOthersStopAtOnce_isNone(String name) {
+    void lastOfThreeNodesHasNoLagWhenTheOthersStopTogether(String name) {
         begin(name, 2);
         together(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
@@ -187,7 +187,7 @@ class SplitBrainCheckTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_whileANodeJoinsAndLeaves_isKnownAllTheTime(String name) {
+    void writesStayAllowedWhileANodeJoinsAndLeaves(String name) {
         begin(name, 1);
         together(primary, one);
         two.replicatingFrom().view = ClusterView.OUTSIDE;
@@ -213,7 +213,7 @@ class SplitBrainCheckTest {
     /** They belong to no part of it, and cost no more than themselves. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_ofAClusterWhoseReplicasAreBrokenOrSilent_isKnown(String name) {
+    void brokenOrUnreachableReplicasAreNotASplitBrain(String name) {
         begin(name, 2);
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
         together(primary, one);
@@ -229,7 +229,7 @@ class SplitBrainCheckTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_whileANodeOfTheClusterIsStopped_isThatBehindTheOthers(String name) {
+    void stoppedNodeAllowsWritesButOneThatTimesOutDoesNot(String name) {
         begin(name, 1);
         together(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
@@ -249,7 +249,7 @@ class SplitBrainCheckTest {
     /** It was taken for another name of the nodes that answered, which have the same number, and was not missed. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
-    void lag_ofAClusterWithOneNumber_ofWhichANodeIsSilent_isAFailure(String name) {
+    void unreachableNodeIsMissedEvenIfAllNodesShareOneServerId(String name) {
         cluster = name;
         one.id = primary.id;
         two.id = primary.id;
@@ -264,7 +264,7 @@ class SplitBrainCheckTest {
 
     /** A host that nobody asks, and another replica that was down, were taken for a second part of the cluster. */
     @Test
-    void lag_ofAReplicaOfANodeThatIsAlone_isThatBehindIt() {
+    void ignoredOrDeadHostsBesideASingleNodeWithAReplicaAreNotASplitBrain() {
         setup.ignored = List.of("db:9");
         setup.ignoredHosts = 1;
         restart();
@@ -276,7 +276,7 @@ class SplitBrainCheckTest {
 
     /** They were counted by address, and were too many or too few forever. */
     @Test
-    void lag_whereNodesDoNotSayWhereTheOthersAre_countsEachOnce() {
+    void nodesWithoutAdvertisedAddressesAreEachCountedOnce() {
         setup.ignored = List.of("db:3");
         restart();
         cluster = "aaaa-bbbb";
@@ -292,7 +292,7 @@ class SplitBrainCheckTest {
 
     /** Nobody can ask the others. */
     @Test
-    void lag_whereNodesDoNotSayWhereTheOthersAre_andNotAllAreListed_isAFailure() {
+    void unlistedNodesWithoutAdvertisedAddressesFailWithAdvice() {
         cluster = "aaaa-bbbb";
         together(primary, one, two);
         store.listHosts(primary, one).advanceTime(MOMENT);
@@ -316,7 +316,7 @@ class SplitBrainCheckTest {
 
     /** Nobody asks those, so that nobody knows whether they take writes. */
     @Test
-    void lag_ofANodeAloneInItsCluster_whereAnotherIsIgnored_isAFailure() {
+    void singleNodeClusterFailsWhenAnotherHostIsIgnored() {
         setup.ignored = List.of("db:2");
         restart();
         primary.view = new ClusterView(1);
@@ -326,7 +326,7 @@ class SplitBrainCheckTest {
 
     /** It was taken for a second primary, and was behind nobody. */
     @Test
-    void lag_ofANodeApartFromItsCluster_thatHasAReplica_isAFailure() {
+    void nodeSplitFromItsClusterFailsEvenIfItHasAReplica() {
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
         primary.view = new ClusterView(1);
         store.listHosts(primary, replica).advanceTime(MOMENT);

@@ -58,7 +58,7 @@ class ThresholdProofTest {
     }
 
     @Test
-    void check_whenItsThresholdIsLowerThanWhatReadingsProve_waitsUntilAllHostsWereAskedAgain() {
+    void checkWithALowerThresholdWaitsUntilAllHostsAreProbedAgain() {
         assertThat(needsNewReadings(0.2, 100)).isFalse();
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         assertThat(needsNewReadings(0.2, 401)).isTrue();
@@ -73,7 +73,7 @@ class ThresholdProofTest {
 
     /** Where hosts do not answer, waiting again and again would help nobody. */
     @Test
-    void check_whenHostsDoNotAnswer_waitsOnceWithinTheLimitOnly() throws Exception {
+    void checksStopWaitingAfterOneTimeoutOfUnresponsiveHosts() throws Exception {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         store.onDemandProbing().awaitNewReadings().toCompletableFuture().get();
         assertThat(needsNewReadings(0.2, 450)).isFalse();
@@ -81,14 +81,14 @@ class ThresholdProofTest {
     }
 
     @Test
-    void check_whileTheProofHolds_doesNotWait() {
+    void checkDoesNotWaitWhileReadingsAreRecentEnoughForItsThreshold() {
         assertThat(needsNewReadings(0.5, 400)).isFalse();
         assertThat(alarms).hasValue(0);
     }
 
     /** The first one was refused because of a value that was only as exact as the threshold of the store demands. */
     @Test
-    void check_whenTheValueIsAboveItsThreshold_waitsOnlyIfThatIsNew() {
+    void checkWithAThresholdBelowTheLagWaitsOnlyForOneFreshReading() {
         assertThat(needsNewReadings(0.005, 400)).isTrue();
         assertThat(needsNewReadings(0.005, 401)).isTrue();
         read(ONE, 402);
@@ -100,7 +100,7 @@ class ThresholdProofTest {
 
     /** A node that follows asks its hosts rarely: what they said proves little when it begins to lead. */
     @Test
-    void check_whenLeadershipHasJustBegun_waitsForReadingsWhereTheOldOnesProveNothing() {
+    void newLeaderWaitsForReadingsOnlyIfItsOldOnesAreTooOld() {
         assertThat(store.needsNewReadings(null, 1_100 * MILLI)).isFalse();
         store.onDemandProbing().onBecameLeader(500 * MILLI);
         assertThat(store.needsNewReadings(null, 501 * MILLI)).isFalse();
@@ -115,7 +115,7 @@ class ThresholdProofTest {
 
     /** A new leader refused because of what it had read while it asked rarely. */
     @Test
-    void check_whenLeadershipHasJustBegunAndTheOldReadingsWouldRefuse_waits() {
+    void newLeaderWaitsForFreshReadingsInsteadOfRefusingByOldOnes() {
         store.recordReading(ONE, 0, new MetricReading.Value(5, 100 * MILLI), at(100));
         store.onDemandProbing().onBecameLeader(200 * MILLI);
         assertThat(store.needsNewReadings(null, 201 * MILLI)).isTrue();
@@ -131,7 +131,7 @@ class ThresholdProofTest {
 
     /** The last leader refused, and the next one allowed for a moment what it had read half a second before. */
     @Test
-    void check_whenLeadershipBeginsAndTheMetricIsNoAge_waitsForNewReadings() {
+    void newLeaderAlwaysWaitsForFreshReadingsOfANonLagMetric() {
         store = storeOf(MetricUnitKind.NUMBER);
         read();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isFalse();
@@ -151,7 +151,7 @@ class ThresholdProofTest {
     }
 
     @Test
-    void load_whenNobodyAskedForTenSeconds_isNotWanted() {
+    void clientRequestForLoadExpiresAfterTenSeconds() {
         assertThat(store.onDemandProbing().hasClientRequestedLoad(0)).isFalse();
         store.onDemandProbing().recordClientRequestForLoad(SECOND);
         assertThat(store.onDemandProbing().hasClientRequestedLoad(10 * SECOND)).isTrue();
@@ -159,7 +159,7 @@ class ThresholdProofTest {
     }
 
     @Test
-    void lowest_isForgottenWhenNobodyAsksWithItForAMinute() {
+    void lowestRequestedThresholdExpiresAfterAMinute() {
         needsNewReadings(0.4, 0);
         needsNewReadings(0.7, 10);
         assertThat(store.onDemandProbing().lowestThreshold(59 * SECOND)).isEqualTo(0.4);

@@ -45,7 +45,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     };
 
     @Test
-    void lag_whenThePrimaryFalls_silent_refusesAndSaysWhy() {
+    void unresponsivePrimaryRefusesWritesAndIsNamedAsTheCause() {
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
         primary.breaks = ScriptedServer.failure(ProbeFailureKind.TIMEOUT, ReconnectPolicy.SOON);
         primary.refuses = primary.breaks;
@@ -65,7 +65,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     @EnumSource(
             value = ServerSettings.LagMethod.class,
             names = {"BY_POSITION", "TO_COME"})
-    void lag_whenThePrimaryNoLongerLetsFrenoIn_refusesAndSaysWhy(ServerSettings.LagMethod kind) {
+    void primaryThatStartsRefusingTheLoginRefusesWritesWithAccessDenied(ServerSettings.LagMethod kind) {
         setup.lag = kind;
         primary.position = new WalPosition("c", 1, 100);
         one.position = primary.position;
@@ -83,7 +83,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** The defect: a misspelt Primary, or one that refuses the password, got the advice for a server that is down. */
     @Test
-    void lag_whenThePrimaryCannotBeAsked_hasTheCauseOfThat() {
+    void replicasFailureCarriesTheCauseOfThePrimarysConnectError() {
         for (ServerException refusal : List.of(
                 ServerException.unreachable(new UnknownHostException("dbprimry")),
                 new ServerException(
@@ -108,7 +108,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * a yes.
      */
     @Test
-    void lag_ofAServerThatIsDownSinceBeforeAReload_isMissedAfterIt() {
+    void deadListedServerOfAPrimaryPairStillRefusesWritesAfterAReload() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.replicatingFrom(one);
@@ -128,7 +128,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** It counted as a second primary that takes writes: all were refused until it was back. */
     @Test
-    void lag_whileAReadOnlyPrimaryIsDownSinceBeforeAReload_isThatBehindTheOther() {
+    void deadSkippedPassivePrimaryStillAllowsWritesAfterAReload() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.replicatingFrom(one);
@@ -152,7 +152,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * both lacked its last writes.
      */
     @Test
-    void lag_ofAReplicaOfAPrimaryThatIsCutOffFromAnother_isNotWhatItSays() {
+    void replicaReportedLagIsNotTrustedWhileItsSourcesPeerPrimaryIsDown() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.replicatingFrom(one);
@@ -178,7 +178,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * knew what it lacked.
      */
     @Test
-    void lag_whileTheMachineOfTheKnownPrimaryIsDown_isNotWhatAReplicaSays() {
+    void replicaReportedLagIsNotTrustedAfterAReloadWhileTheKnownPrimaryTimesOut() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(Duration.ofSeconds(3));
@@ -196,7 +196,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * lost their replication.
      */
     @Test
-    void lag_ofAReplicaOfOneThatIsCutOff_isNotWhatItSays() {
+    void replicaReportedLagIsNotTrustedBehindARelayWithBrokenReplication() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
@@ -215,7 +215,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * to date, and lacked all that the new primary had written.
      */
     @Test
-    void lag_whenAReplicaFindsAPrimaryThatWasDown_isNotWhatItSaysBeforeThatOneWasAsked() {
+    void reconnectedReplicasLagIsNotTrustedUntilFrenoHasRetriedThePrimary() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
@@ -236,7 +236,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     @Test
-    void lag_whereThePrimaryCannotBeReached_isWhatTheServerSaysOrNothing() {
+    void unreachablePrimaryFailsOrFallsBackToReplicaReportedLagByMethod() {
         primary.refuses = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.listHosts(one).addUnlistedServer(primary).advanceTime(MOMENT);
         assertThat(failureKind()).isEqualTo(ProbeFailureKind.PRIMARY_UNKNOWN);
@@ -250,7 +250,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** A replica of a dead primary says 0 for a minute, which was a yes after a start of freno. */
     @Test
-    void lag_whereThePrimaryIsSilentSinceTheStart_isNotWhatTheServerSaysBeforeItCouldNoticeThat() {
+    void replicaReportedLagIsNotTrustedForAMinuteIfThePrimaryTimesOutFromStartup() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
@@ -278,7 +278,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** A listed primary behind a firewall held jobs forever, and one that was not listed only for 65 s. */
     @Test
-    void lag_whereAListedPrimaryIsSilentSinceTheStart_isWhatTheServerSaysInTheEnd() {
+    void listedPrimaryThatAlwaysTimesOutEventuallyFallsBackToReplicaReportedLag() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         ScriptedServer silent = new ScriptedServer(9) {
@@ -297,7 +297,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
      * indefinitely.
      */
     @Test
-    void lag_ofAReplicaOfANode_isWhatItSaysWhereItCannotBeCompared() {
+    void replicaOfAClusterNodeUsesItsReportedLagIfPositionsAreIncomparable() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         primary.view = new ClusterView(2, 0, "cluster", "a");
@@ -311,7 +311,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** A replica of a replica said 0 although its source was ten minutes behind, and not listed: a yes. */
     @Test
-    void lag_ofAReplicaOfAReplicaThatCannotBeCompared_includesThatOfItsSource() {
+    void replicaWithAnIncomparablePositionIncludesTheLagOfItsRelay() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
         restart();
         two.replicatingFrom(one);
@@ -343,7 +343,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** Jobs were refused forever, although all that the replica has was written by the listed primary. */
     @Test
-    void lag_whenAServerInTheMiddleLetsNobodyIn_isThatBehindWhoWroteWhatItPassesOn() {
+    void replicaOfARelayThatRefusesTheLoginIsMeasuredAgainstTheOriginOfItsGtids() {
         ScriptedServer middle = new ScriptedServer(4);
         middle.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         one.replicatingFrom(middle);
@@ -369,7 +369,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** All that was said is that the primary is no replica. */
     @Test
-    void lag_whenAServerInTheMiddleLetsNobodyIn_andPassesOnWhatOthersWrite_saysWhatToDo() {
+    void relayThatRefusesTheLoginAndRelaysUnknownGtidsAdvisesSettingPrimary() {
         ScriptedServer middle = new ScriptedServer(4);
         middle.refuses = ScriptedServer.failure(ProbeFailureKind.AUTH, ReconnectPolicy.LATER);
         one.replicatingFrom(middle);
@@ -383,7 +383,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
 
     /** freno had a way to the standbys only, and the advice was to create an account that was there. */
     @Test
-    void slots_ofAPrimaryThatDoesNotLetFrenoIn_saysWhatToDo() {
+    void slotsMetricAdvisesWatchWhenThePrimaryRefusesTheLogin() {
         setup.ask = ProbeTarget.ALL;
         setup.others = List.of(
                 new MetricSpec("slots", 0.5, 5_000_000_000L, MetricUnitKind.SHARE, false, ProbeTarget.FOLLOWERS));

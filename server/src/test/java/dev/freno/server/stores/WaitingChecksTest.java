@@ -113,7 +113,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_whenTheStoreTakesWritesAgain_letsThemGoOneAfterTheOther() {
+    void waitingChecksAreReleasedOneByOneWhenTheStoreRecovers() {
         wait("archiver", 5);
         pass(Duration.ofMillis(2_100));
         assertThat(allowed).isEmpty();
@@ -127,7 +127,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_ofAThousand_areLetGoEvenlyWithinASecond() {
+    void thousandWaitingChecksAreReleasedEvenlyWithinASecond() {
         wait("archiver", 1000);
         pass(Duration.ofMillis(1_100));
         read(0.5);
@@ -139,7 +139,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_whenTheStoreTurnsBadAgain_keepsTheOthersWaiting() {
+    void remainingChecksKeepWaitingWhenTheStoreLagsAgain() {
         wait("archiver", 5);
         pass(Duration.ofMillis(1_100));
         read(0.5);
@@ -155,7 +155,7 @@ class WaitingChecksTest {
 
     /** A check of a store that a reload had just added was answered 404 at once, whatever its wait. */
     @Test
-    void begin_ofAStoreThatIsNotServedYet_waitsForIt() {
+    void checkWaitsForAConfiguredStoreThatIsNotServedYet() {
         read(0.5);
         stores.replaceStores(List.of(), List.of(store.state().spec()));
         assertThat(checker.mayPassAfterWaiting(write("archiver"), checker.check(write("archiver"))))
@@ -169,7 +169,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_ofSeveralApps_takeTurns() {
+    void appsAreReleasedInTurns() {
         wait("archiver", 3);
         wait("importer", 2);
         pass(Duration.ofSeconds(1));
@@ -180,7 +180,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_whenTimeIsUp_endsWithTheVerdictOfThen() {
+    void expiredWaitEndsWithTheCurrentVerdict() {
         wait(write("archiver"), Duration.ofSeconds(1), "client");
         pass(Duration.ofMillis(990));
         assertThat(refused).isEmpty();
@@ -190,7 +190,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_ofAReadCheck_goesByItsOwnThreshold() {
+    void waitingReadCheckUsesItsOwnThreshold() {
         wait(write("archiver"), LONG, "client");
         wait(
                 new CheckRequest("reader", "mysql", "main1", 3.0, false, false, CheckRequest.CheckOrigin.CLIENT),
@@ -203,7 +203,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_forTheThreshold_holdsLowPriorityBackUntilTheLastOneIsLetGo() {
+    void lowPriorityCheckIsReleasedAfterAllOthers() {
         wait("archiver", 99);
         wait(low("cleaner"), LONG, "client");
         pass(Duration.ofSeconds(5));
@@ -217,7 +217,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_underAFullRule_endsWhenTheRuleDoes() {
+    void fullyThrottledCheckIsReleasedWhenTheRuleIsRemoved() {
         read(0.5);
         throttle("archiver", 1);
         wait("archiver", 1);
@@ -230,7 +230,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_underARuleThatExpires_isNoticed() {
+    void throttledCheckIsReleasedWhenTheRuleExpires() {
         read(0.5);
         group.rules = Rules.NONE
                 .withRule(new Throttle(
@@ -249,7 +249,7 @@ class WaitingChecksTest {
 
     /** Who draws each time it is looked at is refused in the end, whatever the share. */
     @Test
-    void begin_underAShare_keepsItsOneDraw() {
+    void throttleRatioIsDrawnOnlyOncePerWaitingCheck() {
         throttle("archiver", 0.2);
         wait("archiver", 1);
         drawn = 0;
@@ -261,7 +261,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_whenAShareIsRefusedMeanwhile_endsAtOnceIfItIsDrawn() {
+    void newThrottleRatioRefusesAnAffectedWaitingCheckImmediately() {
         wait("archiver", 1);
         throttle("archiver", 0.9);
         checker.waitingCheckCounts().reevaluateWaitingChecks();
@@ -270,7 +270,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_whenLeadershipIsLost_endsAllAtOnce() {
+    void lossOfLeadershipEndsAllWaitingChecks() {
         wait("archiver", 300);
         wait("importer", 300);
         pass(Duration.ofSeconds(1));
@@ -281,7 +281,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void begin_beyondTheBounds_isAnsweredAtOnce() {
+    void checkOverTheWaitingLimitsIsAnsweredImmediately() {
         wait("archiver", WaitingChecks.MAX_WAITING_PER_CLIENT);
         assertThat(refused).isEmpty();
         wait("archiver", 1);
@@ -299,7 +299,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void forget_makesRoom() {
+    void cancelledCheckLeavesTheQueue() {
         WaitingChecks.WaitingCheck gone = wait(write("archiver"), LONG, "client");
         waiting.cancelWait(gone);
         loop.runPendingTasks();
@@ -310,7 +310,7 @@ class WaitingChecksTest {
     }
 
     @Test
-    void close_endsAllAtOnce() {
+    void closeEndsAllWaitingChecks() {
         wait("archiver", 500);
         waiting.close();
         loop.runPendingTasks();
@@ -321,7 +321,7 @@ class WaitingChecksTest {
 
     /** The fallback answered for a store that a reload had configured meanwhile: a yes, although that store was behind. */
     @Test
-    void begin_whereTheFallbackAnswers_endsWithTheAnswerOfTheStoreOnceThatIsConfigured() {
+    void checkWaitingOnTheFallbackIsAnsweredByTheStoreOnceThatIsConfigured() {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(), null, true);
         List<MetricSpec> metrics = store.state().spec().metrics();
         LiveStore fallback =
@@ -345,7 +345,7 @@ class WaitingChecksTest {
 
     /** The reading that allowed a check of a store that requires another one did not let it go: it waited for the next look. */
     @Test
-    void begin_whereTheStoreRequiresAnother_isLetGoByTheNextReadingOfEither() {
+    void checkIsReleasedByTheNextReadingOfItsStoreOrOfARequiredStore() {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(STORE), null, false);
         LiveStore orders = new LiveStore(new StoreSpec(
                 new StoreKey("mysql", "orders"), store.state().spec().metrics(), HostIgnoreRules.NONE, 0, policy));

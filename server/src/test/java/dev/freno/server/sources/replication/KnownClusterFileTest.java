@@ -46,7 +46,7 @@ class KnownClusterFileTest {
     private Path directory;
 
     @Test
-    void version1_isReadAndWritten() throws IOException {
+    void fileFormatVersion1IsReadAndWritten() throws IOException {
         Path file = Files.writeString(directory.resolve(NAME), VERSION_1);
         assertThat(new KnownClusterFile(directory, STORE).read()).isEqualTo(CLUSTER);
         Files.delete(file);
@@ -55,14 +55,14 @@ class KnownClusterFileTest {
     }
 
     @Test
-    void aNewerVersion_isRefusedWithTheNameOfTheFile() throws IOException {
+    void newerFileFormatIsRejectedNamingTheFile() throws IOException {
         Files.writeString(directory.resolve(NAME), VERSION_1.replace("\"Version\":1", "\"Version\":2"));
         assertThatThrownBy(new KnownClusterFile(directory, STORE)::read)
                 .hasMessageContainingAll(NAME, "a newer freno wrote it");
     }
 
     @Test
-    void anUnwritableDirectory_givesAWarning_andTheServersStayInMemory() throws IOException {
+    void unwritableDirectoryWarnsAndKeepsTheServersInMemory() throws IOException {
         KnownClusterFile file = new KnownClusterFile(Files.createFile(directory.resolve("no-directory")), STORE);
         assertThat(file.write(CLUSTER)).contains("a restart forgets");
         assertThat(file.read()).isEqualTo(CLUSTER);

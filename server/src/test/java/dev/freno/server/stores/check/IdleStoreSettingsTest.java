@@ -49,7 +49,7 @@ class IdleStoreSettingsTest {
     }
 
     @Test
-    void of_aStoreWithADormantRate_maySleepUnlessTheRateIsTheSame() throws IOException {
+    void storeMayBeDormantOnlyWithASlowerDormantProbeInterval() throws IOException {
         assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), false)).isTrue();
         assertThat(maySleep(config("", "\"DormantProbeMillis\": 50,"), false)).isFalse();
         assertThat(maySleep(config("", "\"DormantProbeMillis\": 0,"), false)).isFalse();
@@ -59,7 +59,7 @@ class IdleStoreSettingsTest {
 
     /** Between two slow probes its health would look bad to the other leaders, and they would refuse its writers. */
     @Test
-    void of_aNodeThatSharesItsHealth_areAlwaysAwake() throws IOException {
+    void shareDomainDisablesDormancyWithAWarning() throws IOException {
         assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), true)).isFalse();
         assertThat(log.lines())
                 .singleElement()

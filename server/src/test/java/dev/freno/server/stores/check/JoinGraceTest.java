@@ -29,7 +29,7 @@ class JoinGraceTest {
     }
 
     @Test
-    void join_beforeTheMetricWasHealthy_givesNoGrace() {
+    void hostGetsNoGracePeriodBeforeTheMetricWasEverHealthy() {
         collect(5.1);
         newcomers.recordAggregate(MetricAggregate.NO_HOSTS);
         newcomers.recordAggregate(MetricAggregate.NOT_COLLECTED);
@@ -38,14 +38,14 @@ class JoinGraceTest {
 
     /** Once is enough: a store that is behind when a host joins was healthy all the same. */
     @Test
-    void join_afterTheMetricWasHealthy_givesTheWholeGrace() {
+    void hostGetsTheFullGracePeriodOnceTheMetricWasHealthy() {
         collect(5);
         collect(600);
         assertThat(join(7).graceUntilNanos()).isEqualTo(7 + GRACE);
     }
 
     @Test
-    void join_whenNoGraceIsConfigured_givesNone() {
+    void hostGetsNoGracePeriodUnlessOneIsConfigured() {
         NewHostGracePeriods none = new NewHostGracePeriods(0, 5);
         none.recordAggregate(new MetricAggregate.HighestValue(0, HOST, 0, 0));
         assertThat(none.applyGracePeriod(host(HOST, 7), true).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
@@ -55,7 +55,7 @@ class JoinGraceTest {
 
     /** An inventory that flickers must not keep a host that is behind out for ever. */
     @Test
-    void join_whenAHostWasAwayForAMoment_goesOnWithTheGraceItHad() {
+    void brieflyAbsentHostResumesItsOldGracePeriod() {
         collect(1);
         HostReading first = join(0);
         newcomers.recordRemovedHost(first, 10);
@@ -66,14 +66,14 @@ class JoinGraceTest {
     }
 
     @Test
-    void join_whenAHostWasAwayForLong_isNew() {
+    void longAbsentHostGetsANewGracePeriod() {
         collect(1);
         newcomers.recordRemovedHost(join(0), 10);
         assertThat(join(11 + ABSENCE).graceUntilNanos()).isEqualTo(11 + ABSENCE + GRACE);
     }
 
     @Test
-    void leave_remembersAHostForTheAbsenceAndNoLonger() {
+    void removedHostIsForgottenAfterTheAbsenceLimit() {
         newcomers.recordRemovedHost(host(new InstanceKey("b", 1), 0), 0);
         newcomers.recordRemovedHost(host(new InstanceKey("c", 1), 0), ABSENCE);
         assertThat(newcomers.removedHostCount()).isEqualTo(2);
@@ -82,7 +82,7 @@ class JoinGraceTest {
     }
 
     @Test
-    void leave_whenVeryManyLeave_remembersTheLast() {
+    void onlyTheMostRecentlyRemovedHostsAreRemembered() {
         collect(1);
         for (int i = 0; i <= NewHostGracePeriods.MAX_REMEMBERED; i++) {
             newcomers.recordRemovedHost(host(new InstanceKey("h" + i, 1), 0), 1);

@@ -41,13 +41,13 @@ final class LiveStoreTest {
     }
 
     @Test
-    void state_beforeTheInventoryIsKnown_isNotCollected() {
+    void metricIsNotCollectedUntilHostsAreDiscovered() {
         live.reaggregateIfReadingsExpired(at(10 * FRESHNESS));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
     @Test
-    void accept_whenItReturns_isVisible() {
+    void recordedReadingIsVisibleImmediately() {
         live.setHosts(List.of(A), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
@@ -57,7 +57,7 @@ final class LiveStoreTest {
 
     /** While one of a thousand hosts failed, each reading of the others took a look at all of them. */
     @Test
-    void accept_whileOneOfManyHostsFails_looksAtAllOfThemNowAndThen() {
+    void reaggregationIsBatchedWhileOneOfManyHostsFails() {
         List<InstanceKey> hosts = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
@@ -78,7 +78,7 @@ final class LiveStoreTest {
 
     /** They were decided by what was known of the hosts before they had answered, and refused. */
     @Test
-    void accept_whileChecksWaitForManyHosts_letsThemGoWithWhatAllHaveAnswered() {
+    void waitingChecksAreReleasedWithTheReadingsOfAllHosts() {
         List<InstanceKey> hosts = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
@@ -110,7 +110,7 @@ final class LiveStoreTest {
 
     /** The one that is behind may be the last to answer. */
     @Test
-    void accept_ofTheFirstHosts_saysNothingUntilAllHaveAnsweredOrHadTheTime() {
+    void metricIsNotCollectedUntilAllInitialHostsRespondOrTimeOut() {
         live.setHosts(List.of(), at(0));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NO_HOSTS);
         live.setHosts(List.of(A, B), at(0));
@@ -130,7 +130,7 @@ final class LiveStoreTest {
 
     /** After a moment without hosts, the first one that answered decided alone. */
     @Test
-    void accept_afterAMomentWithoutHosts_saysNothingUntilAllHaveAnswered() {
+    void metricWaitsForAllHostsAgainAfterAnEmptyHostList() {
         live.setHosts(List.of(A, B), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
         live.recordReading(B, 0, new MetricReading.Value(9, 10), at(10));
@@ -147,7 +147,7 @@ final class LiveStoreTest {
      * one that has just joined.
      */
     @Test
-    void statusesChanged_whenAHostCountsOfWhichNothingIsKnown_refusesUntilItIsRead() {
+    void recoveredHostWithoutAReadingFailsTheMetricUntilItIsRead() {
         live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
         live.setHosts(List.of(A, B), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
@@ -159,7 +159,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void accept_ofAHostThatHasLeft_isDropped() {
+    void readingOfARemovedHostIsDropped() {
         live.setHosts(List.of(A, B), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(11));
         live.setHosts(List.of(A), at(12));
@@ -169,7 +169,7 @@ final class LiveStoreTest {
 
     /** The original kept what it knew of a host that left, and served it when the host came back (D30). */
     @Test
-    void hostsChanged_whenAHostComesBack_doesNotKnowItsOldReading() {
+    void returningHostHasNoOldReading() {
         live.setHosts(List.of(A, B), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
         live.recordReading(B, 0, new MetricReading.Value(7.5, 10), at(10));
@@ -182,7 +182,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void statusesChanged_whenAHostIsSkipped_leavesItOutAtOnce() {
+    void skippedHostIsExcludedImmediately() {
         live.setHosts(List.of(A, B), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
         live.recordReading(B, 0, new MetricReading.Value(9, 10), at(10));
@@ -193,7 +193,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void standings_whenAHostJoinsLater_holdForItToo() {
+    void ignoreRuleAlsoAppliesToAHostThatJoinsLater() {
         live.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.IGNORED : HostStatus.COUNTED, at(0));
         live.setHosts(List.of(A, B), at(1));
         live.recordReading(B, 0, new MetricReading.Value(9, 2), at(2));
@@ -202,7 +202,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void review_whenAReadingIsPastItsDeadline_turnsItIntoAFailure() {
+    void expiredReadingBecomesAStaleFailure() {
         live.setHosts(List.of(A), at(0));
         live.recordReading(A, 0, new MetricReading.Value(1, 10), at(10));
         live.reaggregateIfReadingsExpired(at(10 + FRESHNESS));
@@ -215,7 +215,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void accept_ofOneMetric_leavesTheOthersAlone() {
+    void readingOfOneMetricLeavesTheOthersUnchanged() {
         LiveStore two = live(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
         two.setHosts(List.of(A), at(0));
         two.recordReading(A, 1, new MetricReading.Value(3, 1), at(1));
@@ -225,7 +225,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void lowPriorityMark_lastsForASecond() {
+    void lowPriorityChecksAreBlockedForOneSecond() {
         assertThat(live.isLowPriorityBlocked(0)).isFalse();
         live.blockLowPriorityChecks(5);
         assertThat(live.isLowPriorityBlocked(1_000_000_004L)).isTrue();
@@ -233,7 +233,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void stores_findByTypeAndName_andKnowTypesWithoutStores() {
+    void registryFindsStoresByTypeAndNameAndListsEmptyTypes() {
         StoreRegistry stores = new StoreRegistry(Set.of("mysql", "postgresql"), List.of(live));
         assertThat(stores.findStore("mysql", "main")).isSameAs(live);
         assertThat(stores.findStore("mysql", "other")).isNull();
@@ -262,7 +262,7 @@ final class LiveStoreTest {
 
     /** D29: a replica that joins far behind does not turn a healthy store away, before its grace is over. */
     @Test
-    void hostsChanged_whenAHostJoinsAHealthyStore_itCountsOnceItIsWithinTheThreshold() {
+    void newHostOfAHealthyStoreCountsOnceItIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, 2 * GRACE));
         store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
@@ -276,7 +276,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void review_whenTheGraceIsOver_countsTheHost() {
+    void newHostCountsWhenItsGracePeriodEnds() {
         LiveStore store = graceful(new MetricSpec("default", 5, 2 * GRACE));
         store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
@@ -290,7 +290,7 @@ final class LiveStoreTest {
 
     /** At the start all hosts are new, and the grace of all would hide that the store is behind. */
     @Test
-    void hostsChanged_beforeTheStoreWasHealthy_givesNoGrace() {
+    void newHostGetsNoGracePeriodBeforeTheStoreWasHealthy() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
         store.setHosts(List.of(A), at(0));
         read(store, A, 0, 600, 1);
@@ -301,7 +301,7 @@ final class LiveStoreTest {
 
     /** The other metrics of the host are what they are. */
     @Test
-    void hostsChanged_whenThereAreSeveralMetrics_theGraceIsOfEachByItself() {
+    void gracePeriodEndsSeparatelyForEachMetric() {
         LiveStore store = graceful(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
         store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
@@ -316,7 +316,7 @@ final class LiveStoreTest {
 
     /** Blue and green: nothing is proved before a new host is within the threshold. */
     @Test
-    void hostsChanged_whenAllHostsAreExchanged_isNotCollectedUntilOneIsWithinTheThreshold() {
+    void replacingAllHostsYieldsNoValueUntilOneIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
         store.setHosts(List.of(A), at(0));
         read(store, A, 0, 1, 1);
@@ -329,7 +329,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void statusesChanged_whenAHostIsSkippedAndRecovered_itGetsNoGraceAnew() {
+    void recoveredHostGetsNoNewGracePeriod() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
         store.setHosts(List.of(A, B), at(0));
         read(store, A, 0, 1, 1);
@@ -341,7 +341,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void reviewAtNanos_isTheFirstInstantAtWhichTimeAloneChangesTheState() {
+    void nextAggregationIsDueWhenAReadingExpires() {
         assertThat(live.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
         live.setHosts(List.of(A), at(0));
         assertThat(live.nextAggregationDueNanos()).isEqualTo(FRESHNESS + 1);
@@ -353,7 +353,7 @@ final class LiveStoreTest {
     }
 
     @Test
-    void reviewAtNanos_whileChecksWait_isAllTheTime() {
+    void aggregationIsDueImmediatelyWhenACheckWakesTheStore() {
         OnDemandProbing dormancy =
                 new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec metric = new MetricSpec("default", 5, FRESHNESS);
@@ -370,7 +370,7 @@ final class LiveStoreTest {
 
     /** Two metrics, of which the second is not read by the time of the others. */
     @Test
-    void accept_whileChecksWait_letsThemGoWhenAllThatCountIsReadSince() {
+    void waitingChecksAreReleasedOnceEveryCountedHostHasFreshReadings() {
         OnDemandProbing dormancy =
                 new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
         MetricSpec lag = new MetricSpec("lag", 5, FRESHNESS);
@@ -396,7 +396,7 @@ final class LiveStoreTest {
 
     /** A new leader answered by old readings of a replica that reports its own lag, because the lag of another one was proven. */
     @Test
-    void needsNewReadings_afterATakeover_doesNotTakeOneHostsProofForAll() {
+    void newLeaderWaitsForFreshReadingsIfAnyHostReportsItsOwnLag() {
         for (boolean jumps : List.of(false, true)) {
             OnDemandProbing readings = new OnDemandProbing();
             LiveStore store = new LiveStore(

@@ -57,14 +57,14 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void fallAsleep_beforeAMinuteWithoutAnAsker_doesNothing() {
+    void storeStaysAwakeUntilAMinuteWithoutChecksHasPassed() {
         assertThat(readings.becomeDormantIfIdle(START)).isFalse();
         assertThat(readings.becomeDormantIfIdle(START + AFTER)).isFalse();
         assertThat(readings.isDormant()).isFalse();
     }
 
     @Test
-    void fallAsleep_afterAMinuteWithoutAnAsker_happensOnce() {
+    void storeBecomesDormantOnceAfterAMinuteWithoutChecks() {
         long now = sleep();
         assertThat(readings.isDormant()).isTrue();
         assertThat(readings.becomeDormantIfIdle(now + AFTER)).isFalse();
@@ -72,7 +72,7 @@ class OnDemandProbingTest {
 
     /** The instant is noted once a second only, and yet no store is taken for quiet before its minute is over. */
     @Test
-    void fallAsleep_afterChecksAtAnyInstants_neverComesSoonerThanAMinuteAfterTheLast() {
+    void storeNeverBecomesDormantWithinAMinuteOfTheLastCheck() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 1_000; round++) {
             OnDemandProbing asked = readings(IdleStoreSettings.WAKE_LIMIT);
@@ -91,14 +91,14 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void asked_whileAwake_doesNotWaitAndAlarmsNobody() {
+    void checkOfAnAwakeStoreNeitherWaitsNorTriggersAProbe() {
         assertThat(readings.needsNewReadings(null, STATE, START + AFTER)).isFalse();
         assertThat(isDone(readings.awaitNewReadings())).isTrue();
         assertThat(alarms).hasValue(0);
     }
 
     @Test
-    void asked_whenDormant_wakesTheStoreOnceAndAllWaitForTheSame() {
+    void checksWakeADormantStoreOnceAndShareOneProbeRound() {
         long now = sleep();
         List<CompletionStage<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -116,7 +116,7 @@ class OnDemandProbingTest {
 
     /** Only what began after the first check counts: a cached lag was read when hosts were asked rarely, and refused the checks that waited. */
     @Test
-    void settle_whileWaking_asksForReadingsSinceTheFirstCheck() {
+    void wakeUpRequiresReadingsNewerThanTheFirstCheck() {
         long now = START + 2 * AFTER;
         assertThat(readings.becomeDormantIfIdle(now)).isTrue();
         assertThat(readings.needsNewReadings(null, STATE, now + 7)).isTrue();
@@ -133,7 +133,7 @@ class OnDemandProbingTest {
 
     /** A value of the time in which another node led could take back that one's refusal. */
     @Test
-    void settle_whenLeadershipBegins_asksForValuesSinceThen() {
+    void newLeaderRequiresReadingsNewerThanItsElection() {
         readings.onBecameLeader(START);
         AtomicLong since = new AtomicLong();
         readings.finishProbeRoundIfDone(
@@ -146,7 +146,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void settle_whenTheLimitIsOver_letsAllGo() {
+    void waitingChecksAreReleasedAtTheTimeLimit() {
         long now = sleep();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
         CompletionStage<Void> waiting = readings.awaitNewReadings();
@@ -159,7 +159,7 @@ class OnDemandProbingTest {
 
     /** The store's loop never looks: the limit holds all the same, by a timer of its own. */
     @Test
-    void awake_whileTheLoopStandsStill_endsAllTheSame() {
+    void waitEndsByTimerEvenIfTheProbeLoopIsStuck() {
         OnDemandProbing stuck = readings(Duration.ofMillis(20));
         long now = START + 2 * AFTER;
         assertThat(stuck.becomeDormantIfIdle(now)).isTrue();
@@ -172,7 +172,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void leadershipEnds_whileChecksWait_letsAllGoAndTheStoreIsAwake() {
+    void lossOfLeadershipReleasesWaitingChecksAndKeepsTheStoreAwake() {
         long now = sleep();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
         CompletionStage<Void> waiting = readings.awaitNewReadings();
@@ -182,7 +182,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void leadershipBegins_whileDormant_alarmsNobodyAndChecksWait() {
+    void becomingLeaderWakesADormantStoreAndMakesChecksWait() {
         long now = sleep();
         readings.onBecameLeader(now);
         assertThat(readings.isDormant()).isFalse();
@@ -192,7 +192,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void leadershipBegins_countsAsBeingAsked() {
+    void becomingLeaderRestartsTheIdleTimer() {
         readings.onBecameLeader(START + AFTER);
         readings.finishProbeRoundIfDone(since -> true, START + AFTER);
         assertThat(readings.becomeDormantIfIdle(START + AFTER + 2 * SECOND)).isFalse();
@@ -200,7 +200,7 @@ class OnDemandProbingTest {
 
     /** However checks and the loop meet: each sleep is ended by one alarm, and nobody waits forever. */
     @Test
-    void asked_byManyThreadsWhileTheLoopGoesOn_alarmsOnceForEachSleep() throws InterruptedException {
+    void concurrentChecksTriggerExactlyOneWakeUpPerDormancy() throws InterruptedException {
         AtomicBoolean over = new AtomicBoolean();
         Queue<CompletionStage<Void>> waited = new ConcurrentLinkedQueue<>();
         List<Thread> clients = new ArrayList<>();
@@ -232,7 +232,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void awake_pastTheBound_doesNotWait() {
+    void checkOverTheWaitingLimitDoesNotWait() {
         assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
         for (int i = 0; i < OnDemandProbing.MAX_WAITING; i++) {
             assertThat(isDone(readings.awaitNewReadings())).isFalse();
@@ -241,7 +241,7 @@ class OnDemandProbingTest {
     }
 
     @Test
-    void awake_givenToAWaiter_cannotBeCompletedByIt() {
+    void oneWaiterCannotCompleteTheWaitOfOthers() {
         assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
         readings.awaitNewReadings().toCompletableFuture().complete(null);
         assertThat(isDone(readings.awaitNewReadings())).isFalse();

@@ -63,14 +63,14 @@ class OverloadRecoveryTest {
 
     /** In the original, a restart refuses writes to all such stores. */
     @Test
-    void observe_ofAStoreThatWasNeverTooHigh_isOpen() {
+    void storeThatNeverExceededTheThresholdNeedsNoRecovery() {
         assertThat(isHeldAfterAFailure()).isFalse();
         assertThat(isHeldAfter(4)).isFalse();
         assertThat(isHeldAfter(5, 1, 5)).isFalse();
     }
 
     @Test
-    void observe_afterARefusal_holdsUntilItWasGoodForLongEnough() {
+    void refusalLastsUntilValuesStayBelowTheRecoveryThresholdLongEnough() {
         assertThat(isHeldAfter(1, 5.1)).isTrue();
         assertThat(isHeldAfter(3, 3, 3)).isTrue();
         assertThat(isHeldAfter(3)).isFalse();
@@ -78,7 +78,7 @@ class OverloadRecoveryTest {
     }
 
     @Test
-    void observe_whenItIsNotGoodInBetween_beginsAnew() {
+    void highValueOrFailureRestartsTheRecoveryPeriod() {
         assertThat(isHeldAfter(6, 1, 1, 1, 3.1)).isTrue();
         assertThat(isHeldAfter(1, 1, 1)).isTrue();
         assertThat(isHeldAfterAFailure()).isTrue();
@@ -87,14 +87,14 @@ class OverloadRecoveryTest {
     }
 
     @Test
-    void observe_whenItsValuesGetLostOnceItWasRead_holds() {
+    void probeFailureAfterAGoodReadingStartsARecoveryPeriod() {
         isHeldAfter(1);
         assertThat(isHeldAfterAFailure()).isTrue();
     }
 
     /** In the original, time without hosts is good time, and so is that of one old value. */
     @Test
-    void observe_withoutHostsOrValues_isNoGoodTime() {
+    void timeWithoutHostsOrReadingsDoesNotCountAsRecovery() {
         isHeldAfter(6, 1);
         live.setHosts(List.of(), now());
         second += 10;
@@ -107,7 +107,7 @@ class OverloadRecoveryTest {
 
     /** A follower asks as rarely as it likes: what it has seen stands when it comes to lead. */
     @Test
-    void observe_whileAnotherNodeLeads_goesOnByItsRareReadings() {
+    void recoveryProgressesOnAFollowerDespiteRareReadings() {
         isHeldAfter(6, 1);
         live.onDemandProbing().onBecameFollower();
         nothingForSeconds(2);
@@ -121,7 +121,7 @@ class OverloadRecoveryTest {
     }
 
     @Test
-    void observe_whileNobodyAsks_doesNotMindOldValues() {
+    void staleReadingsOfADormantStoreStartNoRecoveryPeriod() {
         OnDemandProbing dormancy = new OnDemandProbing(Duration.ofSeconds(1), Duration.ofSeconds(1), now().nanos());
         live = store(dormancy);
         isHeldAfter(1);
@@ -133,7 +133,7 @@ class OverloadRecoveryTest {
 
     /** After a reload. */
     @Test
-    void succeed_goesOnWithTheRecoveryOfTheOther() {
+    void recoveryPeriodContinuesAcrossAReload() {
         isHeldAfter(6, 1, 1);
         LiveStore before = live;
         live = store(new OnDemandProbing());

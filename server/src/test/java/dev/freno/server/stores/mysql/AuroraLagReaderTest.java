@@ -22,7 +22,7 @@ class AuroraLagReaderTest {
 
     /** A row that was written long ago was taken for what the reader says now. */
     @Test
-    void read_whileTheRowDoesNotChange_isNoLag() {
+    void lagIsTrustedOnlyWhileTheStatusRowKeepsChanging() {
         assertThat(read("0.02", "12:00:00", 100)).as("it may be of yesterday").isNull();
         assertThat(read("0.02", "12:00:00", 104)).isNull();
         assertThat(read("0.02", "12:00:00", 106)).isInstanceOf(Failure.class);
@@ -35,14 +35,14 @@ class AuroraLagReaderTest {
     }
 
     @Test
-    void read_ofTheWriter_isNoneAtOnceAndForAsLongAsItLeads() {
+    void writerHasAValueImmediatelyWithoutAChangingRow() {
         assertThat(read("0", "writer", 100)).isInstanceOf(Value.class);
         assertThat(read("0", "writer", 200)).isInstanceOf(Value.class);
         assertThat(read("0.5", "12:00:00", 201)).as("it has lost its role").isInstanceOf(Value.class);
     }
 
     @Test
-    void read_withoutARowOrItsTime_isAFailure() {
+    void missingRowOrTimestampIsAFailure() {
         assertThat(lag.parseLag(new QueryResult(List.of("lag", "time"), List.of(), 0), 0))
                 .isInstanceOf(Failure.class);
         assertThat(read("0.02", null, 1)).isInstanceOf(Failure.class);

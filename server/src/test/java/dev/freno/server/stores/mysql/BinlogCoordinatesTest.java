@@ -17,7 +17,7 @@ class BinlogCoordinatesTest {
         "binlog.1000000, 4, binlog.999999, 99, true",
         "binlog.999999, 99, binlog.1000000, 4, false"
     })
-    void covers_isByFileAndThenByOffset(
+    void coordinatesAreOrderedByFileThenOffset(
             String file, long offset, String otherFile, long otherOffset, boolean expected) {
         assertThat(new BinlogCoordinates("a", file, offset)
                         .contains(new BinlogCoordinates("a", otherFile, otherOffset)))
@@ -26,7 +26,7 @@ class BinlogCoordinatesTest {
 
     /** The longer name counted as the later log, so that a replica which was detached by it had everything. */
     @Test
-    void covers_ofALogWithAnotherName_isFalse() {
+    void binlogsWithDifferentBaseNamesAreIncomparable() {
         BinlogCoordinates primary = new BinlogCoordinates("a", "binlog.000003", 75_228);
         for (String name : List.of("//binlog.000003:75228", "mysql-binlog.000001", "binlog", "binlog.x")) {
             BinlogCoordinates other = new BinlogCoordinates("a", name, 75_228);
@@ -37,7 +37,7 @@ class BinlogCoordinatesTest {
     }
 
     @Test
-    void covers_ofTheLogOfAnotherServer_isFalse() {
+    void binlogsOfDifferentServersAreIncomparable() {
         BinlogCoordinates replica = new BinlogCoordinates("a", "binlog.000009", 4);
         BinlogCoordinates primary = new BinlogCoordinates("b", "binlog.000001", 4);
         assertThat(replica.contains(primary)).isFalse();

@@ -31,7 +31,7 @@ class DeadHostsIT {
     private final MariaDbCluster lab = SharedTestCluster.reset();
 
     @Test
-    void probes_whenAThousandHostsAreDead_keepReadingTheLiving() {
+    void liveHostsAreStillProbedBesideAThousandDeadOnes() {
         List<InstanceKey> living = List.of(
                 parseAddress(lab.replica(0).address()),
                 parseAddress(lab.replica(1).address()));
@@ -74,7 +74,7 @@ class DeadHostsIT {
     }
 
     @Test
-    void connect_whenTheHandshakeHangs_timesOutAndLeavesNoSocketsBehind() {
+    void hangingHandshakeTimesOutWithoutLeakingSockets() {
         try (UnresponsiveServer silent = UnresponsiveServer.acceptingConnections();
                 ProbedStore store = ProbedStore.of(lab.probeUser())) {
             InstanceKey host = silent.addressOn("127.0.0.1");
@@ -89,7 +89,7 @@ class DeadHostsIT {
     }
 
     @Test
-    void connect_whenRepeatedForHours_leavesNothingInMemory() throws Exception {
+    void thousandsOfFailedConnectsLeakNoMemory() throws Exception {
         int port = FreePorts.allocate();
         List<InstanceKey> dead = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("127.1.0." + (i + 1), port))
@@ -118,7 +118,7 @@ class DeadHostsIT {
     }
 
     @Test
-    void hosts_whenOneLeaves_closesItsConnectionAndAsksItNoMore() {
+    void removedHostIsDisconnectedAndNoLongerProbed() {
         InstanceKey stays = parseAddress(lab.replica(0).address());
         InstanceKey leaves = parseAddress(lab.replica(1).address());
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(stays, leaves))) {

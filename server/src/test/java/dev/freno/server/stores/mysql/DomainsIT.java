@@ -54,7 +54,7 @@ class DomainsIT {
 
     /** A replica of one that leaves a domain out was refused indefinitely. */
     @Test
-    void lag_belowAReplicaThatLeavesADomainOut_isThatOfTheOthers() {
+    void domainFilteredByARelayIsNotLagOnItsReplica() {
         MariaDbTestServer above = lab.replica(0);
         MariaDbTestServer below = lab.replica(1);
         writeToDomainTwo();
@@ -98,7 +98,7 @@ class DomainsIT {
 
     /** People do not believe that a replica is behind which has the newest rows: the reason has to name the domain. */
     @Test
-    void lag_whereOneDomainIsHeldUp_namesIt() throws SQLException {
+    void lagInOnlyOneDomainNamesThatDomain() throws SQLException {
         MariaDbTestServer replica = lab.replica(0);
         InstanceKey host = parseAddress(replica.address());
         writeToDomainTwo();
@@ -122,7 +122,7 @@ class DomainsIT {
      * to send it.
      */
     @Test
-    void lag_whereOneOfTwoSourcesOfDomainsIsStopped_isAFailure() {
+    void stoppedChannelFailsWhenDomainsAreSplitAcrossTwoSources() {
         MariaDbTestServer between = lab.replica(0);
         MariaDbTestServer replica = lab.replica(1);
         InstanceKey host = parseAddress(replica.address());

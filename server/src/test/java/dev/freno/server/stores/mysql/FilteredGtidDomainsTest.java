@@ -35,7 +35,7 @@ class FilteredGtidDomainsTest {
     }
 
     @Test
-    void domains_areCombined() {
+    void domainSetsSupportUnionIntersectionAndComplement() {
         assertThat(TWO.union(ONLY_ZERO)).isEqualTo(ONLY_ZERO);
         assertThat(TWO.intersect(ONLY_ZERO)).isEqualTo(TWO);
         assertThat(ONLY_ZERO.intersect(TWO)).isEqualTo(TWO);
@@ -46,12 +46,12 @@ class FilteredGtidDomainsTest {
     }
 
     @Test
-    void of_noChannels_isNothing() {
+    void serverWithoutChannelsFiltersNoDomains() {
         assertThat(of(2, "0-1-9", "0-1-9")).isEqualTo(GtidDomains.NONE);
     }
 
     @Test
-    void of_aChain_isWhatIsLeftOutAnywhereAbove() {
+    void domainsFilteredAnywhereUpstreamAreInherited() {
         assertThat(of(2, "0-1-9", "0-1-9", from(1, TWO))).isEqualTo(TWO);
         assertThat(of(3, "0-1-9", "0-1-9", from(2, GtidDomains.NONE))).isEqualTo(TWO);
         assertThat(of(4, "0-1-9", "0-1-9", from(3, GtidDomains.NONE))).isEqualTo(TWO);
@@ -60,7 +60,7 @@ class FilteredGtidDomainsTest {
 
     /** What was written there before it was left out comes later, and is lag until then. */
     @Test
-    void of_whatTheSourceHasLoggedBefore_isNotIn() {
+    void domainIsNotFilteredUntilItsEarlierTransactionsAreApplied() {
         assertThat(of(2, "0-1-9,2-1-5", "0-1-9,2-1-3", from(1, TWO))).isEqualTo(TWO);
         assertThat(of(3, "0-1-9,2-1-2", "", from(2, GtidDomains.NONE)).contains("2"))
                 .isFalse();
@@ -69,7 +69,7 @@ class FilteredGtidDomainsTest {
     }
 
     @Test
-    void of_severalSources_isWhatNoneSends() {
+    void multiSourceReplicaFiltersOnlyDomainsThatNoSourceSends() {
         assertThat(of(3, "", "", from(1, TWO), from(2, GtidDomains.NONE)).contains("2"))
                 .isFalse();
         assertThat(of(3, "", "", from(1, TWO), from(2, ONLY_ZERO)).contains("2"))
@@ -77,7 +77,7 @@ class FilteredGtidDomainsTest {
     }
 
     @Test
-    void of_aSourceThatLeadsOrIsSilent_isNothing() {
+    void staleOrForgottenSourcePassesOnNoFilters() {
         assertThat(of(2, "", "", from(1, TWO))).isEqualTo(TWO);
         now = 20_000_000_000L;
         assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
@@ -89,7 +89,7 @@ class FilteredGtidDomainsTest {
 
     /** By the address of its own it is that one; by another one it may be any server with this number. */
     @Test
-    void of_aSourceWithACommonNumber_isWhatAllOfThemLeaveOut() {
+    void ambiguousServerIdFiltersOnlyDomainsThatAllCandidatesFilter() {
         GtidDomains byAnotherAddress = GtidDomains.NONE;
         var _ = unsent.recordReplica(
                 at(2),

@@ -23,7 +23,7 @@ class GaleraIT {
      * others are, unless they are told to: they were taken for replicas of a host AUTO.
      */
     @Test
-    void lag_ofANode_isThatBehindTheOthersAndAFailureOutsideOfItsCluster() throws SQLException {
+    void nodeIsMeasuredAgainstTheOtherNodesAndFailsOutsideItsCluster() throws SQLException {
         try (GaleraCluster cluster = GaleraCluster.start()) {
             InstanceKey first = parseAddress(cluster.primary().address());
             InstanceKey second = parseAddress(cluster.replica(0).address());
@@ -61,7 +61,7 @@ class GaleraIT {
 
     /** The cluster was refused forever once one of its nodes also replicated from a server outside. */
     @Test
-    void lag_ofANodeThatAlsoReplicatesFromOutside_isThatBehindBoth() {
+    void nodeWithAnExternalSourceIsAlsoMeasuredAgainstThatSource() {
         try (GaleraCluster cluster = GaleraCluster.start();
                 MariaDbCluster outside =
                         MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withSetting("server-id", "9"))) {

@@ -38,19 +38,19 @@ class GtidSetTest {
                 "A:1-3:backup:1-7 | A:1-7 | false",
                 "A:backup:1-7:nightly:2 | A:nightly:2 | true"
             })
-    void covers_ofMySql_holdsWhereNoTransactionIsMissing(String mine, String theirs, boolean expected) {
+    void setContainsAnotherOnlyIfNoTransactionIsMissing(String mine, String theirs, boolean expected) {
         assertThat(mySql(mine).contains(mySql(theirs))).isEqualTo(expected);
     }
 
     @Test
-    void covers_ofNothing_holdsForAll() {
+    void everySetContainsTheEmptySet() {
         assertThat(mySql("A:1").contains(mySql(""))).isTrue();
         assertThat(mySql("").contains(mySql("A:1"))).isFalse();
     }
 
     /** What a backup brought is not in the set of a replica that was set up by file and position. */
     @Test
-    void isComparableWith_whenAReplicaByFileLacksWhatWasBeforeIt_isFalse() {
+    void filePositionReplicaWithoutTheEarliestGtidsIsIncomparable() {
         GtidSet primary = mySql("A:1-100");
         assertThat(GtidSet.parse(A + ":60-100", true).isComparableWith(primary)).isFalse();
         assertThat(GtidSet.parse(B + ":1-100", true).isComparableWith(primary)).isFalse();
@@ -63,7 +63,7 @@ class GtidSetTest {
     }
 
     @Test
-    void equals_isByContent() {
+    void setsWithTheSameTransactionsAreEqual() {
         assertThat(mySql("A:1-3, B:2")).isEqualTo(mySql("B:2,A:1-3")).hasSameHashCodeAs(mySql("B:2,A:1-3"));
         assertThat(mySql("A:1-3")).isNotEqualTo(mySql("A:1-4"));
     }
@@ -79,7 +79,7 @@ class GtidSetTest {
                 "A:1-2,B:1 | B:1-9 | A:1-2 | B:1",
                 "A:1-3:backup:1-2 | A:2 | A:1:3,A:backup:1-2 | A:2"
             })
-    void without_andCommon_divideASet(String all, String other, String without, String common) {
+    void subtractAndIntersectPartitionASet(String all, String other, String without, String common) {
         assertThat(mySql(all).subtract(mySql(other)).toDisplayText())
                 .isEqualTo(mySql(without).toDisplayText());
         assertThat(mySql(all).intersect(mySql(other)).toDisplayText())
@@ -88,7 +88,7 @@ class GtidSetTest {
     }
 
     @Test
-    void gap_isWhatIsMissingBeforeLaterTransactions() {
+    void gapsAreTheTransactionsMissingBeforeLaterOnes() {
         assertThat(mySql("A:1-7:9-20").gaps().toDisplayText()).isEqualTo(A + ":8");
         assertThat(mySql("A:1-7:9-20").describeTransactionGap(mySql("A:1-15")))
                 .isEqualTo("it lacks " + A + ":8 and has later transactions");
@@ -98,14 +98,14 @@ class GtidSetTest {
     }
 
     @Test
-    void shown_ofManyRanges_isBounded() {
+    void displayTextOfManyRangesIsTruncated() {
         String many = IntStream.range(1, 1_000).mapToObj(i -> ":" + 2 * i).collect(Collectors.joining());
         assertThat(mySql("A" + many).toDisplayText()).hasSizeLessThan(200).endsWith("…");
     }
 
     /** The set of a server with a long past: thousands of such sets are kept, so that they share what stays the same. */
     @Test
-    void after_ofALongSet_sharesWhatHasNotChanged() {
+    void successiveSetsShareUnchangedIntervalArrays() {
         String past = IntStream.range(0, 2_000)
                 .mapToObj(i -> String.format("%08x-71ca-11e1-9e33-c80aa9429562:1-%d:%d-%d", i, i + 1, i + 9, i + 99))
                 .collect(Collectors.joining(",\n"));
@@ -121,7 +121,7 @@ class GtidSetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"A::1", "A:1-", "A:1-x", "A:99999999999999999999"})
-    void ofMySql_whenItIsGarbled_isRefused(String text) {
+    void malformedGtidSetIsRejected(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> mySql(text));
     }
 }

@@ -88,7 +88,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_ofOneWriter_isTheAgeOfItsRow() throws SQLException {
+    void lagWithOneWriterIsTheAgeOfItsRow() throws SQLException {
         write(1);
         pass(1, 1);
         assertThat(value()).isEqualTo(new Value(0, (long) (now * SECOND)));
@@ -99,7 +99,7 @@ class HeartbeatLagReaderTest {
 
     /** The defect: it passed for proof, so that a replica without replication was fine forever. */
     @Test
-    void read_ofARowThatTheServerWroteItself_provesNothing() throws SQLException {
+    void replicasOwnHeartbeatRowIsIgnored() throws SQLException {
         write(1, self);
         pass(1, 1, self);
         assertThat(value().value()).isZero();
@@ -111,7 +111,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_ofAPrimary_isItsOwnRow() throws SQLException {
+    void primaryUsesItsOwnHeartbeatRow() throws SQLException {
         status = PRIMARY;
         write(1, self);
         pass(5, self);
@@ -122,7 +122,7 @@ class HeartbeatLagReaderTest {
 
     /** In a chain each server on the way may write: the newest row is that of the nearest. */
     @Test
-    void read_ofSeveralWhoWriteSideBySide_isTheOldestAndAsksForAChoice() throws SQLException {
+    void concurrentWritersUseTheOldestRowAndSuggestChoosingOne() throws SQLException {
         write(1, 2);
         pass(20, 1, 2);
         assertThat(value().note())
@@ -136,7 +136,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_ofSeveralWhoWriteRarelyAndInTurns_isTheOldest() throws SQLException {
+    void slowAlternatingWritersUseTheOldestRow() throws SQLException {
         write(1, 2);
         for (int i = 0; i < 20; i++) {
             pass(0.7);
@@ -151,7 +151,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_afterAFailoverAndBack_isTheRowOfWhoWritesNow() throws SQLException {
+    void failoverAndFailbackUseTheRowOfTheCurrentWriter() throws SQLException {
         write(1);
         pass(20, 1);
         pass(20, 2);
@@ -164,7 +164,7 @@ class HeartbeatLagReaderTest {
 
     /** After a reload, the row that the old primary had left counted for ten minutes. */
     @Test
-    void connector_afterAReload_knowsWhoWroteBeforeAFailover() throws SQLException {
+    void retiredWriterStaysRetiredAcrossAReload() throws SQLException {
         write(1);
         pass(20, 1);
         pass(20, 2);
@@ -186,7 +186,7 @@ class HeartbeatLagReaderTest {
      * The defect: a replica that was moved behind another one, which then stood still, was fine by the row of that one.
      */
     @Test
-    void read_whenTheWriterThatGoesOnIsAReplica_isTheAgeOfThePrimarysRow() throws SQLException {
+    void heartbeatOfARelayDoesNotReplaceThatOfThePrimary() throws SQLException {
         HeartbeatLagReader above = watch();
         write(1);
         pass(1, 1);
@@ -205,7 +205,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_whenAWriterWasGoneLongBefore_doesNotCountIt() throws SQLException {
+    void longRetiredWritersRowIsIgnored() throws SQLException {
         written.put(1, now - 601);
         pass(1, 2);
         assertThat(value().value()).isZero();
@@ -215,7 +215,7 @@ class HeartbeatLagReaderTest {
 
     /** The defect: with a clock 0.9 s ahead, a replica that was 1.65 s behind was taken for 0.75 s. */
     @Test
-    void read_whenAClockIsAhead_addsWhatIsProvenAndForgetsIt() throws SQLException {
+    void observedClockSkewIsAddedToTheLagAndLaterExpires() throws SQLException {
         for (int i = 0; i < 10; i++) {
             now += 0.1;
             written.put(1, now + 0.9);
@@ -234,7 +234,7 @@ class HeartbeatLagReaderTest {
      * An hour of local time that comes twice: a row from before it is in the future at first, and an hour later new.
      */
     @Test
-    void read_whenAnHourComesTwice_isNeverFineForARowThatStandsStill() throws SQLException {
+    void stalledRowNeverLooksFreshWhenDaylightSavingTimeEnds() throws SQLException {
         written.put(1, now + 3_600);
         for (int second = 0; second < 7_200; second++) {
             now++;
@@ -247,7 +247,7 @@ class HeartbeatLagReaderTest {
 
     /** The second row may stand still, too, or belong to somebody who goes on: then the first one is old in the end. */
     @Test
-    void read_whenAnHourComesTwiceForTwoRows_isFineOnlyOnceTheOldOneIsGone() throws SQLException {
+    void twoStalledRowsNeverLookFreshWhenDaylightSavingTimeEnds() throws SQLException {
         written.put(1, now + 3_600);
         written.put(2, now + 3_590);
         for (int second = 0; second < 7_200; second++) {
@@ -260,7 +260,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_whenAnHourComesTwiceAndOneOfTwoGoesOn_isNotFineBeforeTheOtherIsLongGone() throws SQLException {
+    void stalledRowBesideALiveOneCountsForOverAnHourWhenDaylightSavingTimeEnds() throws SQLException {
         written.put(1, now + 3_600);
         int fine = 0;
         for (int second = 1; second <= 7_200; second++) {
@@ -274,7 +274,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_ofAClockTwoSecondsOff_isNeverLessThanTheTruth() throws SQLException {
+    void lagIsNeverUnderestimatedWithTwoSecondsOfClockSkew() throws SQLException {
         for (double ahead : new double[] {2, -2}) {
             written.clear();
             for (int i = 0; i < 20; i++) {
@@ -289,7 +289,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_whenARowStandsStill_saysWhatMayHoldItBack() throws SQLException {
+    void stalledRowsNoteNamesTheLikelyCause() throws SQLException {
         write(1);
         pass(11);
         assertThat(value().note()).asString().isEqualTo("its newest heartbeat has not changed for 11 s" + NO_WRITER);
@@ -308,7 +308,7 @@ class HeartbeatLagReaderTest {
 
     /** Where only replicas are listed, each was said to be behind, and nobody that the writer had stopped. */
     @Test
-    void read_whenAnotherHostHasNewerRows_doesNotBlameTheWriter() throws SQLException {
+    void writerIsNotBlamedWhileAnotherHostHasNewerRows() throws SQLException {
         HeartbeatLagReader other = watch();
         write(1);
         pass(11);
@@ -322,7 +322,7 @@ class HeartbeatLagReaderTest {
     }
 
     @Test
-    void read_withoutARowOrATime_isAFailure() throws SQLException {
+    void missingRowOrTimestampIsAFailure() throws SQLException {
         assertThat(((Failure) read()).detail()).isEqualTo("no row");
         QueryResult none = new QueryResult(
                 COLUMNS, List.<@Nullable Object[]>of(new @Nullable Object[] {1, 0, "no time", null}), 1);

@@ -29,12 +29,12 @@ class MariaDbPositionTest {
                 "0-1-100;0-1-100 | 0-2-101;0-1-100,0-2-101 | false",
                 "0-2-101;0-1-100,0-2-101 | 0-2-101;0-1-100,0-2-101 | true"
             })
-    void covers_holdsOnlyWhereWhatTheSameServerWroteIsThere(String mine, String theirs, boolean expected) {
+    void containmentComparesTransactionsOfTheSameServerId(String mine, String theirs, boolean expected) {
         assertThat(position(mine).contains(position(theirs))).isEqualTo(expected);
     }
 
     @Test
-    void covers_ofNothing_holdsForAll() {
+    void everyPositionContainsTheEmptyPosition() {
         assertThat(position(";").contains(position(";"))).isTrue();
         assertThat(position("0-1-7;").contains(position(";"))).isTrue();
         assertThat(position(";").contains(position("0-1-7;"))).isFalse();
@@ -42,7 +42,7 @@ class MariaDbPositionTest {
 
     /** What a backup brought is not told by a replica that was set up by file and position. */
     @Test
-    void isComparableWith_whenAReplicaByFileLacksADomain_isFalse() {
+    void filePositionReplicaThatLacksADomainIsIncomparable() {
         MariaDbPosition primary = position("0-1-9,5-1-1;");
         assertThat(MariaDbPosition.parse("0-1-7;", true).isComparableWith(primary))
                 .isFalse();
@@ -54,7 +54,7 @@ class MariaDbPositionTest {
     }
 
     @Test
-    void covers_whereADomainIsNeverSent_holdsWithoutIt() {
+    void filteredDomainIsIgnoredInComparisons() {
         MariaDbPosition primary = position("0-1-9,2-1-5;");
         GtidDomains two = new GtidDomains(Set.of("2"), false);
         assertThat(position("0-1-9;").contains(primary)).isFalse();
@@ -70,7 +70,7 @@ class MariaDbPositionTest {
 
     /** A server that stands still while only such a domain is written to was taken for one of another history. */
     @Test
-    void needs_whatIsWrittenToADomainThatIsNeverSent_isFalse() {
+    void replicaNeedsNoTransactionsOfAFilteredDomain() {
         MariaDbPosition applied = position("0-1-9;").withFilteredDomains(new GtidDomains(Set.of("2"), false));
         MariaDbPosition from = position("0-1-9,2-1-5;");
         assertThat(applied.needsTransactionsBetween(from, position("0-1-9,2-1-6;")))
@@ -83,7 +83,7 @@ class MariaDbPositionTest {
     }
 
     @Test
-    void gap_namesTheDomainsThatAreBehindWhereOthersAreNot() {
+    void gapDescriptionNamesOnlyTheLaggingDomains() {
         MariaDbPosition primary = position("0-1-9,2-1-5,3-1-1;");
         assertThat(position("0-1-9,2-1-4,3-1-1;").describeTransactionGap(primary))
                 .isEqualTo("in replication domain 2 only");
@@ -107,13 +107,13 @@ class MariaDbPositionTest {
                 "0-1-90;0-1-90,0-2-60 | false",
                 "0-2-61;0-2-61 | true"
             })
-    void covers_aPrimaryThatAlsoReplicates_holdsOnlyWithWhatItWroteItself(String mine, boolean expected) {
+    void primaryThatAlsoReplicatesIsComparedByItsOwnTransactions(String mine, boolean expected) {
         MariaDbPosition primary = position("0-2-61;0-1-90,0-2-61").withPrimaryServerId("1");
         assertThat(position(mine).contains(primary)).isEqualTo(expected);
     }
 
     @Test
-    void writtenBy_leavesOutWhatOthersWrote() {
+    void transactionsWrittenByAServerExcludeOtherServerIds() {
         MariaDbPosition position = position("0-2-61,5-1-3;0-1-90,0-2-61,5-1-3,0-11-7");
         assertThat(position.transactionsWrittenBy("1")).isEqualTo(position("0-1-90,5-1-3;"));
         assertThat(position.transactionsWrittenBy("3")).isEqualTo(position(";"));
@@ -121,14 +121,14 @@ class MariaDbPositionTest {
 
     /** What is left out of one source is noted as if it had been applied. */
     @Test
-    void ofLog_goesByWhatIsLoggedOfAServer() {
+    void binlogGtidsTakePrecedenceOverTheAppliedPosition() {
         MariaDbPosition applied = MariaDbPosition.parsePreferringBinlogGtids("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);
         assertThat(applied.contains(position("0-1-9,2-1-5;"))).isFalse();
         assertThat(applied.contains(position("0-1-9,2-1-4,3-1-7;"))).isTrue();
     }
 
     @Test
-    void isAheadOf_isTrueOnlyIfTheServerKnowsOfItsOwnTransactionsThere() {
+    void replicaIsAheadOnlyByThePrimarysOwnLatestTransactionsInASharedDomain() {
         assertThat(position("0-1-7;").isAheadOf(position("0-1-6;"), "1")).isTrue();
         assertThat(position("0-1-7;").isAheadOf(position("0-1-7;"), "1")).isFalse();
         assertThat(position("0-2-7;0-1-5").isAheadOf(position("0-1-4;"), "1"))
@@ -140,7 +140,7 @@ class MariaDbPositionTest {
     }
 
     @Test
-    void isNumberedLike_holdsWhereTwoWriteInOneDomain() {
+    void positionsShareADomainWhenDifferentServersWriteToIt() {
         assertThat(position("0-1-7;").sharesGtidDomainWith(position("0-2-9;"))).isTrue();
         assertThat(position("0-1-7;").sharesGtidDomainWith(position("5-1-7;"))).isFalse();
         assertThat(position("1-1-7;").sharesGtidDomainWith(position("1-1-7,2-2-9;")))
@@ -150,7 +150,7 @@ class MariaDbPositionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0-1", "0-1-x", "A:1-3"})
-    void of_whenItIsGarbled_isRefused(String text) {
+    void malformedPositionIsRejected(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> position(text));
     }
 }

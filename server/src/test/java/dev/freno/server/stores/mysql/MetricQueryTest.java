@@ -40,14 +40,14 @@ class MetricQueryTest {
 
     @ParameterizedTest
     @MethodSource("queries")
-    void parse_ofWhatIsKnown_isThatQueryAndSoIsItsText(String text, MetricQuery expected) {
+    void supportedQueriesParseAndRoundTrip(String text, MetricQuery expected) {
         assertThat(MetricQuery.parse(text)).isEqualTo(expected);
         assertThat(MetricQuery.parse(expected.text())).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"delete from t", "selectx", "replication_lag", "replication-lag;", "heartbeat", "lags"})
-    void parse_ofAnythingElse_namesItAndWhatIsKnown(String text) {
+    void unsupportedQueryIsRejectedListingTheAlternatives(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MetricQuery.parse(text))
                 .withMessageStartingWith("'" + text + "' is not a metric query")
@@ -81,14 +81,14 @@ class MetricQueryTest {
                 "s.t@db1",
                 "s.t@1 or 1=1"
             })
-    void parse_ofAHeartbeatWithoutOneCleanTable_namesIt(String table) {
+    void invalidHeartbeatTableIsNamedInTheError(String table) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MetricQuery.parse("heartbeat:x" + table))
                 .withMessageContaining("'x" + table.stripTrailing() + "' is not a table");
     }
 
     @Test
-    void tableName_pastTheLengthOfAnIdentifier_isRefused() {
+    void overlongOrDottedIdentifierIsRejected() {
         String longest = "é".repeat(64);
         assertThat(TableName.parse(longest + ".t").toQuotedSql()).isEqualTo("`" + longest + "`.`t`");
         assertThatIllegalArgumentException().isThrownBy(() -> TableName.parse(longest + "x.t"));

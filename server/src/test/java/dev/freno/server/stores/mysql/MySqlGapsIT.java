@@ -77,7 +77,7 @@ class MySqlGapsIT {
 
     /** Replicas with a hole in what they have executed were refused indefinitely. */
     @Test
-    void lag_ofAReplicaThatLacksATransactionForGood_isThatOfTheLaterOnes() {
+    void permanentGtidGapIsNotLag() {
         try (MySqlPair pair = replicating(", gap by file", BY_FILE, GTIDS)) {
             String skipped;
             try (ProbedStore store = probing(pair, pair.replica)) {
@@ -119,7 +119,7 @@ class MySqlGapsIT {
 
     /** One below it can only get what its source has. */
     @Test
-    void lag_belowAReplicaThatLacksATransactionForGood_isThatOfTheLaterOnes() {
+    void permanentGtidGapOfARelayIsNotLagOnItsReplica() {
         try (MySqlPair pair = replicating(", gap in a chain", BY_FILE, GTIDS);
                 MySqlServer last = MySqlPair.startServer(3, GTIDS)) {
             pair.allowProbeLogin(last);
@@ -137,7 +137,7 @@ class MySqlGapsIT {
 
     /** Another source that follows nobody does not fill it. */
     @Test
-    void lag_ofAReplicaWithTwoSourcesThatLacksATransactionForGood_isThatOfTheLaterOnes() {
+    void permanentGtidGapIsNotLagOnAMultiSourceReplica() {
         try (MySqlPair pair = replicating(", gap and two channels", BY_FILE, GTIDS);
                 MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
             pair.allowProbeLogin(other);
@@ -157,7 +157,7 @@ class MySqlGapsIT {
 
     /** A gap that parallel appliers leave for a while is lag, however long it takes. */
     @Test
-    void lag_whileOneOfSeveralAppliersIsHeldUp_isThatOfWhatItHolds() throws SQLException {
+    void gtidGapOfABlockedParallelApplierIsLag() throws SQLException {
         for (String position : List.of(BY_FILE, BY_GTID)) {
             try (MySqlPair pair = replicating(
                     ", parallel",

@@ -69,14 +69,14 @@ class MySqlPositionIT {
     }
 
     @Test
-    void lag_withGtids_isByPosition() {
+    void lagIsMeasuredByGtidSets() {
         try (MySqlPair pair = replicating(", GTIDs", BY_GTID, GTIDS)) {
             lagIsByPosition(pair);
         }
     }
 
     @Test
-    void lag_withoutGtids_isByFileAndPosition() {
+    void lagIsMeasuredByBinlogCoordinatesWithoutGtids() {
         try (MySqlPair pair = replicating(", file position", BY_FILE, NO_GTIDS)) {
             lagIsByPosition(pair);
         }
@@ -109,7 +109,7 @@ class MySqlPositionIT {
 
     /** Only the last server is listed: the others are found out. */
     @Test
-    void lag_ofAChain_isThatBehindItsTop() {
+    void chainedReplicaIsMeasuredAgainstTheTopPrimary() {
         try (MySqlPair pair = replicating(", chain", BY_GTID, GTIDS);
                 MySqlServer last = MySqlPair.startServer(3, GTIDS)) {
             pair.allowProbeLogin(last);
@@ -128,7 +128,7 @@ class MySqlPositionIT {
 
     /** Each server has files of its own. */
     @Test
-    void lag_ofAChainWithoutGtids_isNotTold() {
+    void chainedReplicaWithoutGtidsCannotBeMeasuredByPosition() {
         try (MySqlPair pair = replicating(", chain by file", BY_FILE, NO_GTIDS);
                 MySqlServer last = MySqlPair.startServer(3, NO_GTIDS)) {
             pair.allowProbeLogin(last);
@@ -143,7 +143,7 @@ class MySqlPositionIT {
     }
 
     @Test
-    void lag_ofTwoChannels_isThatOfTheWorse() {
+    void multiSourceReplicaHasTheLagOfItsWorstChannel() {
         try (MySqlPair pair = replicating(", two channels", BY_GTID, GTIDS);
                 MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
             pair.allowProbeLogin(other);
@@ -163,7 +163,7 @@ class MySqlPositionIT {
 
     /** What is left out counts as done. */
     @Test
-    void lag_whenTheReplicaLeavesASchemaOut_isThatOfTheRest() {
+    void filteredSchemaIsNotLag() {
         try (MySqlPair pair = replicating(", replicate_ignore_db", BY_GTID, GTIDS);
                 ProbedStore store = probing(pair, pair.replica)) {
             awaitUpToDate(store, pair.replica);
@@ -189,7 +189,7 @@ class MySqlPositionIT {
     }
 
     @Test
-    void lag_afterAPromotion_isThatBehindTheNewPrimary() {
+    void lagIsMeasuredAgainstTheNewPrimaryAfterAPromotion() {
         try (MySqlPair pair = replicating(", promotion", BY_GTID, GTIDS);
                 MySqlServer other = MySqlPair.startServer(3, GTIDS)) {
             pair.allowProbeLogin(other);
@@ -220,7 +220,7 @@ class MySqlPositionIT {
 
     /** A backup without the numbers of what is in it: its own word counted, which was 0 on a slow link. */
     @Test
-    void lag_whenAReplicaWasRestoredWithoutItsGtids_isByFileAndPosition() {
+    void replicaRestoredWithoutGtidPurgedIsMeasuredByBinlogCoordinates() {
         try (MySqlPair pair = new MySqlPair(", no gtid_purged", GTIDS)) {
             pair.primary.execute("create database in_the_backup", "flush binary logs");
             String file =
@@ -245,7 +245,7 @@ class MySqlPositionIT {
 
     /** No replication status shows the channels of a group. */
     @Test
-    void lag_inAGroup_isThatBehindItsPrimaryAlsoAfterAFailover() {
+    void groupReplicationMemberIsMeasuredAgainstItsPrimaryAcrossAFailover() {
         int[] ports = {FreePorts.allocate(), FreePorts.allocate()};
         try (MySqlServer first = member(1, ports[0], ports);
                 MySqlServer second = member(2, ports[1], ports)) {

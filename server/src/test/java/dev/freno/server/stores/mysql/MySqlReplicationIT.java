@@ -29,7 +29,7 @@ class MySqlReplicationIT {
     private static final double SMALL = 1;
 
     @Test
-    void lag_withGtids_isToldByAllMeans() {
+    void everyLagMethodWorksWithGtids() {
         try (MySqlPair pair = new MySqlPair(
                 ", GTIDs", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--default-time-zone=+02:00")) {
             lagIsToldByAllMeans(pair, "source_auto_position=1");
@@ -37,7 +37,7 @@ class MySqlReplicationIT {
     }
 
     @Test
-    void lag_withoutGtids_isToldByAllMeans() {
+    void everyLagMethodWorksWithoutGtids() {
         try (MySqlPair pair = new MySqlPair(
                 ", file position", "--gtid-mode=OFF", "--enforce-gtid-consistency=OFF", "--default-time-zone=+02:00")) {
             lagIsToldByAllMeans(pair, "source_log_file='binlog.000001', source_log_pos=4");
@@ -125,7 +125,7 @@ class MySqlReplicationIT {
     }
 
     @Test
-    void lag_ofTwoChannels_isThatOfTheWorse() {
+    void multiSourceReplicaHasTheLagOfItsWorstChannel() {
         String[] gtids = {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"};
         try (MySqlPair pair = new MySqlPair(", two channels", gtids);
                 MySqlServer other = MySqlPair.startServer(3, gtids)) {
@@ -158,7 +158,7 @@ class MySqlReplicationIT {
     }
 
     @Test
-    void load_isToldByTheServersCounters() {
+    void loadMetricsAreReadFromServerCounters() {
         try (MySqlServer server = MySqlPair.startServer(1);
                 ProbedStore threads = ProbedStore.withLongDeadline(server.probeUser(), "threads-running");
                 ProbedStore history = ProbedStore.withLongDeadline(server.probeUser(), "history-list-length")) {

@@ -13,7 +13,7 @@ class NameResolutionIT {
     private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
 
     @Test
-    void host_whenItsNameIsLocalhost_isAsked() {
+    void hostNamedLocalhostIsProbed() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"));
                 ProbedStore store = ProbedStore.of(ANYBODY, "select n")) {
             InstanceKey host = new InstanceKey("localhost", server.key().port());
@@ -22,7 +22,7 @@ class NameResolutionIT {
     }
 
     @Test
-    void host_whenItsNameDoesNotExist_cannotBeConnected() {
+    void unresolvableHostNameIsAConnectFailure() {
         InstanceKey nowhere = new InstanceKey("no-such-host.invalid", 3306);
         try (ProbedStore store = ProbedStore.of(ANYBODY, "select n")) {
             store.setHosts(List.of(nowhere)).awaitFailure(nowhere, ProbeFailureKind.CONNECT);

@@ -45,7 +45,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void lag_ofADelayedReplica_isToldByStatusAndHeartbeat() {
+    void delayedReplicaShowsItsLagByStatusAndByHeartbeat() {
         try (ProbedStore status = probing("replication-lag");
                 ProbedStore local = probing("heartbeat:meta.heartbeat");
                 ProbedStore utc = probing("heartbeat-utc:meta.heartbeat")) {
@@ -61,7 +61,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void lag_whenTheReceiverIsStopped_isAFailureByStatusAndGrowsByHeartbeat() {
+    void stoppedIoThreadFailsTheStatusLagAndGrowsTheHeartbeatLag() {
         try (ProbedStore status = probing("replication-lag");
                 ProbedStore heartbeat = probing("heartbeat:meta.heartbeat")) {
             status.awaitValue(replica);
@@ -72,7 +72,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void performanceSchemaLag_onMariaDb_isAFailureThatSaysWhatToUse() {
+    void performanceSchemaLagFailsOnMariaDbNamingAlternatives() {
         try (ProbedStore store = probing("performance-schema-lag")) {
             assertThat(store.awaitFailure(replica, ProbeFailureKind.QUERY).detail())
                     .contains("this is MariaDB 1", "use lag or heartbeat:schema.table");
@@ -80,7 +80,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void lag_whenTheRightIsGrantedLater_isReadWithoutARestart() {
+    void privilegeGrantedLaterTakesEffectWithoutARestart() {
         DatabaseAccount late = new DatabaseAccount("late", "secret");
         MariaDbTestServer server = lab.replica(0);
         server.execute("create or replace user late@'%' identified by 'secret'");
@@ -94,7 +94,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void heartbeat_ofATableThatIsEmptyOrNotThere_isAFailure() {
+    void emptyOrMissingHeartbeatTableIsAFailure() {
         lab.primary()
                 .execute("create or replace table meta.silent (ts varchar(26) not null, server_id int primary key)");
         lab.primary()
@@ -118,7 +118,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void load_isToldByTheServersCounters() {
+    void loadMetricsAreReadFromServerCounters() {
         try (ProbedStore threads = probing("threads-running");
                 ProbedStore history = probing("history-list-length")) {
             assertThat(threads.awaitValue(replica).value()).isBetween(1.0, 1_000.0);
@@ -128,7 +128,7 @@ class NamedQueriesIT {
 
     /** Of one that waits for a row that another one has locked, and two that work, beside the idle one that has the lock. */
     @Test
-    void busy_isHowManySessionsOfThePrimaryWork() throws SQLException {
+    void busyMetricCountsWorkingSessionsButNotIdleOrLockedOnes() throws SQLException {
         InstanceKey primary = parseAddress(lab.primary().address());
         lab.primary().execute("create or replace table meta.busy as select 1 as id");
         try (Connection owner = lab.primary().connect()) {
@@ -153,7 +153,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void busy_forAnAccountThatSeesOnlyItsOwnSessions_isAFailure() {
+    void busyMetricFailsWithoutTheProcessPrivilege() {
         try (ProbedStore store = probing("busy")) {
             assertThat(store.awaitFailure(parseAddress(lab.primary().address()), ProbeFailureKind.AUTH)
                             .detail())
@@ -162,7 +162,7 @@ class NamedQueriesIT {
     }
 
     @Test
-    void lag_ofAReplicaOfTwoSources_isThatOfTheWorse() {
+    void multiSourceReplicaHasTheLagOfItsWorstChannel() {
         try (MariaDbCluster first = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
                 MariaDbCluster second = MariaDbCluster.start(TestClusterConfig.ofReplicas(0))) {
             MariaDbTestServer both = first.replica(0);

@@ -60,41 +60,41 @@ class PerformanceSchemaLagTest {
     }
 
     @Test
-    void lag_whenAllIsApplied_isZeroHoweverLongAgo() {
+    void lagIsZeroWhenEverythingIsApplied() {
         assertLag(0, new Channel());
     }
 
     @Test
-    void lag_whenATransactionIsOnItsWay_isItsAgeWhereverItIs() {
+    void lagIsTheAgeOfATransactionBeingQueuedScheduledOrApplied() {
         assertLag(0.25, new Channel().with("queueing", 1).with("queueing_age", 250_000L));
         assertLag(0.25, new Channel().with("applying", 1).with("scheduling_age", 250_000L));
         assertLag(0.25, new Channel().with("applying", 1).with("applying_age", 250_000L));
     }
 
     @Test
-    void lag_whenSeveralAreOnTheirWay_isTheAgeOfTheOldest() {
+    void lagIsTheAgeOfTheOldestTransactionInFlight() {
         Channel busy = new Channel().with("queueing", 1).with("queueing_age", 1_000L);
         assertLag(4, busy.with("applying", 3).with("scheduling_age", 2_000_000L).with("applying_age", 4_000_000L));
         assertLag(5, busy.with("queueing_age", 5_000_000L));
     }
 
     @Test
-    void lag_whenWhatIsMissingIsBeingApplied_doesNotCountFromTheOneBefore() {
+    void transactionBeingAppliedDecidesInsteadOfTheLastAppliedOne() {
         assertLag(0.001, new Channel().with("missing", 2).with("applying", 1).with("applying_age", 1_000L));
     }
 
     @Test
-    void lag_whenOnlyTheLastOneQueuedIsMissing_isItsAge() {
+    void singleQueuedTransactionGivesItsAgeAsTheLag() {
         assertLag(0.5, new Channel().with("missing", 1).with("queued_age", 500_000L));
     }
 
     @Test
-    void lag_whenSeveralAreMissingAndNothingIsApplied_isTheAgeOfTheLastOneApplied() {
+    void idleApplierWithABacklogUsesTheAgeOfTheLastAppliedTransaction() {
         assertLag(8, new Channel().with("missing", 2).with("queued_age", 1L).with("applied_age", 8_000_000L));
     }
 
     @Test
-    void lag_whenTheApplierWaitsForItsDelay_isNotZeroThoughItIsIdle() {
+    void delayedApplierHasLagAlthoughItIsIdle() {
         Channel waiting = new Channel().with("desired_delay", 3L).with("missing", 2);
         assertLag(2, waiting.with("remaining_delay", 2L));
         assertLag(2.75, waiting.with("fraction", 750_000));
@@ -104,7 +104,7 @@ class PerformanceSchemaLagTest {
     }
 
     @Test
-    void lag_whenNoCommitTimeIsKnown_isAFailure() {
+    void unknownCommitTimeIsAFailure() {
         assertFailure(ProbeFailureKind.PARSE, "commit time is not known", new Channel().with("applying", 1));
         assertFailure(ProbeFailureKind.PARSE, "commit time is not known", new Channel().with("queueing", 1));
         assertFailure(
@@ -114,7 +114,7 @@ class PerformanceSchemaLagTest {
     }
 
     @Test
-    void lag_whenTheSourcesClockIsFarAhead_isAFailureAndNotZero() {
+    void sourceClockFarAheadIsAFailureInsteadOfZeroLag() {
         assertFailure(
                 ProbeFailureKind.PARSE,
                 "-2.0",
@@ -122,7 +122,7 @@ class PerformanceSchemaLagTest {
     }
 
     @Test
-    void lag_whenAThreadDoesNotRun_isBrokenWhateverTheAges() {
+    void stoppedReceiverOrApplierIsBrokenReplication() {
         for (String state : List.of("OFF", "CONNECTING", "")) {
             assertFailure(
                     ProbeFailureKind.REPLICATION_BROKEN, "running: " + state, new Channel().with("receiver", state));
@@ -135,14 +135,14 @@ class PerformanceSchemaLagTest {
     }
 
     @Test
-    void lag_whenThereAreSeveralChannels_isThatOfTheWorst() {
+    void worstOfSeveralChannelsDecides() {
         Channel late = new Channel().with("applying", 1).with("applying_age", 2_000_000L);
         assertLag(2, new Channel(), late, new Channel());
         assertFailure(ProbeFailureKind.REPLICATION_BROKEN, "OFF", late, new Channel().with("receiver", "OFF"));
     }
 
     @Test
-    void lag_whenThereIsNoChannel_isNotAReplica() {
+    void serverWithoutChannelsIsNotAReplica() {
         assertFailure(ProbeFailureKind.NOT_A_REPLICA, "no replication channel");
     }
 }

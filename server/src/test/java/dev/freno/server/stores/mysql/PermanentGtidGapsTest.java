@@ -55,7 +55,7 @@ class PermanentGtidGapsTest {
      * filled.
      */
     @Test
-    void of_byFile_isWhatIsMissingWhereTheLogHadEnded() {
+    void gapIsPermanentOnceAFilePositionReplicaHasAppliedPastIt() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 800))).isEmpty();
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
         recordLogEnd("A", "A:1-20", 2000, true);
@@ -67,13 +67,13 @@ class PermanentGtidGapsTest {
     }
 
     @Test
-    void of_whenTheReplicaIsSentBackInTheLog_isNothing() {
+    void rewindingTheReplicaClearsItsPermanentGaps() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
         assertThat(lacking("B", "A:1-7:9", byFile("A", 4))).isEmpty();
     }
 
     @Test
-    void of_byGtid_isOnlyWhatTheSourceLacksForGood() {
+    void autoPositionReplicaInheritsOnlyThePermanentGapsOfItsSource() {
         assertThat(lacking("C", "A:1-7:9", byGtid("", "A"))).isEmpty();
         assertThat(lacking("C", "A:1-7:9", byGtid("", "B"))).isEmpty();
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
@@ -83,7 +83,7 @@ class PermanentGtidGapsTest {
     }
 
     @Test
-    void of_severalSources_isWhatNoneOfThemCanSend() {
+    void gapOfAMultiSourceReplicaIsPermanentOnlyIfNoSourceCanFillIt() {
         ChannelPosition first = byFile("A", 900);
         ChannelPosition second = byGtid("second", "Z");
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may send it").isEmpty();
@@ -100,7 +100,7 @@ class PermanentGtidGapsTest {
      * half a minute behind on a slow link.
      */
     @Test
-    void of_byFile_isAlsoWhatCameByADump() {
+    void transactionsLoadedFromADumpArePermanentGaps() {
         recordLogEnd("A", "A:1-20,Z:1-5", 2000, true);
         assertThat(lacking("D", "A:15-18", byFile("A", 1800))).isEmpty();
         assertThat(lacking("D", "A:15-20", byFile("A", 2000))).isEqualTo("A:1-14,Z:1-5");
@@ -108,14 +108,14 @@ class PermanentGtidGapsTest {
 
     /** The primary has gaps, too, where somebody had it skip numbers: nobody lacks those. */
     @Test
-    void of_whatNoSourceHas_isNothing() {
+    void gapThatTheSourceHasTooIsNotMissing() {
         recordLogEnd("A", "A:1-7:9", 900, true);
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
     }
 
     @Test
-    void of_whenTheSourcesLogWasReset_goesByTheNewOne() {
+    void gapsAreJudgedByTheNewBinlogAfterASourceReset() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 700))).isEmpty();
         recordLogEnd("A", "A:1-9", 50, true);
         assertThat(lacking("B", "A:1-7:9", byFile("A", 60))).isEqualTo("A:8");

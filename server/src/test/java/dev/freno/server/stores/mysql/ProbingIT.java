@@ -33,7 +33,7 @@ class ProbingIT {
     }
 
     @Test
-    void lag_whenReplicasAreHealthy_isAValue() {
+    void healthyReplicasHaveALagValue() {
         InstanceKey other = parseAddress(lab.replica(1).address());
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica, other))) {
             store.awaitValue(replica, value -> value < 5);
@@ -42,7 +42,7 @@ class ProbingIT {
     }
 
     @Test
-    void lag_whenHostIsThePrimary_isAFailureAndNotZero() {
+    void primaryAloneFailsAsNotAReplicaInsteadOfZeroLag() {
         InstanceKey primary = parseAddress(lab.primary().address());
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(primary))) {
             store.awaitFailure(primary, ProbeFailureKind.NOT_A_REPLICA);
@@ -51,7 +51,7 @@ class ProbingIT {
     }
 
     @Test
-    void lag_whenReplicationStandsStill_growsUntilItIsHealedAndSaysWhy() {
+    void stoppedReplicationThreadGrowsTheLagAndIsNamedInTheNote() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.stopReplicaSqlThread(0);
@@ -65,7 +65,7 @@ class ProbingIT {
 
     /** The driver gathers what a server sends, and a few such servers would take all memory. */
     @Test
-    void query_whenTheAnswerIsHuge_failsAndIsNotGathered() {
+    void oversizedQueryResultFailsAtTheSizeLimit() {
         String tooLarge = "select repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + ")";
         String large = "select char_length(repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + "))";
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), tooLarge).setHosts(List.of(replica))) {
@@ -78,7 +78,7 @@ class ProbingIT {
     }
 
     @Test
-    void query_whenServerIsFrozen_timesOutLeavesNoSocketsBehindAndRecovers() {
+    void frozenServerTimesOutWithoutLeakingSocketsAndRecovers() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.replica(0).closeIdleConnection();
@@ -95,7 +95,7 @@ class ProbingIT {
     }
 
     @Test
-    void connect_whenServerIsKilled_failsUntilItIsBack() {
+    void killedServerIsAConnectFailureUntilItIsBack() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.killReplica(0);
@@ -106,7 +106,7 @@ class ProbingIT {
     }
 
     @Test
-    void connect_whenPasswordIsWrong_isAnAccessFailure() {
+    void wrongPasswordIsAnAuthFailure() {
         DatabaseAccount stranger = new DatabaseAccount(lab.probeUser().name(), "wrong");
         try (ProbedStore store = ProbedStore.of(stranger).setHosts(List.of(replica))) {
             MetricReading.Failure failure = store.awaitFailure(replica, ProbeFailureKind.AUTH);
@@ -115,7 +115,7 @@ class ProbingIT {
     }
 
     @Test
-    void query_whenTheRightIsMissing_isAnAccessFailureOnTheSameConnection() {
+    void missingPrivilegeIsAnAuthFailureOnASingleConnection() {
         try (ProbedStore store = ProbedStore.of(lab.probeUser(), "select count(*) from mysql.global_priv")
                 .setHosts(List.of(replica))) {
             store.awaitFailure(replica, ProbeFailureKind.AUTH);
@@ -130,7 +130,7 @@ class ProbingIT {
     }
 
     @Test
-    void metrics_whenThereAreSeveral_areAllRead() {
+    void eachOfSeveralMetricsSucceedsOrFailsIndependently() {
         try (ProbedStore store = ProbedStore.of(
                         lab.probeUser(),
                         PrimaryHeartbeatWriter.LAG_QUERY,

@@ -94,7 +94,7 @@ class ReplicaByFileTest {
         "OFF_PERMISSIVE, P:1-500, ON_PERMISSIVE, P:1-500, GTIDs are switched on at the replica first",
         "ON_PERMISSIVE, P:1-900, OFF_PERMISSIVE, P:1-600, GTIDs are switched on at the primary first"
     })
-    void position_whereGtidsCannotBeCompared_isByFile(
+    void binlogCoordinatesAreUsedWhenGtidsAreIncomparable(
             String primaryMode, String written, String replicaMode, String applied, String situation)
             throws ServerException {
         ServerSettings.DatabaseConnector connector = new MySqlSettings(

@@ -46,7 +46,7 @@ class ReplicationStatusTest {
      * replicas.
      */
     @Test
-    void sources_ofADetachedReplica_areThoseThatItHad() {
+    void detachedReplicaKeepsItsFormerSource() {
         List<String> columns =
                 List.of("Source_Host", "Source_Port", "Source_UUID", "Replica_IO_Running", "Source_Log_File");
         @Nullable Object[] detached = channel("//db1.example", 3306, "uuid", "No", "binlog.000003");
@@ -59,7 +59,7 @@ class ReplicationStatusTest {
      * still.
      */
     @Test
-    void sources_withALoopbackAddress_areOnTheMachineOfTheReplica() {
+    void loopbackSourceAddressMeansTheReplicasMachine() {
         List<String> columns = List.of("Master_Host", "Master_Port", "Master_Server_Id", "Slave_IO_Running");
         for (String loopback : List.of("127.0.0.1", "localhost", "::1")) {
             QueryResult status =
@@ -73,19 +73,19 @@ class ReplicationStatusTest {
     }
 
     @Test
-    void lag_whenReplicating_isTheSecondsBehindByEitherName() {
+    void lagIsReadFromSecondsBehindMasterOrSource() {
         assertThat(lag(MARIADB, channel("", "Yes", "Yes", "", 4L))).isEqualTo(new Value(4, AT));
         assertThat(lag(MYSQL, channel("", "Yes", "Yes", "", "9"))).isEqualTo(new Value(9, AT));
     }
 
     @Test
-    void lag_whenThereIsNoRow_isNotAReplica() {
+    void emptyStatusMeansNotAReplica() {
         // Defect: an empty status was read as no lag, so a primary was always writable.
         assertFailure(lag(MARIADB), ProbeFailureKind.NOT_A_REPLICA, "empty");
     }
 
     @Test
-    void lag_whenSecondsAreNull_isBroken() {
+    void nullSecondsBehindIsBrokenReplication() {
         assertFailure(
                 lag(MARIADB, channel("", "Yes", "No", "duplicate key", null)),
                 ProbeFailureKind.REPLICATION_BROKEN,
@@ -93,14 +93,14 @@ class ReplicationStatusTest {
     }
 
     @Test
-    void lag_whenAThreadDoesNotRun_isBrokenWhateverTheSecondsSay() {
+    void stoppedThreadIsBrokenReplicationDespiteZeroSecondsBehind() {
         assertFailure(
                 lag(MYSQL, channel("", "Connecting", "Yes", "", 0)), ProbeFailureKind.REPLICATION_BROKEN, "Connecting");
         assertFailure(lag(MYSQL, channel("", "Yes", "No", "", 0)), ProbeFailureKind.REPLICATION_BROKEN, "No");
     }
 
     @Test
-    void lag_whenThereAreSeveralChannels_isThatOfTheWorst() {
+    void worstOfSeveralChannelsDecides() {
         assertThat(lag(MYSQL, channel("a", "Yes", "Yes", "", 4), channel("b", "Yes", "Yes", "", 1)))
                 .isEqualTo(new Value(4, AT));
         assertFailure(
@@ -110,12 +110,12 @@ class ReplicationStatusTest {
     }
 
     @Test
-    void lag_whenTheColumnIsMissing_isUnusable() {
+    void missingSecondsBehindColumnIsAParseFailure() {
         assertFailure(lag(List.of("x"), channel(1)), ProbeFailureKind.PARSE, "no column");
     }
 
     @Test
-    void lag_whenThereAreMoreChannelsThanAreKept_isUnusable() {
+    void tooManyChannelsAreAParseFailure() {
         assertFailure(
                 new ReplicationStatus(new QueryResult(List.of("Seconds_Behind_Source"), List.of(), 1_000))
                         .secondsBehindSource(AT),
@@ -128,7 +128,7 @@ class ReplicationStatusTest {
     }
 
     @Test
-    void note_namesTheChannelThatStandsStillAndNoAccount() {
+    void noteNamesTheStalledChannelWithoutTheAccountName() {
         List<String> columns =
                 List.of("Connection_name", "Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error", "SQL_Delay");
         String error = "error connecting to master 'repl@10.0.0.1:3306' - message: Access denied for user 'repl'@'r1'";
@@ -144,7 +144,7 @@ class ReplicationStatusTest {
 
     /** The defect: people were told to find out what the replica waits for, although that is in its status. */
     @Test
-    void note_whileTheApplierWaitsForALock_isThat() {
+    void noteReportsAnApplierWaitingForALock() {
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Slave_SQL_Running_State");
         assertThat(status(columns, channel("Yes", "Yes", "Waiting for table metadata lock"))
                         .explainReplicationDelay())
@@ -164,7 +164,7 @@ class ReplicationStatusTest {
                 "Got fatal error 1236 from source when reading data from binary log: 'A replica with the same"
                         + " server_uuid/server_id as this replica has connected to the source"
             })
-    void note_ofAReplicaThatHasTheIdOfAnotherServer_isThat(String error) {
+    void noteReportsADuplicateServerId(String error) {
         List<String> columns = List.of("Replica_IO_Running", "Replica_SQL_Running", "Last_IO_Error");
         assertThat(status(columns, channel("No", "Yes", error)).explainReplicationDelay())
                 .isNotNull()
@@ -174,7 +174,7 @@ class ReplicationStatusTest {
 
     /** The defect: people were told to run "start replica", although the primary has deleted what the replica needs. */
     @Test
-    void note_ofAReplicaThatNeedsADeletedLog_isThat() {
+    void noteReportsAPurgedBinlog() {
         String error = "Got fatal error 1236 from master when reading data from binary log: 'Could not find GTID state";
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Last_IO_Error");
         assertThat(status(columns, channel("No", "Yes", error)).explainReplicationDelay())
@@ -188,7 +188,7 @@ class ReplicationStatusTest {
      * count.
      */
     @Test
-    void of_leavesOutWhatWasNeverUsed() {
+    void channelThatWasNeverStartedIsIgnored() {
         List<String> columns = List.of(
                 "Master_Host",
                 "Master_Port",
@@ -223,7 +223,7 @@ class ReplicationStatusTest {
      */
     @ParameterizedTest
     @CsvSource({"Yes, ''", "No, 'Got fatal error 1236 from source'"})
-    void of_aChannelWhoseNewSourceNeverAnswered_isBroken(String applier, String error) {
+    void channelWhoseNewSourceNeverRespondedIsBroken(String applier, String error) {
         List<String> columns = List.of(
                 "Master_Host",
                 "Master_Port",
@@ -244,7 +244,7 @@ class ReplicationStatusTest {
     }
 
     @Test
-    void of_leavesOutTheChannelsWithinAGroup() {
+    void groupReplicationChannelsAreIgnored() {
         assertThat(status(MYSQL, channel("group_replication_recovery", "No", "No", "", null))
                         .isEmpty())
                 .isTrue();

@@ -66,7 +66,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void lag_whenTheServerIsMySql84_isReadByTheNewStatement() {
+    void mySql84IsProbedWithShowReplicaStatus() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.4.2", knowing(NEW, status("Seconds_Behind_Source", "7")));
                 ProbedStore store = probing(server, "replication-lag")) {
@@ -76,7 +76,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void lag_whenTheServerIsMySql57_isReadByTheOldStatement() {
+    void mySql57IsProbedWithShowSlaveStatus() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("5.7.44-log", knowing(OLD, status("Seconds_Behind_Master", "3")));
                 ProbedStore store = probing(server, "replication-lag")) {
@@ -86,7 +86,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void lag_whenTheServerDoesNotKnowTheStatement_isReadByTheOtherAndOnlyByThatFromThenOn() {
+    void unsupportedStatusStatementSwitchesToTheOtherSyntaxForGood() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.0.11-proxy", knowing(NEW, status("Seconds_Behind_Source", "2")));
                 ProbedStore store = probingWithLongDeadline(server, "replication-lag")) {
@@ -101,7 +101,7 @@ class ServerKindsIT {
 
     /** It can be 0 at 0.9 s behind, which nobody was told. */
     @Test
-    void lag_whereTheThresholdIsTooLowForPositions_saysWhoseWordItIs() throws ServerException {
+    void coarseLagNotesThatTheReplicaReportsItInWholeSeconds() throws ServerException {
         MySqlSettings settings = new MySqlSettings(
                 "freno",
                 new Secret("secret"),
@@ -119,7 +119,7 @@ class ServerKindsIT {
 
     /** While the right for one metric was missing, freno logged in again every five seconds. */
     @Test
-    void ask_withoutTheRightForIt_needsANewLoginMoreAndMoreRarely() throws ServerException {
+    void missingPrivilegeCausesReconnectsWithBackoff() throws ServerException {
         Answer denied = new Answer.Refusal(1227, "42000", "Access denied; you need (at least one of) the PROCESS");
         MovableMoments moments = new MovableMoments();
         MySqlSettings settings = new MySqlSettings(
@@ -161,7 +161,7 @@ class ServerKindsIT {
      * lacks forever.
      */
     @Test
-    void position_ofAPrimaryThatFollowsByFile_isNotThatOfOneThatHasAll() throws ServerException {
+    void primaryThatReplicatesByFilePositionHasAnIncomparableGtidSet() throws ServerException {
         String counted = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
         Answer status = row(
                 List.of("Source_Host", "Source_Port", "Auto_Position", "Executed_Gtid_Set"),
@@ -192,8 +192,8 @@ class ServerKindsIT {
      */
     @ParameterizedTest
     @CsvSource({"11.4.5-MariaDB, 2, 0-1-9;0-1-9, '0-1-9;0-1-9,0-2-10'", "8.4.2, u2, u1:1-9, 'u1:1-9,u2:1'"})
-    void look_whenAReplicaIsWrittenTo_tellsAtOnceThatItFollowsNobody(
-            String version, String id, String before, String after) throws ServerException {
+    void promotedReplicaIsSeenWithoutASourceAtItsFirstWrite(String version, String id, String before, String after)
+            throws ServerException {
         List<String> columns = version.endsWith("MariaDB")
                 ? List.of("Master_Host", "Master_Port", "Gtid_IO_Pos", "Using_Gtid")
                 : List.of("Source_Host", "Source_Port", "Executed_Gtid_Set", "Auto_Position");
@@ -224,7 +224,7 @@ class ServerKindsIT {
 
     /** With its primary dead, a replica says 0 for a minute: freno took its word for it after a start. */
     @Test
-    void lag_whereThePrimarysMachineIsSilent_isNotTheZeroThatTheReplicaSays() {
+    void replicasZeroLagIsNotTrustedWhileThePrimaryTimesOut() {
         try (UnresponsiveServer dead = UnresponsiveServer.withFullBacklog()) {
             Answer status = row(
                     List.of(
@@ -260,7 +260,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void lag_whenTheServerKnowsNoStatement_isAFailedQuery() {
+    void serverSupportingNoStatusStatementIsAQueryFailure() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("5.7.25-TiDB", sql -> ScriptedMySqlServer.SYNTAX_ERROR);
                 ProbedStore store = probing(server, "replication-lag")) {
@@ -269,7 +269,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void performanceSchemaLag_whenTheServerIsTooOld_failsClearlyAndDisturbsNoOtherMetric() {
+    void performanceSchemaLagFailsOnMySql57WithoutAffectingOtherMetrics() {
         Function<String, Answer> old = sql -> sql.equals("select n")
                 ? ScriptedMySqlServer.number("1")
                 : unknown(1054, "Unknown column 'r.queueing_transaction' in 'field list'");
@@ -283,7 +283,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void connect_whenTheServerHasTooManyConnections_isNotTakenForADeadHost() {
+    void tooManyConnectionsIsNotMistakenForADeadHost() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.withTooManyConnections();
                 ProbedStore store = probing(server, "replication-lag")) {
             assertThat(store.awaitFailure(server.key(), ProbeFailureKind.AUTH).detail())
@@ -292,7 +292,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void connect_whenTheAccountIsOfEd25519_logsIn() {
+    void ed25519AccountCanLogIn() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
                                 "11.4.5-MariaDB", sql -> ScriptedMySqlServer.number("1"))
                         .withAuthPlugin("client_ed25519");
@@ -309,7 +309,7 @@ class ServerKindsIT {
         "dialog, 'needs the password in clear text, which freno sends only with TLS mode verify-full'",
         "mysql_clear_password, 'needs the password in clear text, which freno sends only with TLS mode verify-full'"
     })
-    void connect_whenTheLoginMethodCannotBeUsed_namesItAndHardlyTriesAgain(String method, String why) {
+    void unsupportedAuthPluginIsNamedAndRarelyRetried(String method, String why) {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> ScriptedMySqlServer.number("1"))
                         .withAuthPlugin(method);
                 ProbedStore store = probingWithLongDeadline(server, "select n")) {
@@ -323,7 +323,7 @@ class ServerKindsIT {
 
     /** Servers end connections for many reasons: it is a failure when the next one breaks, too. */
     @Test
-    void query_whenTheServerHangsUp_failsOnlyIfItDoesSoAgain() {
+    void droppedConnectionIsAFailureOnlyIfTheNextOneDropsToo() {
         AtomicInteger asked = new AtomicInteger();
         AtomicBoolean isBroken = new AtomicBoolean();
         Function<String, Answer> moody =
@@ -342,7 +342,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void query_whenTheAnswerHasAMillionRows_isRefusedWithoutKeepingThem() {
+    void resultWithAMillionRowsIsAFailure() {
         List<List<String>> rows = Collections.nCopies(1_000_000, List.of("1"));
         Answer flood = new Answer.Rows(List.of("n"), List.copyOf(rows));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", sql -> flood);
@@ -356,7 +356,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void host_whenItIsAnIpv6Address_isAsked() {
+    void ipv6HostIsProbed() {
         Function<String, Answer> one = sql -> ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = new ScriptedMySqlServer(InetAddress.ofLiteral("::1"), "9.1.0", one)) {
             InstanceKey host = InstanceKey.parse("[::1]:" + server.key().port(), 3306);
@@ -367,7 +367,7 @@ class ServerKindsIT {
     }
 
     @Test
-    void cache_whenTwoStoresShareAHost_eachReadsForItself() {
+    void twoStoresSharingAHostHaveSeparateCaches() {
         // Defect: a cached result was shared by host and query, so that only one of two stores ever had a value.
         Function<String, Answer> one = sql -> ScriptedMySqlServer.number("1");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", one);
@@ -415,7 +415,7 @@ class ServerKindsIT {
     /** An arbitrator has no address, and was one node too many of which nobody knew where it was. */
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:%d,", "AUTO,"})
-    void lag_ofAClusterWithAnArbitrator_isKnown(String addresses) {
+    void galeraClusterWithAnArbitratorHasALagValue(String addresses) {
         AtomicInteger port = new AtomicInteger();
         Function<String, Answer> node = sql -> saying(Map.of(
                         "SHOW", none("Source_Host"),
@@ -432,7 +432,7 @@ class ServerKindsIT {
     /** Each went by the others of its own part, and had nothing of what the other part wrote. */
     @ParameterizedTest
     @CsvSource({"wsrep_on, ON", "group_replication_group_name, g"})
-    void lag_ofNodesInTwoParts_isAFailureThatNamesBoth(String kind, String value) {
+    void splitClusterFailsOnEachSideNamingTheOther(String kind, String value) {
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.1", kind, value));
                 ScriptedMySqlServer second = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.2", kind, value));
                 ProbedStore store = ProbedStore.of(ANYBODY, "lag").setHosts(List.of(first.key(), second.key()))) {
@@ -459,7 +459,7 @@ class ServerKindsIT {
      * Only MariaDB has the table that was asked, so that every node of a Percona XtraDB Cluster failed indefinitely.
      */
     @Test
-    void lag_ofAPerconaCluster_isKnown() {
+    void perconaXtraDbClusterNodeHasALagValue() {
         Function<String, Answer> node = saying(Map.of(
                 "SHOW", none("Source_Host"),
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
@@ -474,7 +474,7 @@ class ServerKindsIT {
 
     /** A node with a replication status did not count as one, and the store was refused forever. */
     @Test
-    void look_atAGaleraNodeThatReplicatesFromOutside_hasTheOtherNodesAndThatServer() throws ServerException {
+    void galeraNodeWithAnExternalSourceReportsBothPositions() throws ServerException {
         Function<String, Answer> node = saying(Map.of(
                 "SHOW",
                         row(
@@ -503,7 +503,7 @@ class ServerKindsIT {
     /** Jobs might write while all nodes were read-only, and failed. */
     @ParameterizedTest
     @CsvSource({"0, false", "1, true"})
-    void written_ofAGaleraNode_saysWhetherItIsReadOnly(String variable, boolean expected) throws ServerException {
+    void galeraNodeReportsWhetherItIsReadOnly(String variable, boolean expected) throws ServerException {
         Function<String, Answer> node = saying(Map.of(
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                 "wsrep_ready", galera("2", "db1:3306,db2:3306"),
@@ -517,7 +517,7 @@ class ServerKindsIT {
     /** MySQL 5.7 does not have the column of roles, and every member of a group failed indefinitely. */
     @ParameterizedTest
     @CsvSource({"u2, 1", "'', 1", "u1, 0"})
-    void look_atAMemberOfAGroupOfMySql57_findsItsPrimary(String primary, int sources) throws ServerException {
+    void mySql57GroupMemberHasItsPrimaryAsItsSource(String primary, int sources) throws ServerException {
         Function<String, Answer> member = memberOfMySql57(
                 primary,
                 List.of(
@@ -532,7 +532,7 @@ class ServerKindsIT {
 
     /** After a start the only row has no port, and freno reported an answer that it does not understand. */
     @Test
-    void look_atAServerOfMySql57ThatHasNotJoinedItsGroup_saysSo() throws ServerException {
+    void mySql57ServerOutsideItsGroupIsReportedOffline() throws ServerException {
         Function<String, Answer> member = memberOfMySql57("", List.of(Arrays.asList("", null, "", null, "OFFLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
                 DatabaseSession session = asking(server)) {
@@ -555,7 +555,7 @@ class ServerKindsIT {
 
     /** It was asked only once in what cluster it is, so that it followed nobody after the group had another primary. */
     @Test
-    void look_atAServerThatHasJoinedAGroup_findsItsPrimary() throws ServerException {
+    void serverThatJoinsAGroupLaterGetsItsPrimaryAsItsSource() throws ServerException {
         AtomicReference<String> group = new AtomicReference<>("");
         Function<String, Answer> server = sql -> saying(Map.of(
                         "SHOW", none("Source_Host"),
@@ -591,7 +591,7 @@ class ServerKindsIT {
     /** The greeting decided which statements a server was asked, and that of a proxy is the proxy's own. */
     @ParameterizedTest
     @ValueSource(strings = {"8.0.30", "5.5.30", "10.6.12-MariaDB", "5.6.39.0"})
-    void lag_whenTheGreetingIsAnotherServers_isByPositionAllTheSame(String greeting) {
+    void lagIsMeasuredByPositionDespiteAProxysVersionGreeting(String greeting) {
         for (boolean isMariaDb : List.of(true, false)) {
             AtomicInteger written = new AtomicInteger(5);
             AtomicInteger applied = new AtomicInteger(5);
@@ -664,7 +664,7 @@ class ServerKindsIT {
 
     /** Its readers have no replication status: they share the writer's storage, and tell how old their caches are. */
     @Test
-    void lag_ofAuroraReaders_isThatOfTheirCaches() {
+    void auroraReaderUsesTheLagInReplicaHostStatus() {
         AtomicBoolean isFrozen = new AtomicBoolean();
         AtomicInteger second = new AtomicInteger();
         Function<String, Answer> reader = sql -> saying(Map.of(
@@ -688,7 +688,7 @@ class ServerKindsIT {
 
     /** It follows nobody, and was refused forever. */
     @Test
-    void lag_ofTheLastMemberOfAGroup_isNone() {
+    void lastMemberOfAGroupHasZeroLag() {
         Function<String, Answer> member = saying(Map.of(
                 "SHOW", none("Source_Host"),
                 "show global variables", row(List.of("n", "v"), "group_replication_group_name", "g"),
@@ -703,7 +703,7 @@ class ServerKindsIT {
     /** Whoever was alone in a cluster was taken for up to date, however far behind another server that it follows. */
     @ParameterizedTest
     @ValueSource(strings = {"group_replication_group_name", "wsrep_on", "aurora_server_id"})
-    void lag_ofAClusterThatFollowsAServerOutside_isThatBehindIt(String kind) {
+    void singleNodeClusterWithAnExternalSourceHasThatChannelsLag(String kind) {
         try (ScriptedMySqlServer unreadable = ScriptedMySqlServer.withTooManyConnections()) {
             Answer status = row(
                     List.of(
@@ -740,7 +740,7 @@ class ServerKindsIT {
 
     /** There nobody can have the right that the status needs from MariaDB 10.5 on, and a procedure shows it. */
     @Test
-    void lag_ofMariaDbOnRds_isByPosition() {
+    void mariaDbOnRdsIsMeasuredByPositionThroughTheRdsProcedure() {
         Answer denied =
                 new Answer.Refusal(1227, "42000", "Access denied; you need (at least one of) the SLAVE MONITOR");
         AtomicInteger written = new AtomicInteger(5);

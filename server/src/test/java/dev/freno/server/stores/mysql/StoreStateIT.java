@@ -62,7 +62,7 @@ class StoreStateIT {
     }
 
     @Test
-    void state_whenAHostIsKilled_failsUnlessAHostMayBeIgnored() {
+    void killedHostFailsTheMetricUnlessOneHostMayBeIgnored() {
         try (ProbedStore strict = store(HostIgnoreRules.NONE).setHosts(List.of(first, second));
                 ProbedStore lenient = store(ONE).setHosts(List.of(first, second))) {
             awaitCollected(strict);
@@ -78,7 +78,7 @@ class StoreStateIT {
     }
 
     @Test
-    void state_whenAReplicaIsFrozen_provesNothingFromItsDeadlineOn() {
+    void frozenReplicaInvalidatesTheMetricAfterTheFreshnessDeadline() {
         try (ProbedStore store = store(HostIgnoreRules.NONE).setHosts(List.of(first, second))) {
             awaitCollected(store);
             lab.freezeReplica(0);
@@ -94,7 +94,7 @@ class StoreStateIT {
     }
 
     @Test
-    void state_whenAHostJoins_isNotDisturbed() {
+    void joiningHostDoesNotInterruptTheMetric() {
         try (ProbedStore store = store(HostIgnoreRules.NONE).setHosts(List.of(first))) {
             assertJoinKeepsTheValue(store, second);
             store.awaitValue(second);
@@ -103,7 +103,7 @@ class StoreStateIT {
     }
 
     @Test
-    void state_whenAJoiningHostNeverAnswers_failsAfterItsDeadlineUnlessItMayBeIgnored() {
+    void hangingNewHostFailsTheMetricUnlessOneHostMayBeIgnored() {
         try (UnresponsiveServer silent = UnresponsiveServer.acceptingConnections();
                 ProbedStore strict = store(HostIgnoreRules.NONE).setHosts(List.of(first));
                 ProbedStore lenient = store(ONE).setHosts(List.of(first))) {

@@ -59,28 +59,28 @@ class TlsIT {
     }
 
     @Test
-    void connect_whenTlsIsDisabled_isPlain() {
+    void disabledModeConnectsWithoutEncryption() {
         try (ProbedStore store = store(lab, TlsSettings.Mode.DISABLED, null, server())) {
             assertThat(store.awaitValue(server()).value()).isZero();
         }
     }
 
     @Test
-    void connect_whenTlsIsRequired_isEncryptedWithoutLookingAtTheCertificate() {
+    void requiredModeEncryptsWithoutVerifyingTheCertificate() {
         try (ProbedStore store = store(lab, TlsSettings.Mode.REQUIRED, null, server())) {
             assertThat(store.awaitValue(server()).value()).isPositive();
         }
     }
 
     @Test
-    void connect_whenVerifiedByItsAuthority_isEncrypted() {
+    void verifyFullEncryptsWithTheRightCa() {
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.authority(), server())) {
             assertThat(store.awaitValue(server()).value()).isPositive();
         }
     }
 
     @Test
-    void connect_whenAuthorityIsAnother_isRefused() {
+    void verifyFullRejectsACertificateFromAnotherCa() {
         try (ProbedStore store =
                 store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.unrelatedAuthority(), server())) {
             store.awaitFailure(server(), ProbeFailureKind.AUTH);
@@ -88,14 +88,14 @@ class TlsIT {
     }
 
     @Test
-    void connect_whenAuthorityIsUnknownToTheJvm_isRefused() {
+    void verifyFullWithoutACaRejectsACertificateUnknownToTheJvm() {
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, null, server())) {
             store.awaitFailure(server(), ProbeFailureKind.AUTH);
         }
     }
 
     @Test
-    void connect_whenCertificateIsForAnotherName_isRefused() {
+    void verifyFullRejectsACertificateForAnotherHostName() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_FULL, certificates.authority(), other)) {
             assertThat(store.awaitFailure(other, ProbeFailureKind.AUTH).detail())
@@ -107,7 +107,7 @@ class TlsIT {
 
     /** Servers behind another name, such as a CNAME, have certificates of a trusted authority all the same. */
     @Test
-    void connect_whenOnlyTheAuthorityIsLookedAt_takesAnotherName() {
+    void verifyCaAcceptsAnotherHostNameButNotAnotherCa() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());
         try (ProbedStore store = store(lab, TlsSettings.Mode.VERIFY_CA, certificates.authority(), other)) {
             assertThat(store.awaitValue(other).value()).isPositive();
@@ -118,7 +118,7 @@ class TlsIT {
     }
 
     @Test
-    void store_whenTheFileOfAuthoritiesCannotBeUsed_isRefusedByItsName(@TempDir Path directory) throws IOException {
+    void unusableCaFileIsNamedInTheError(@TempDir Path directory) throws IOException {
         Path garbled = Files.writeString(directory.resolve("ca.pem"), "no certificate");
         for (Path file : List.of(garbled, directory.resolve("none.pem"))) {
             MySqlSettings settings = new MySqlSettings(
@@ -130,7 +130,7 @@ class TlsIT {
     }
 
     @Test
-    void connect_whenServerOffersNoTls_isRefused() {
+    void requiredModeRejectsAServerWithoutTls() {
         MariaDbCluster plain = SharedTestCluster.cluster();
         InstanceKey host = parseAddress(plain.replica(0).address());
         try (ProbedStore store = store(plain, TlsSettings.Mode.REQUIRED, null, host)) {

@@ -102,7 +102,7 @@ class FollowersIT {
 
     /** A store was refused where nothing had been archived since the statistics began, if the account may not look. */
     @Test
-    void archiver_inAllItsStates_isToldToBothAccounts() {
+    void archiveBacklogIsReadWithAndWithoutPgMonitor() {
         for (SqlConnection account : List.of(monitor, plain)) {
             lab.primary().execute("select pg_stat_reset_shared('archiver')");
             awaitToArchive(account, 0, false);
@@ -149,7 +149,7 @@ class FollowersIT {
     }
 
     @Test
-    void snapshot_ofWhoeverKeepsOldRows_namesThemAndNobodyElse() throws SQLException {
+    void oldestSnapshotNamesOnlySessionsThatHoldBackVacuum() throws SQLException {
         awaitHolder("nobody");
         try (Connection session = lab.primary().connect()) {
             session.setAutoCommit(false);
@@ -174,7 +174,7 @@ class FollowersIT {
      * With the configuration of the manual, freno logs in to a database that no job writes to, and looked at no other.
      */
     @Test
-    void snapshot_inAnotherDatabase_isSeenUnlessFrenoKnowsThatOfTheJobs() throws Exception {
+    void snapshotInAnotherDatabaseCountsUnlessTheJobsDatabaseIsConfigured() throws Exception {
         lab.primary().execute("create database shop", "create database other");
         DatabaseAccount root = lab.rootUser();
         String url = "jdbc:postgresql://" + lab.primary().address() + "/shop?sslmode=disable";
@@ -191,7 +191,7 @@ class FollowersIT {
 
     /** A reader of changes that copies tables at first was said to be a query on a standby. */
     @Test
-    void snapshot_ofAReaderOfChangesThatCopiesTables_namesIt() throws SQLException {
+    void snapshotOfALogicalConsumersInitialCopyNamesTheConsumer() throws SQLException {
         String options =
                 "&replication=database&assumeMinServerVersion=9.4&preferQueryMode=simple&ApplicationName=copier";
         try (Connection session = lab.primary().connect(lab.rootUser(), options)) {
@@ -202,7 +202,7 @@ class FollowersIT {
     }
 
     @Test
-    void slots_thatNobodyReads_tellWhatTheyKeep() throws SQLException {
+    void unreadSlotsReportTheWalTheyRetain() throws SQLException {
         lab.primary().execute("select pg_create_physical_replication_slot('unused')");
         assertThat(only(followers.readReplicationSlots(plain, 1)).note())
                 .asString()
@@ -220,7 +220,7 @@ class FollowersIT {
 
     /** Of one that waits for a lock, and two that work, beside the idle one that has the lock. */
     @Test
-    void busy_isHowManySessionsWork() throws Exception {
+    void busyMetricCountsWorkingSessionsButNotIdleOrLockedOnes() throws Exception {
         PostgresSession server =
                 new PostgresSession(monitor, List.of(BuiltInMetric.BUSY), its -> followers, () -> new Moment(0, 0));
         try (Connection owner = lab.primary().connect()) {
@@ -241,7 +241,7 @@ class FollowersIT {
     }
 
     @Test
-    void busy_forAnAccountThatDoesNotSeeOtherSessions_isAFailure() throws ServerException {
+    void busyMetricFailsWithoutPgMonitor() throws ServerException {
         PostgresSession server =
                 new PostgresSession(plain, List.of(BuiltInMetric.BUSY), its -> followers, () -> new Moment(0, 0));
         assertThat(server.readMetric(0, 1)).asString().contains("grant pg_monitor");

@@ -57,7 +57,7 @@ class FollowersTest {
     }
 
     @Test
-    void slots_ofASlowConsumer_tellWhatIsLeft() {
+    void slotOfASlowConsumerReportsItsRemainingCapacity() {
         StandbyOrSlotReading slot = slot(Duration.ZERO, true, "1000000000", "900000000", "0/1");
 
         assertThat(value(slot)).isEqualTo(0.25);
@@ -66,7 +66,7 @@ class FollowersTest {
     }
 
     @Test
-    void slots_whereTheServerHasNoLimit_areMeasuredByOurs() {
+    void slotWithoutAServerLimitIsMeasuredAgainstFrenosLimit() {
         StandbyOrSlotReading slot =
                 slot(Duration.ZERO, "orders", "t", "extended", "4000000000", null, "0", null, "0/1");
 
@@ -77,14 +77,14 @@ class FollowersTest {
     }
 
     @Test
-    void slots_overTheLimit_areAboveOne() {
+    void slotOverItsLimitHasAValueAboveOne() {
         assertThat(value(
                         slot(Duration.ZERO, "orders", "t", "unreserved", "2000000000", "-500000000", "0", null, "0/1")))
                 .isGreaterThan(1);
     }
 
     @Test
-    void slots_withoutAConsumer_holdForTenMinutesAndAreThenToldOf() {
+    void slotWithoutAConsumerIsAbandonedAfterTenMinutes() {
         slot(Duration.ZERO, false, "1000000000", "0", "0/1");
         StandbyOrSlotReading patient = slot(Duration.ofMinutes(9), false, "1000000000", "0", "0/1");
         StandbyOrSlotReading abandoned = slot(Duration.ofMinutes(10), false, "1500000000", "0", "0/1");
@@ -101,7 +101,7 @@ class FollowersTest {
 
     /** Such a slot held jobs indefinitely, and its consumer was called slow. */
     @Test
-    void slots_whoseConsumerIsConnectedAndConfirmsNothing_holdForTenMinutes() {
+    void slotWhoseConnectedConsumerConfirmsNothingIsAbandonedAfterTenMinutes() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
         slot(Duration.ofMinutes(60), true, "1000", "1000", "0/1");
         StandbyOrSlotReading patient = slot(Duration.ofMinutes(69), true, "3000000000", "3000000000", "0/1");
@@ -118,7 +118,7 @@ class FollowersTest {
     /** Each time that its consumer came back, the ten minutes began again, although it got nowhere. */
     @ParameterizedTest
     @ValueSource(strings = {"", "30"})
-    void slots_whoseConsumerComesBackAndConfirmsNothing_holdForTenMinutes(String secondsAway) {
+    void reconnectingWithoutConfirmingDoesNotPostponeAbandonment(String secondsAway) {
         boolean isAbandoned = false;
         for (int minute = 0; minute <= 10; minute++) {
             assertThat(isAbandoned).isFalse();
@@ -143,7 +143,7 @@ class FollowersTest {
      * lack.
      */
     @Test
-    void slots_thatMayKeepLittle_holdForTenMinutesToo() {
+    void stalledSlotWithASmallLimitIsAlsoAbandonedAfterTenMinutes() {
         StandbyOrSlotReading slot =
                 slot(Duration.ZERO, "orders", "t", "reserved", "12000000", "8000000", "12000000", null, "0/1");
         assertThat(slot.isAbandoned()).isFalse();
@@ -153,7 +153,7 @@ class FollowersTest {
 
     /** After a reload of any key, a slot that had been abandoned for hours held jobs for ten more minutes. */
     @Test
-    void succeed_goesOnWithTheTimeForWhichASlotHadNoConsumer() {
+    void slotInactivityTimeSurvivesAReload() {
         PostgresSettings settings = new PostgresSettings(
                 "freno",
                 new Secret(""),
@@ -177,7 +177,7 @@ class FollowersTest {
     }
 
     @Test
-    void slots_whoseConsumerConfirmsNowAndThen_holdAllTheWhile() {
+    void slotWhoseConsumerConfirmsOccasionallyIsNeverAbandoned() {
         for (int minute = 0; minute <= 60; minute += 5) {
             assertThat(slot(Duration.ofMinutes(minute), true, "2000000000", "2000000000", "0/" + minute)
                             .isAbandoned())
@@ -187,7 +187,7 @@ class FollowersTest {
 
     /** It has confirmed nothing for an hour, because nothing was written. */
     @Test
-    void slots_whoseConsumerHadNothingToRead_holdForTenMinutesFromTheFirstWrite() {
+    void timeWithoutWritesDoesNotCountTowardAbandonment() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
         slot(Duration.ofHours(1), true, "1000", "1000", "0/1");
 
@@ -198,7 +198,7 @@ class FollowersTest {
 
     /** Freno may just have started. */
     @Test
-    void slots_whoseServerSaysSinceWhenTheyAreUnread_holdNobodyAfterThatTime() {
+    void inactivityReportedByTheServerCountsTowardAbandonment() {
         assertThat(slot(Duration.ZERO, "orders", "f", "reserved", "1", ROOM, "0", "601", "0/1")
                         .isAbandoned())
                 .isTrue();
@@ -214,7 +214,7 @@ class FollowersTest {
 
     /** Writes were refused until the next file was archived, which may take as long as nobody writes. */
     @Test
-    void archiver_whoseStatisticsAreNew_isMeasuredFromWhereItWas() {
+    void archiveBacklogAfterAStatisticsResetCountsFromTheLastKnownPosition() {
         assertThat(toArchive(null, "f", "5000")).isZero();
         assertThat(toArchive(null, "f", "5300")).isEqualTo(300);
         assertThat(toArchive("100", "f", "5400")).isEqualTo(100);
@@ -225,7 +225,7 @@ class FollowersTest {
      * After a promotion it may fail with what is no segment. That was nothing to archive, after each start of freno.
      */
     @Test
-    void archiver_thatFailsWithNobodyKnowsWhat_hasNoValue() {
+    void failingArchiverWithAnUnknownBacklogIsAFailure() {
         assertThat(followers
                         .readArchiveBacklog(rows(null, "t", "5000"), START)
                         .values()
@@ -237,7 +237,7 @@ class FollowersTest {
 
     /** It has no time of its own, as a query on a standby. */
     @Test
-    void snapshot_ofTheSameHolder_growsFromWhenItWasFirstSeen() {
+    void snapshotWithoutAStartTimeAgesFromWhenItWasFirstSeen() {
         QueryResult holder = rows("slot standby1", null, "750");
         followers.readOldestSnapshot(holder, START);
         Map<InstanceKey, StandbyOrSlotReading> later = followers.readOldestSnapshot(
@@ -249,7 +249,7 @@ class FollowersTest {
 
     /** A standby that always reports what it needs was said to have kept the same rows since it was first seen. */
     @Test
-    void snapshot_ofAHolderThatNeedsOtherRowsNow_beginsAgain() {
+    void snapshotAgeRestartsWhenItsXminAdvances() {
         followers.readOldestSnapshot(rows("a query on standby standby1", null, "750"), START);
         Map<InstanceKey, StandbyOrSlotReading> later = followers.readOldestSnapshot(
                 rows("a query on standby standby1", null, "760"),

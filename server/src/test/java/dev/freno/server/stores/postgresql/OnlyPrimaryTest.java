@@ -23,7 +23,7 @@ class OnlyPrimaryTest {
     /** A store that listed only its primary answered 200 while the standby was behind. */
     @ParameterizedTest
     @ValueSource(strings = {"", "\"Metrics\": {\"busy\": {}, \"archiver\": {\"Watch\": true}}"})
-    void read_ofOneHost_addsTheStandbysWithTheThresholdOfTheLag(String keys) {
+    void singleHostStoreGetsAStandbysMetricWithTheLagThreshold(String keys) {
         MetricSpec added = store("\"db1\"", "\"ThrottleThreshold\": 3, " + keys)
                 .spec()
                 .metrics()
@@ -34,7 +34,7 @@ class OnlyPrimaryTest {
     }
 
     @Test
-    void read_ofOneHost_asksNoOtherServerForItsStandbys() {
+    void implicitStandbysMetricQueriesOnlyTheListedHost() {
         PostgresMetricQuery added =
                 ((PostgresSettings) store("\"db1\"", "").kind()).queries().getLast();
         assertThat(added.queryForServer(new InstanceKey("db1", 5432)))
@@ -51,13 +51,13 @@ class OnlyPrimaryTest {
                 "\"Metrics\": {\"slots\": {\"Watch\": true}, \"archiver\": {\"Watch\": true}}",
                 "\"Metrics\": {\"mine\": {\"MetricQuery\": \"standbys\"}}"
             })
-    void read_whenTheOperatorHasChosenOtherMetrics_addsNone(String keys) {
+    void explicitlyChosenMetricsGetNoStandbysMetric(String keys) {
         assertThat(store("\"db1\"", keys).spec().metrics())
                 .noneMatch(metric -> metric.name().equals("standbys"));
     }
 
     @Test
-    void read_ofSeveralHosts_addsNone() {
+    void storeWithSeveralHostsGetsNoStandbysMetric() {
         assertThat(store("\"db1\", \"db2\"", "").spec().metrics())
                 .noneMatch(metric -> metric.name().equals("standbys"));
     }

@@ -51,7 +51,7 @@ class PostgresLoginTest {
     }
 
     @Test
-    void connect_toAServerThatWantsThePasswordInClear_doesNotTellIt() throws Exception {
+    void serverRequestingACleartextPasswordDoesNotReceiveIt() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
                     () -> talk(server, ASKS_FOR_THE_PASSWORD), task -> new Thread(task).start());
@@ -63,7 +63,7 @@ class PostgresLoginTest {
     /** The defect: it was a failed query, and tried again more than once a second. */
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/1.1 400 Bad Request\r\n\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "\0\0\0\0"})
-    void connect_toAnotherProgram_isAFailureToConnect(String answer) throws Exception {
+    void nonPostgresServerIsAConnectFailure(String answer) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
                     () -> talk(server, answer.getBytes(StandardCharsets.ISO_8859_1)), task -> new Thread(task).start());
@@ -74,7 +74,7 @@ class PostgresLoginTest {
 
     /** The defect: a missing line in pg_hba.conf passed for a demand for TLS. The server says the same of both. */
     @Test
-    void cause_whereTheServerLetsNobodyInWithoutTls_isNotThatItDemandsTls() {
+    void missingPgHbaEntryIsNotReportedAsARequirementForTls() {
         String no = "FATAL: no pg_hba.conf entry for host \"10.0.0.7\", user \"freno\", database \"postgres\"";
         assertThat(PostgresLogin.toServerException(new SQLException(no + ", no encryption", "28000"))
                         .toFailedReading(0)
@@ -88,7 +88,7 @@ class PostgresLoginTest {
 
     /** A standby logged one to two attempts a second, for as long as it accepted no connections. */
     @Test
-    void failure_ofAServerThatAcceptsNoConnectionsYet_isTriedAgainSlowly() {
+    void serverThatIsStartingUpIsRetriedSlowly() {
         SQLException starting = new SQLException("FATAL: the database system is starting up", "57P03");
         assertThat(PostgresLogin.toServerException(starting))
                 .hasFieldOrPropertyWithValue("retry", ReconnectPolicy.SLOWLY);
@@ -96,7 +96,7 @@ class PostgresLoginTest {
 
     /** During a restart, freno advised checking the query and the account's privileges. */
     @Test
-    void failure_ofAServerThatRestarts_advisesToWait() {
+    void restartErrorsAreClassifiedAsStartingOrStopping() {
         for (String state : List.of("57P01", "57P03")) {
             assertThat(PostgresLogin.toServerException(new SQLException("FATAL", state))
                             .reason()
@@ -106,7 +106,7 @@ class PostgresLoginTest {
     }
 
     @Test
-    void connect_whereNobodyListens_isAFailureToConnect() throws IOException {
+    void closedPortIsAConnectFailure() throws IOException {
         int port;
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = taken.getLocalPort();

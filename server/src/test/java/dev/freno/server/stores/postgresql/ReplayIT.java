@@ -108,7 +108,7 @@ class ReplayIT {
     }
 
     @Test
-    void note_ofAReplayThatWaitsForAQuery_namesIt() throws Exception {
+    void noteNamesTheQueryThatBlocksWalReplay() throws Exception {
         lab.primary().execute("create table old as select n from generate_series(1, 1000) n");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
         try (Connection report = lab.standby(0).connect()) {
@@ -123,7 +123,7 @@ class ReplayIT {
 
     /** The session with the oldest snapshot was named, which had nothing to do with the lock. */
     @Test
-    void note_ofAReplayThatWaitsForALock_namesWhoHasIt() throws Exception {
+    void noteNamesTheLockHolderThatBlocksWalReplay() throws Exception {
         lab.primary().execute("create table locked (n bigint)");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
         try (Connection other = lab.standby(0).connect();
@@ -142,7 +142,7 @@ class ReplayIT {
     }
 
     @Test
-    void note_ofADelayOnPurpose_saysSo() {
+    void noteReportsRecoveryMinApplyDelay() {
         lab.standby(0).alterSystemSetting("recovery_min_apply_delay", "1h");
         lab.primary().execute("create table late (n bigint)");
         awaitNote("delayed on purpose");
@@ -151,7 +151,7 @@ class ReplayIT {
 
     /** Jobs had to wait each time that a standby ended a question of freno, which sees rows as any query does. */
     @Test
-    void look_atAStandbyThatEndsQueriesInItsWay_succeeds() throws Exception {
+    void probeSurvivesBeingCancelledByARecoveryConflict() throws Exception {
         lab.primary().execute("create table busy as select 0 as n, repeat('x', 1500) as filler");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
         lab.standby(0).alterSystemSetting("max_standby_streaming_delay", "0");
@@ -187,7 +187,7 @@ class ReplayIT {
 
     /** It was said to receive nothing, as if a link were broken. */
     @Test
-    void note_ofAStandbyThatLivesFromTheArchive_saysSo() {
+    void noteReportsAStandbyThatRestoresWalFromTheArchive() {
         Path archive = lab.directory().resolve("archive");
         String conninfo = lab.standby(0).queryText("show primary_conninfo");
         lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));

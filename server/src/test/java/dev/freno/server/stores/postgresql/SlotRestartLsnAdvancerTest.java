@@ -22,7 +22,7 @@ class SlotRestartLsnAdvancerTest {
     }
 
     @Test
-    void isDue_onlyAfterMuchWasWritten() {
+    void standbySnapshotIsDueOnlyAfterEnoughWal() {
         assertThat(isDueAt("1000000000", "t")).isTrue();
         assertThat(isDueAt("1010000000", "t")).isFalse();
         assertThat(isDueAt("1017000000", "t")).isTrue();
@@ -30,7 +30,7 @@ class SlotRestartLsnAdvancerTest {
 
     /** Jobs waited for up to 15 seconds for a consumer that had read everything, because nobody wrote more. */
     @Test
-    void isDue_afterTheEndOfTheTransactionThatAReaderWaitedFor() {
+    void standbySnapshotIsDueAfterTheTransactionAConsumerWaitedForEnds() {
         assertThat(isDueAt("1000000000", "t")).isTrue();
         assertThat(isDueAt("1000000100", "t", "5", true)).isFalse();
         assertThat(isDueAt("1000000200", "t", "6", false)).isFalse();
@@ -40,14 +40,14 @@ class SlotRestartLsnAdvancerTest {
 
     /** Its log may be shorter than that of the primary before it. */
     @Test
-    void isDue_afterAFailover() {
+    void standbySnapshotIsDueWhenTheLsnDropsAfterAFailover() {
         isDueAt("1000000000", "t");
         assertThat(isDueAt("900000000", "t")).isTrue();
     }
 
     /** Before version 16 there is no such function. */
     @Test
-    void isDue_whereTheAccountMayNot_isFalse() {
+    void standbySnapshotIsNeverDueWithoutThePrivilegeOrFunction() {
         assertThat(isDueAt("1000000000", "f")).isFalse();
         assertThat(isDueAt("1000000000", null)).isFalse();
     }

@@ -87,7 +87,7 @@ class StandbyLagReaderIT {
     /** Jobs waited for up to 15 seconds: the end of the log is within a record, which no standby can replay. */
     @Test
     @Order(1)
-    void ask_duringALongTransactionWhileNobodyCommits_isNoLag() throws Exception {
+    void longTransactionWithoutCommitsIsNotLag() throws Exception {
         lab.primary().execute("create table t (x text)");
         lab.primary().freezeBackgroundWriter();
         try (SqlConnection primary = connect(lab.primary());
@@ -110,7 +110,7 @@ class StandbyLagReaderIT {
     /** One that had ended its stream and was still connected was a standby, and then one that was lost, for which jobs waited for ten minutes. */
     @Test
     @Order(1)
-    void ask_withAConsumerOfLogicalReplication_leavesItOut() throws Exception {
+    void logicalReplicationConsumerIsNotAStandby() throws Exception {
         lab.primary().execute("select pg_create_logical_replication_slot('orders', 'test_decoding')");
         try (SqlConnection primary = connect(lab.primary());
                 Connection consumer = lab.primary()
@@ -153,7 +153,7 @@ class StandbyLagReaderIT {
     /** Jobs waited for ten minutes for the new primary, as if it were a standby that was lost. */
     @Test
     @Order(2)
-    void ask_afterAFailover_doesNotMissTheNewPrimary() throws Exception {
+    void promotedStandbyIsNotReportedMissingAfterAFailover() throws Exception {
         PostgresServer next = lab.standby(0);
         try (SqlConnection primary = connect(lab.primary())) {
             awaitUpToDate(primary, "standby0", "standby1");

@@ -68,7 +68,7 @@ class StandbyLagReaderTest {
 
     /** It counted as up to date for as long as the threshold lasted. */
     @Test
-    void read_ofAStandbyThatHasNeverCaughtUp_hasNoValue() {
+    void standbyHasNoLagValueUntilItReachesAnObservedLsn() {
         assertThat(read(0, "1", 1_000, "db2", "10.0.0.2", 10)
                         .get(standby("db2"))
                         .reading())
@@ -82,14 +82,14 @@ class StandbyLagReaderTest {
 
     /** Debian gives all standbys such a name, which is none of a host: nothing at all was read of the primary. */
     @Test
-    void read_ofStandbysWithNamesOfDebian_callsThemByTheirAddress() {
+    void standbyWithADefaultApplicationNameIsIdentifiedByAddress() {
         assertThat(read(0, "1", 10, "17/main", "10.0.0.2", 10)).containsOnlyKeys(standby("10.0.0.2"));
         assertThat(read(0, "1", 10, "walreceiver", "fd00::", 10)).containsKey(standby("fd00"));
     }
 
     /** Jobs waited for up to 15 seconds while a long transaction paused and nobody else wrote. */
     @Test
-    void read_whileTheLogEndsWithinARecord_isNoLagOfWhoeverWaitsForTheRest() {
+    void partiallyFlushedWalRecordIsNotLag() {
         assertThat(lag(0, 16_000, 16_000, "1:1:", 16_000)).isZero();
         assertThat(lag(2_000, 81_920, 85_000, "1:1:", 81_000)).isZero();
         assertThat(lag(4_000, 81_920, 85_000, "1:1:", 16_000)).isEqualTo(4);
@@ -97,7 +97,7 @@ class StandbyLagReaderTest {
 
     /** With {@code synchronous_commit = off}, a standby whose replay was paused counted as up to date now and then. */
     @Test
-    void read_whileTheLogEndsWithAPage_isTheLagOfWhoeverLacksEarlierRecords() {
+    void missingEarlierRecordsAreLagEvenWhenWalIsFlushedToAPageBoundary() {
         assertThat(lag(0, 16_000, 16_000, "1:1:", 16_000)).isZero();
         assertThat(lag(1_000, 16_100, 16_100, "2:2:", 16_000)).isEqualTo(1);
         assertThat(lag(2_000, 16_384, 16_500, "3:3:", 16_000)).isEqualTo(2);
@@ -106,7 +106,7 @@ class StandbyLagReaderTest {
 
     /** With {@code synchronous_commit = off}, standbys seemed to have what was not yet on the disk of the primary. */
     @Test
-    void read_whileCommitsAreNotOnDisk_isSinceWhenTheyAreMissing() {
+    void unflushedCommitsCountAsLag() {
         assertThat(lag(0, 1_000, 1_000, "1:1:", 1_000)).isZero();
         assertThat(lag(100, 1_000, 2_000, "2:2:", 1_000)).isEqualTo(0.1);
     }
@@ -115,7 +115,7 @@ class StandbyLagReaderTest {
      * After ten minutes, no trace was left of a standby that was cut off, although its readers went on to see old rows.
      */
     @Test
-    void read_ofAStandbyThatIsGoneForLong_reportsItAndHoldsNobody() {
+    void standbyGoneForOverTenMinutesIsReportedButNoLongerRefusesWrites() {
         read(0, "1", 10, "db2", "10.0.0.2", 10);
         assertThat(read(599, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
                 .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);
@@ -124,7 +124,7 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void read_whenLostStandbysHoldUntilSkipped_stillFailsAfterDays() {
+    void lostStandbyStillFailsAfterDaysUnderTheHoldUntilSkippedPolicy() {
         lost = StandbyLagReader.DisconnectPolicy.HOLDS_UNTIL_SKIPPED;
         read(0, "1", 10, "db2", "10.0.0.2", 10);
         assertThat(read(300_000, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
@@ -148,14 +148,14 @@ class StandbyLagReaderTest {
 
     /** The standby that remained hid the loss of the other one. */
     @Test
-    void read_whenOneOfTwoStandbysWithOneNameDisconnects_missesIt() {
+    void lossOfOneOfTwoStandbysWithTheSameNameIsDetected() {
         assertThat(readSenders(0, "7 a", "8 a")).containsOnlyKeys(standby("db"));
         assertThat(readSenders(1, "8 a").get(standby("db.no2")).reading()).isInstanceOf(Failure.class);
         assertThat(readSenders(2, "8 b", "9 a")).containsOnlyKeys(standby("db"));
     }
 
     @Test
-    void read_whenAStandbyReconnectsBeforeItsOldSenderEnds_missesNone() {
+    void standbyReconnectingBeforeItsOldWalSenderExitsIsNotReportedMissing() {
         readSenders(0, "7 a");
         readSenders(1, "7 a", "8 a");
         readSenders(2, "7 a", "8 b");
@@ -164,7 +164,7 @@ class StandbyLagReaderTest {
 
     /** Jobs waited for the new primary as if it were a standby that was lost. */
     @Test
-    void read_afterAFailover_doesNotMissTheNewPrimary() {
+    void promotedStandbyIsNotReportedMissingAfterAFailover() {
         assertThat(read(0, "1", 10, "17/main", "10.0.0.1", 10)).containsOnlyKeys(standby("10.0.0.1"));
         assertThat(read(5, "2", 20, "17/main", "10.0.0.3", 20)).containsOnlyKeys(standby("10.0.0.3"));
     }
@@ -200,7 +200,7 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void deadSenderOfAStandbyThatHasReconnected_isNoLag() {
+    void deadWalSenderOfAReconnectedStandbyIsNotLag() {
         readPrimary(0, "1", 10, "db 7 a 10 10 t");
         readPrimary(1, "1", 20, "db 7 a 10 10 t");
         assertThat(lagOf(readPrimary(5, "1", 30, "db 7 a 10 10 f", "db 8 b 30 30 t"), "db"))
@@ -208,14 +208,14 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void deadSenderThatFrenoFindsAtItsStart_isNoSecondStandby() {
+    void deadWalSenderFoundAtStartupIsNotASecondStandby() {
         assertThat(lagOf(readPrimary(0, "1", 30, "db 7 a 10 10 f", "db 8 b 30 30 t"), "db"))
                 .isZero();
         assertThat(readPrimary(60, "1", 30, "db 8 c 30 30 t")).containsOnlyKeys(standby("db"));
     }
 
     @Test
-    void silentStandbyThatHasReceivedEverything_stillCountsWhenANamesakeConnects() {
+    void unresponsiveStandbyThatReceivedAllWalStillCountsWhenANamesakeConnects() {
         readPrimary(0, "1", 10, "db 7 a 10 10 t");
         readPrimary(1, "1", 20, "db 7 b 20 10 t");
         assertThat(lagOf(readPrimary(5, "1", 20, "db 7 b 20 10 f", "db 8 c 20 20 t"), "db"))
@@ -223,7 +223,7 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void promotedStandbyOfUnknownName_isTheOneThatDoesNotReconnect() {
+    void promotedStandbyOfUnknownNameIsTheOneThatDoesNotReconnect() {
         readPrimary(0, "1", 10, "b 7 a 10 10 t", "c 8 a 10 10 t");
         wasStandbyOfUnknownName = true;
         assertThat(readPrimary(1, "2", 20)).containsOnlyKeys(standby("b"), standby("c"));
@@ -232,13 +232,13 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void newTimelineOfAPrimaryThatWasNoStandby_stillMissesItsStandby() {
+    void newTimelineWithoutAPromotionStillReportsTheMissingStandby() {
         readPrimary(0, "1", 10, "b 7 a 10 10 t");
         assertThat(lagOf(readPrimary(1, "2", 20), "b")).isInfinite();
     }
 
     @Test
-    void promotionWhileFrenoWasStopped_isRecognisedFromTheSavedStandbys() {
+    void promotionWhileFrenoWasStoppedIsRecognizedFromTheSavedStandbys() {
         AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
         wasStandbyOfUnknownName = true;
         readPrimary(0, "2", 20);
@@ -248,7 +248,7 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void forgettingThePromotedStandby_leavesTheOtherOneMissing() {
+    void forgettingThePromotedStandbyLeavesTheOtherOneMissing() {
         AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
         wasStandbyOfUnknownName = true;
         readPrimary(0, "2", 20);
@@ -257,13 +257,13 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void savedStandbysOfAnotherCluster_areNotExpected() {
+    void savedStandbysOfAnotherClusterAreNotExpected() {
         restore("77/1", "b");
         assertThat(readPrimary(0, "1", 10)).isEmpty();
     }
 
     @Test
-    void inactivePhysicalSlot_holdsJobsUnlessFrenoHasSeenItsClient() {
+    void inactivePhysicalSlotIsAMissingStandbyUnlessItWasSeenActive() {
         restore("");
         standbys.recordPhysicalSlots(table("archive", "f"));
         assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(new InstanceKey("slot.archive", InstanceKey.NO_PORT));
@@ -274,7 +274,7 @@ class StandbyLagReaderTest {
     }
 
     @Test
-    void formerPrimaryThatReturnsOnItsOldTimeline_isNotTakenForTheMissingStandby() {
+    void formerPrimaryOnItsOldTimelineIsNotMistakenForTheMissingStandby() {
         restore("7/2", "c");
         wasStandbyOfUnknownName = true;
         assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(standby("c"));

@@ -18,7 +18,7 @@ class WalFlushTrackerTest {
 
     /** Standbys were taken to have what was committed up to 30 seconds after the last thing that they could have. */
     @Test
-    void completeUntilNanos_whileCommitsDoNotWaitForTheDisk_isWhenTheLogWasLastWritten() {
+    void flushedWalIsCompleteOnlyUpToTheLastFlushedAsynchronousCommit() {
         assertThat(at(100_000, "1:1:", 1_000, 1_000, LONG)).isEqualTo(100_000);
         assertThat(at(101_000, "2:2:", 1_000, 2_000, LONG)).isEqualTo(100_000);
         assertThat(at(102_000, "3:3:", 1_000, 3_000, LONG)).isEqualTo(100_000);
@@ -28,7 +28,7 @@ class WalFlushTrackerTest {
     }
 
     @Test
-    void completeUntilNanos_whileCommitsWaitForTheDisk_isNow() {
+    void flushedWalIsCompleteUpToNowWithSynchronousCommits() {
         assertThat(at(100_000, "1:1:", 1_000, 1_000, USUAL)).isEqualTo(100_000);
         assertThat(at(100_100, "2:2:", 2_000, 2_500, USUAL)).isEqualTo(100_100);
         assertThat(at(100_200, "3:3:", 3_000, 3_500, USUAL)).isEqualTo(100_200);
@@ -36,7 +36,7 @@ class WalFlushTrackerTest {
     }
 
     @Test
-    void completeUntilNanos_whileTransactionsWriteAndNoneEnds_isNow() {
+    void flushedWalIsCompleteUpToNowWhileNoTransactionEnds() {
         at(100_000, "1:1:", 1_000, 1_000, LONG);
         assertThat(at(101_000, "1:1:", 1_000, 9_000_000, LONG)).isEqualTo(101_000);
         assertThat(at(150_000, "1:1:", 8_192_000, 20_000_000, LONG)).isEqualTo(150_000);
@@ -44,7 +44,7 @@ class WalFlushTrackerTest {
 
     /** It may have ended in any way. Nothing stays in memory for longer than that. */
     @Test
-    void completeUntilNanos_longAfterTheLastTransactionHasEnded_isNow() {
+    void flushedWalIsCompleteAgainOnceTheFlushDelayHasPassed() {
         at(100_000, "1:1:", 1_000, 1_000, USUAL);
         assertThat(at(100_100, "2:2:", 1_000, 2_000, USUAL)).isEqualTo(100_000);
         assertThat(at(100_600, "2:2:", 1_500, 2_000, LONG)).isEqualTo(100_000);
@@ -52,17 +52,17 @@ class WalFlushTrackerTest {
     }
 
     @Test
-    void completeUntilNanos_betweenTwoPages_isNow() {
+    void unflushedPageHeaderDoesNotMakeTheWalIncomplete() {
         assertThat(at(100_000, "1:1:", 16_384, 16_408, LONG)).isEqualTo(100_000);
     }
 
     @Test
-    void completeUntilNanos_atFirst_isWhatIsOnDiskInAnyCase() {
+    void firstProbeAssumesTheLongestFlushDelay() {
         assertThat(at(100_000, "1:1:", 1_000, 2_000, LONG)).isEqualTo(70_000);
     }
 
     @Test
-    void completeUntilNanos_ofMoreQuestionsThanAreRemembered_isTooEarlyAndNeverTooLate() {
+    void sampleOverflowNeverOverestimatesWalCompleteness() {
         at(100_000, "0", 0, 0, LONG);
         for (int question = 1; question <= WalFlushTracker.MAX_SAMPLES + 100; question++) {
             assertThat(at(100_000 + question, "" + question, 1, 10 + question, LONG))

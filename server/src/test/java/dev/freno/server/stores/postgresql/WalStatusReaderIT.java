@@ -111,7 +111,7 @@ class WalStatusReaderIT {
             alter system set R = on; alter role freno set R = on; G                      | postgres | true
             alter role freno set R = on; G                                               | postgres | false
             """)
-    void look_whereverJobsAreMadeReadOnly_saysSo(String statements, String database, boolean isReadOnly)
+    void readOnlySettingIsDetectedAtEveryConfigurationLevel(String statements, String database, boolean isReadOnly)
             throws ServerException {
         change((statements + "; select pg_reload_conf()")
                 .replace("R", SETTING)
@@ -127,7 +127,7 @@ class WalStatusReaderIT {
     }
 
     @Test
-    void look_whereFrenosAccountHidesWhatTheServerHas_saysThat() throws ServerException {
+    void readOnlySettingOverriddenForFrenosRoleIsNoted() throws ServerException {
         change("alter system set " + SETTING + " = on", "alter role freno set " + SETTING + " = on");
         try (PostgresSession server = connect("shop")) {
             assertThat(server.readReplicationState().note())
@@ -138,7 +138,7 @@ class WalStatusReaderIT {
 
     /** A connection that was opened while the database was read-only did not see that the server became so. */
     @Test
-    void look_onAConnectionWhoseSettingsArePast_asksForAnotherOne() throws ServerException {
+    void connectionWithOutdatedSettingsFailsAndANewOneSeesReadOnly() throws ServerException {
         change("alter database shop set " + SETTING + " = on");
         try (PostgresSession server = connect("shop")) {
             assertThat(written(server).readOnly()).isTrue();
@@ -165,7 +165,7 @@ class WalStatusReaderIT {
      * up to date.
      */
     @Test
-    void look_afterCommitsThatAreNotOnDisk_tellsSinceWhenThePositionIsComplete() throws Exception {
+    void unflushedAsynchronousCommitsBackdateThePosition() throws Exception {
         try (PostgresSession server = connect("postgres");
                 Connection job = lab.primary().connect()) {
             awaitLogOnDisk(server);
@@ -182,7 +182,7 @@ class WalStatusReaderIT {
 
     /** What a transaction has written that has not ended stays in memory, and nobody misses it. */
     @Test
-    void look_duringATransactionThatHasWritten_isComplete() throws Exception {
+    void openTransactionDoesNotBackdateThePosition() throws Exception {
         try (PostgresSession server = connect("postgres");
                 Connection job = lab.primary().connect()) {
             awaitLogOnDisk(server);
@@ -209,7 +209,7 @@ class WalStatusReaderIT {
     }
 
     @Test
-    void look_withoutTheDatabaseOfJobs_namesThoseThatAreReadOnly() throws ServerException {
+    void noteListsReadOnlyDatabasesWhenNoJobDatabaseIsConfigured() throws ServerException {
         change("alter database shop set " + SETTING + " = on");
         try (PostgresSession server = connect("postgres")) {
             assertThat(server.readReplicationState().note()).asString().isEqualTo("read-only databases: shop");

@@ -25,7 +25,7 @@ class ActiveSessionAverageTest {
     }
 
     @Test
-    void add_beginsWithTheFirstCountAndFollowsTheOthersWithinASecond() {
+    void averageStartsAtTheFirstSampleAndConvergesOnLaterOnes() {
         assertThat(mean(8, 0)).isEqualTo(8);
         assertThat(mean(0, STEP)).isBetween(6.0, 7.0);
         double mean = 8;
@@ -39,13 +39,13 @@ class ActiveSessionAverageTest {
 
     /** A store that nobody asks about is asked every few seconds. */
     @Test
-    void add_afterALongPause_isTheCountAlone() {
+    void sampleAfterALongPauseReplacesTheAverage() {
         mean(8, 0);
         assertThat(mean(2, 100 * STEP)).isCloseTo(2, within(0.01));
     }
 
     @Test
-    void add_ofNoNumber_isAFailureAndChangesNothing() {
+    void nullSampleIsAFailureAndLeavesTheAverageUnchanged() {
         mean(8, 0);
         assertThat(busy.addSample(count(null), STEP)).isInstanceOf(Failure.class);
         assertThat(mean(8, 2 * STEP)).isEqualTo(8);

@@ -41,19 +41,19 @@ class AuroraReadersTest {
     }
 
     @Test
-    void eachReader_hasTheLagThatTheWriterReports() {
+    void eachReaderHasTheLagThatTheWriterReports() {
         assertThat(read(0, WRITER, "a 0 0.02 999 0 0", "b 0 30 1000 0 0"))
                 .isEqualTo(Map.of("reader.a", "0.02 s", "reader.b", "30.0 s"));
     }
 
     @Test
-    void deletedReadersAndRowsOfAClonedCluster_areLeftOut() {
+    void deletedReadersAndRowsOfAClonedClusterAreIgnored() {
         assertThat(read(0, WRITER, "deleted 0 900 1000 0 0", "old-writer 1 0 600 0 0", "old-reader 0 0.02 600 0 0"))
                 .isEmpty();
     }
 
     @Test
-    void readerWithAStaleOrEmptyRow_holdsJobs() {
+    void readerWithAStaleOrEmptyRowIsAFailure() {
         assertThat(read(0, WRITER, "a 0 0.02 940 0 0", "b 0 null 1000 0 0", "c 0 0.02 null 0 0", "d 1 0 999 0 0"))
                 .isEqualTo(Map.of(
                         "reader.a", "has not updated its status in Aurora for 60 s",
@@ -63,19 +63,19 @@ class AuroraReadersTest {
     }
 
     @Test
-    void tableThatStopsChanging_holdsJobsHoweverLongThatLasts() {
+    void statusTableThatStopsChangingStaysAFailure() {
         assertThat(read(0, WRITER, "a 0 0.02 1000 0 0")).containsEntry("reader.a", "0.02 s");
         assertThat(read(600, WRITER, "a 0 0.02 1000 0 0"))
                 .containsEntry("reader.a", "has not updated its status in Aurora for 600 s");
     }
 
     @Test
-    void tableWithoutTheWritersOwnRow_doesNotProveThatThereAreNoReaders() {
+    void statusTableWithoutTheWritersRowIsAFailure() {
         assertThat(read(0).get("readers")).contains("cannot tell which readers exist");
     }
 
     @Test
-    void addressOfAReader_isRefusedWithTheNameOfTheNewestWriter() {
+    void readerEndpointIsRejectedNamingTheCurrentWriter() {
         assertThat(read(0, "writer 1 0 1000 0 1", "old-writer 1 0 600 0 1", "a 0 0.02 1000 1 1"))
                 .isEqualTo(Map.of("readers", "the address leads to an Aurora reader; the writer is writer"));
     }

@@ -15,7 +15,7 @@ class BackoffTest {
     private final Backoff backoff = new Backoff(new SplittableRandom(7));
 
     @Test
-    void retryAt_whenAttemptsFailAtOnce_doublesUpToTheCapWithJitter() {
+    void retryDelayDoublesUpToTheCapWithJitter() {
         for (long step = FIRST; step < 100 * SECOND; step *= 2) {
             long bounded = Math.min(step, ReconnectPolicy.SOON.maxDelayNanos());
             assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0)).isBetween(bounded / 2, bounded);
@@ -23,7 +23,7 @@ class BackoffTest {
     }
 
     @Test
-    void retryAt_whenTheAttemptTookItsTime_followsAlmostAtOnce() {
+    void slowFailedAttemptIsRetriedAlmostImmediately() {
         for (int i = 0; i < 20; i++) {
             assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, SECOND))
                     .isBetween(SECOND + FIRST / 2, SECOND + FIRST);
@@ -31,12 +31,12 @@ class BackoffTest {
     }
 
     @Test
-    void cap_whenAHostIsBack_leavesTimeToReadItWithinASecond() {
+    void fastReconnectPolicyWaitsLessThanASecond() {
         assertThat(ReconnectPolicy.SOON.maxDelayNanos()).isLessThan(SECOND);
     }
 
     @Test
-    void reset_whenTheHostAnswers_beginsWithTheShortestWait() {
+    void resetRestoresTheShortestDelay() {
         for (int i = 0; i < 10; i++) {
             var _ = backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0);
         }

@@ -40,31 +40,31 @@ class ProbeScheduleTest {
     }
 
     @Test
-    void read_ofAServerThatHasJustCome_isAskedInEachInterval() {
+    void newServerIsProbedAtEveryIntervalAtFirst() {
         assertThat(waits(0, 0)).isEqualTo(INTERVAL);
         assertThat(waits(0, 500 * MILLI)).isEqualTo(INTERVAL);
         assertThat(waits(0, 1_100 * MILLI)).isEqualTo(500 * MILLI);
     }
 
     @Test
-    void read_ofALagNearTheThreshold_isAskedInEachInterval() {
+    void lagNearOrAboveTheThresholdIsProbedAtEveryInterval() {
         assertThat(settledWaits(0.3)).isEqualTo(INTERVAL);
         assertThat(settledWaits(5)).isEqualTo(INTERVAL);
     }
 
     @Test
-    void read_whenTheProofWouldEndBeforeTheNextInterval_isAskedBeforeThat() {
+    void probeComesEarlyIfTheLagCouldReachTheThresholdBeforeTheNextInterval() {
         assertThat(settledWaits(0.96)).isEqualTo(20 * MILLI);
     }
 
     @Test
-    void read_whenSomebodyAsksWithALowerThreshold_isAskedOftenEnoughForThat() {
+    void lowerThresholdRequestedByAClientShortensTheProbeInterval() {
         lowestAsked = 0.2;
         assertThat(settledWaits(0)).isEqualTo(100 * MILLI);
     }
 
     @Test
-    void read_ofWhatIsNoAge_isAskedInEachInterval() {
+    void metricThatCanJumpOrUsesForesightIsProbedAtEveryInterval() {
         schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ZERO);
         assertThat(settledWaits(0)).isEqualTo(INTERVAL);
         schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);
@@ -76,13 +76,13 @@ class ProbeScheduleTest {
     }
 
     @Test
-    void read_whenTheAnswerWasLate_keepsToTheGridAndLeavesOutWhatWasMissed() {
+    void slowProbeSkipsMissedIntervalsAndStaysOnSchedule() {
         schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL);
         assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(3 * INTERVAL);
     }
 
     @Test
-    void read_ofAFailure_isNoReasonToRestAndEndsTheCache() {
+    void failedProbeIsNotCached() {
         schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ofSeconds(2));
         assertThat(settledWaits(0)).isEqualTo(2_000 * MILLI);
         schedule.probeAt(0);
@@ -95,7 +95,7 @@ class ProbeScheduleTest {
 
     /** Writes were refused until the cache ended, long after the replica had caught up. */
     @Test
-    void read_ofALagAboveTheThreshold_isNotCached() {
+    void lagAboveTheThresholdIsNotCached() {
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ofSeconds(5));
         assertThat(settledWaits(1.1)).isEqualTo(INTERVAL);
         assertThat(schedule.isReadingCached(0, LATER)).isFalse();
@@ -105,7 +105,7 @@ class ProbeScheduleTest {
 
     /** A cached lag was due again before its cache ended, and could not be read until then. */
     @Test
-    void read_ofALagThatIsCachedForLong_isCachedOnlyWhileItProvesAnything() {
+    void cachedLagExpiresBeforeItCouldExceedTheThreshold() {
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ofSeconds(5));
         assertThat(waits(0.1, 0)).isEqualTo(675 * MILLI);
         assertThat(schedule.isReadingCached(0, 674 * MILLI)).isTrue();

@@ -23,7 +23,7 @@ class ProbeThreadsTest {
 
     /** With a thousand stores on two cores, those that answered late were asked more often, and never came back. */
     @Test
-    void leastInterval_whileTurnsOfManyServersAreLate_isLonger() {
+    void minimumProbeIntervalGrowsWhileManyProbeThreadsWakeLate() {
         CountDownLatch end = new CountDownLatch(1);
         try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
             wake(threads, 30 * MILLI);
@@ -51,7 +51,7 @@ class ProbeThreadsTest {
 
     /** Each change of the configuration had the stores behind a firewall refuse writes for another minute. */
     @Test
-    void silentSince_ofAServer_isWhenItWasFirstMissedInARow() {
+    void unreachableSinceIsTheFirstOfConsecutiveTimeouts() {
         InstanceKey db = new InstanceKey("db", 3306);
         long minute = Duration.ofMinutes(1).toNanos();
         try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
@@ -67,7 +67,7 @@ class ProbeThreadsTest {
 
     /** Hundreds of threads that were awake at once took the CPU from the compiler, the answers to checks, and whoever held a lock. */
     @Test
-    void isMisplaced_whenThereAreManyServers_moveAllToVirtualThreads() {
+    void allProbesMoveToVirtualThreadsAboveThePlatformThreadLimit() {
         Queue<Boolean> virtual = new ConcurrentLinkedQueue<>();
         CountDownLatch begun = new CountDownLatch(ProbeThreads.MAX_PLATFORM + 1);
         CountDownLatch settled = new CountDownLatch(ProbeThreads.MAX_PLATFORM + 1);
@@ -96,7 +96,7 @@ class ProbeThreadsTest {
 
     /** The primary's own turn came behind those of its replicas, and none of them could be proven to be near it. */
     @Test
-    void isMisplaced_ofWhatManyWaitFor_movesItToAPlatformThread() throws Exception {
+    void primarysProbeMovesToAPlatformThread() throws Exception {
         CompletableFuture<Boolean> virtual = new CompletableFuture<>();
         try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
             Runnable primary = new Runnable() {

@@ -54,18 +54,18 @@ class QueryResultReaderTest {
 
     @ParameterizedTest
     @MethodSource("numbers")
-    void read_whenTheCellIsANumber_isItsValue(Object cell) {
+    void numericCellIsTheValue(Object cell) {
         assertThat(select(row(cell))).isEqualTo(new Value(2, AT));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "abc", "NaN", "Infinity", "1d", "0x1p3", "1,5", "1 2", "--1", "1e99999"})
-    void read_whenTheTextIsNoNumber_isAFailure(String text) {
+    void nonNumericTextIsAFailure(String text) {
         assertUnusable(select(row(text)), "not a number");
     }
 
     @Test
-    void read_whenTheNumberIsOutOfRange_isAFailure() {
+    void numberOutOfRangeIsAFailure() {
         assertUnusable(select(row("1e999")), "Infinity");
         assertUnusable(select(row(Double.NaN)), "NaN");
         assertUnusable(select(row(-1.01)), "-1.01");
@@ -73,7 +73,7 @@ class QueryResultReaderTest {
     }
 
     @Test
-    void read_whenThereIsNoNumber_saysWhy() {
+    void resultWithoutExactlyOneNumberFailsWithTheReason() {
         assertUnusable(select(row((Object) null)), "NULL");
         assertUnusable(select(row(LocalDate.EPOCH)), "LocalDate");
         assertUnusable(select(new QueryResult(List.of("a"), List.of(), 0)), "no row");
@@ -84,7 +84,7 @@ class QueryResultReaderTest {
     }
 
     @Test
-    void read_whenShown_isTheSecondColumn() {
+    void showResultIsReadFromTheSecondColumn() {
         assertThat(QueryResultReader.readShowResult(row("Threads_running", "7"), AT))
                 .isEqualTo(new Value(7, AT));
         assertUnusable(QueryResultReader.readShowResult(row("7"), AT), "no second column");
@@ -95,7 +95,7 @@ class QueryResultReaderTest {
 
     /** So the original's manual has it. */
     @Test
-    void shownNumber_ofAVariableThatIsNone_saysWhatToAskFor() {
+    void unknownVariableInShowVariablesSuggestsTheRightQuery() {
         QueryResult none = new QueryResult(List.of("Variable_name", "Value"), List.of(), 0);
         assertThat(QueryResultReader.readShowResult("show global variables like 'threads_running'", none, 1))
                 .isEqualTo(QueryResultReader.parseFailure("no row: there is no such variable; use threads-running", 1));

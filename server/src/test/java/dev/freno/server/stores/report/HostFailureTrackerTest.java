@@ -27,7 +27,7 @@ class HostFailureTrackerTest {
     private final HostFailureTracker watch = new HostFailureTracker(events::add);
 
     @Test
-    void accept_whenAHostFailsAndComesBack_tellsItOnceEach() {
+    void hostFailureAndRecoveryAreEachPublishedOnce() {
         for (MetricReading reading : List.of(UP, UP, DOWN, DOWN, DOWN, UP, UP)) {
             watch.recordReading(MAIN, METRIC, reading);
         }
@@ -36,7 +36,7 @@ class HostFailureTrackerTest {
 
     /** "Host is blocked" was hidden behind the login method that had led to it. */
     @Test
-    void accept_whenTheLoginIsRefusedForAnotherReason_tellsThatToo() {
+    void newReasonForARefusedLoginIsPublishedToo() {
         MetricReading.Failure method = new MetricReading.Failure(ProbeFailureKind.LOGIN_METHOD, "ed25519", 1_000_000);
         MetricReading.Failure barred = new MetricReading.Failure(ProbeFailureKind.BARRED, "Host is blocked", 2_000_000);
         for (MetricReading reading : List.of(DOWN, method, method, DOWN, method, barred, barred, UP)) {
@@ -52,7 +52,7 @@ class HostFailureTrackerTest {
 
     /** F8: "no answer in time" of the start was all that was ever told of a query that could never work. */
     @Test
-    void accept_whenAHostFailsForAnotherReason_tellsItAfterAWhile() {
+    void otherNewFailureReasonsArePublishedAfterAQuietPeriod() {
         long later = HostFailureTracker.INITIAL_QUIET_PERIOD.toNanos();
         for (MetricReading reading : List.of(
                 DOWN,
@@ -67,7 +67,7 @@ class HostFailureTrackerTest {
     }
 
     @Test
-    void hostsChanged_whenAHostLeft_beginsAnew() {
+    void removedHostsFailureIsForgotten() {
         watch.recordReading(MAIN, METRIC, DOWN);
         watch.retainHosts(List.of(), Set.of(METRIC.metric()));
         watch.recordReading(MAIN, METRIC, UP);

@@ -35,7 +35,7 @@ class WriteRefusalTrackerTest {
     }
 
     @Test
-    void observe_whenAStoreIsBehindForAWhile_tellsTheBeginningAtOnceAndTheEndWhenItHasSettled() {
+    void refusalIsPublishedImmediatelyAndItsEndAfterAStableSecond() {
         observe(FINE, 0);
         observe(BEHIND, 100);
         observe(BEHIND, 200);
@@ -54,7 +54,7 @@ class WriteRefusalTrackerTest {
     }
 
     @Test
-    void observe_whenAStoreSwingsAroundItsThreshold_tellsOneRefusal() {
+    void storeFlappingAroundItsThresholdPublishesOneRefusal() {
         for (int i = 0; i < 100; i++) {
             observe(i % 2 == 0 ? BEHIND : FINE, i * 50L);
         }
@@ -62,7 +62,7 @@ class WriteRefusalTrackerTest {
     }
 
     @Test
-    void observe_whenNothingIsCollectedYet_tellsNothing() {
+    void brieflyUncollectedMetricPublishesNothing() {
         observe(finding(CheckReason.NOT_COLLECTED_YET, 0), 0);
         observe(FINE, 100);
         assertThat(events).isEmpty();
@@ -70,7 +70,7 @@ class WriteRefusalTrackerTest {
 
     /** No event and no webhook told of a store that refused writes without end because a metric was never collected. */
     @Test
-    void observe_whenAMetricIsNeverCollected_tellsThatTheStoreRefuses() {
+    void metricUncollectedForTenSecondsPublishesARefusal() {
         MetricCheckResult missing = finding(CheckReason.NOT_COLLECTED_YET, 0);
         observe(missing, 500);
         assertThat(watch.nextEventDueNanos())
@@ -88,7 +88,7 @@ class WriteRefusalTrackerTest {
 
     /** After that, each tick decided the store again. */
     @Test
-    void publishAgain_whileARefusalEnds_leavesNothingToDo() {
+    void republishingWhileARefusalEndsLeavesNoEventPending() {
         observe(BEHIND, 0);
         observe(FINE, 100);
         watch.republishRefusalEvent();

@@ -47,7 +47,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_whenThePrimaryIsListed_itHoldsNobodyBack() {
+    void listedPrimaryHasNoLag() {
         follows(P);
         follows(R1, P);
         follows(R2, P);
@@ -57,7 +57,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aServerThatLostItsReplication_isNoPrimary() {
+    void serverWithNeitherSourceNorReplicasIsNotAPrimary() {
         follows(P);
         follows(R1, P);
         follows(R2);
@@ -66,7 +66,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aReplicaOfAReplica_leadsToTheTop() {
+    void chainedReplicaIsComparedWithTheTopPrimary() {
         follows(P);
         follows(R1, P);
         follows(R2, R1);
@@ -75,13 +75,13 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aReplicaOfSeveralSources_isBehindAllOfThem() {
+    void multiSourceReplicaIsComparedWithAllItsSources() {
         follows(R1, P, R2);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P, R2)));
     }
 
     @Test
-    void of_aChannelThatWasNeverUsed_saysNothing() {
+    void unusedChannelCountsOnlyIfItsSourceIsReachable() {
         InstanceKey old = server("old");
         follows(P);
         says(R1, source(P, "id-p", true), source(old, "", false));
@@ -96,7 +96,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_twoThatFollowEachOther_theOneThatWritesIsThePrimary() {
+    void writableServerOfAMutuallyReplicatingPairIsThePrimary() {
         follows(P, R1);
         follows(R1, P);
         follows(R2, R1);
@@ -112,7 +112,7 @@ class ReplicationRolesTest {
      * forever.
      */
     @Test
-    void of_nodesOfWhichOneFollowsAServerOutside_onlyThatOneIsBehindIt() {
+    void onlyTheClusterNodeWithAnExternalSourceIsComparedWithIt() {
         follows(P);
         follows(R1, R2, R3, P);
         follows(R2, R1, R3);
@@ -126,7 +126,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aConfiguredPrimary_allOthersFollowIt() {
+    void configuredPrimaryIsThePrimaryOfAllOtherServers() {
         follows(R1);
         follows(R2, R1);
         ReplicationRoles roles = ReplicationRoles.compute(states, listed, Set.of(), Map.of(), P, Map.of());
@@ -136,7 +136,7 @@ class ReplicationRolesTest {
 
     /** It counted as a replica of itself, and all writes were refused because it does not replicate. */
     @Test
-    void of_aConfiguredServiceWhosePrimaryIsListed_isThatPrimary() {
+    void listedServerBehindTheConfiguredServiceAddressIsThePrimary() {
         InstanceKey service = server("service");
         follows(P);
         states.put(service, states.get(P));
@@ -148,7 +148,7 @@ class ReplicationRolesTest {
 
     /** The followers know the primary by an address inside, freno by one outside. */
     @Test
-    void of_aPrimaryThatOthersKnowByAnotherName_isFoundByWhatItCallsItself() {
+    void primaryWithAnotherAddressIsIdentifiedByItsServerId() {
         InstanceKey inside = server("10.0.0.1");
         follows(P);
         says(R1, source(inside, "id-p", true));
@@ -162,7 +162,7 @@ class ReplicationRolesTest {
 
     /** People give the number 1 to the primary of each shard. */
     @Test
-    void of_twoPrimariesOfTheSameNumber_neverTakesOneForTheOther() {
+    void twoPrimariesWithTheSameServerIdAreNeverConfused() {
         InstanceKey inside = server("10.0.0.1");
         follows(P);
         follows(R3);
@@ -173,7 +173,7 @@ class ReplicationRolesTest {
 
     /** It counted as the primary, which is never behind. */
     @Test
-    void of_aServerThatFollowsNobodyAndHasTheNumberOfThePrimary_isNone() {
+    void otherMachineWithThePrimarysServerIdIsNotThePrimary() {
         follows(P);
         follows(R1, P);
         ServerStatus primary = states.get(P);
@@ -188,7 +188,7 @@ class ReplicationRolesTest {
      * still had the old one.
      */
     @Test
-    void of_aServiceThatHasMoved_leadsEachReplicaToTheNewPrimary() {
+    void movedServiceAddressLeadsEveryReplicaToTheNewPrimary() {
         InstanceKey service = server("service");
         follows(P);
         states.put(service, states.get(P));
@@ -207,7 +207,7 @@ class ReplicationRolesTest {
 
     /** MariaDB goes on to tell the number of the last source until it is connected to the next one. */
     @Test
-    void of_aSourceWithoutConnection_isNotWhoItWasBefore() {
+    void sourceIdOfAChannelThatNeverConnectedIsIgnored() {
         InstanceKey next = server("10.0.0.2");
         follows(P);
         says(R1, source(next, "id-p", false));
@@ -215,7 +215,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_afterAFailover_whoStillFollowsTheOldPrimaryIsBehindTheNewOne() {
+    void replicaOfAReadOnlyOldPrimaryIsComparedWithTheNewOne() {
         follows(P);
         follows(R1);
         follows(R2, R1);
@@ -247,7 +247,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aLeaderThatNobodyFollows_isThePrimary() {
+    void postgresPrimaryWithoutStandbysIsThePrimary() {
         says(P, true, 1);
         assertThat(roles().isPrimaryWithoutLag(P)).isTrue();
         assertThat(roles(P).readOnly()).isEqualTo(P);
@@ -255,7 +255,7 @@ class ReplicationRolesTest {
 
     /** As after a failover, when the old primary comes back. */
     @Test
-    void of_severalLeaders_theOneOfTheHighestTermIsThePrimaryOfAll() {
+    void primaryOnTheHighestTimelineIsThePrimaryOfAll() {
         says(P, true, 1);
         says(R1, true, 2);
         says(R2, false, 2);
@@ -264,7 +264,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aFollowerOfAHigherTerm_itsSourceIsToBeAsked() {
+    void sourceOfAStandbyOnAHigherTimelineIsProbed() {
         InstanceKey next = server("next");
         says(P, true, 1);
         says(R1, false, 2, source(next, "", true));
@@ -277,7 +277,7 @@ class ReplicationRolesTest {
      * the other one.
      */
     @Test
-    void of_leadersOfTwoClusters_eachIsThePrimaryOfItsOwn() {
+    void twoClustersEachHaveTheirOwnPrimary() {
         InstanceKey upgraded = server("upgraded");
         listed.add(upgraded);
         for (long term : new long[] {1, 2, 3}) {
@@ -293,7 +293,7 @@ class ReplicationRolesTest {
 
     /** The connection to a service's address stayed with the old primary forever, whatever its followers reported. */
     @Test
-    void of_anAddressThatMoved_isAStrangerUntilFrenoReachesTheSameServer() {
+    void addressCountsAsMovedUntilFrenoReachesTheSameServerAsTheReplicas() {
         InstanceKey service = server("service");
         follows(service);
         says(R1, source(service, "id-r3", true));
@@ -308,7 +308,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aFormerPrimaryThatFollowsTheServiceItLed_isAStrangerThere() {
+    void serviceAddressCountsAsMovedWhenItsServerReplicatesFromIt() {
         InstanceKey service = server("service");
         says(service, source(service, "id-r3", true));
         says(R1, source(service, "id-r3", true));
@@ -317,7 +317,7 @@ class ReplicationRolesTest {
 
     /** The followers know the new primary by its own address: only freno was told the one that moved. */
     @Test
-    void of_aConfiguredPrimaryThatIsLockedAndLeftByAll_isAStranger() {
+    void configuredPrimaryCountsAsMovedWhenReadOnlyAndWithoutReplicas() {
         InstanceKey service = server("service");
         states.put(service, new ServerStatus("id-p", List.of(), null, false, null));
         follows(R1, R3);
@@ -336,7 +336,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_idsThatProveNothing_findsNoStranger() {
+    void inconclusiveServerIdsMarkNoAddressAsMoved() {
         follows(P);
         says(R1, new SourceChannel(P, "id-before", true, false));
         says(R2, source(P, "", true));
@@ -351,7 +351,7 @@ class ReplicationRolesTest {
     }
 
     @Test
-    void of_aFollowerOfALaterTermThanTheServerAtItsSource_thatIsAStranger() {
+    void addressCountsAsMovedWhenItsStandbyHasALaterTimelineOrAnotherCluster() {
         InstanceKey service = server("service");
         says(service, true, 1);
         says(R1, false, 2, source(service, "", true));
@@ -367,7 +367,7 @@ class ReplicationRolesTest {
      * again.
      */
     @Test
-    void onlyAddsTo_whenAPrimaryGetsOneItself_isFalse() {
+    void primaryGainingASourceIsMoreThanAddingReplicas() {
         follows(P, R1);
         follows(R1, P);
         ReplicationRoles before = roles(R1);
@@ -379,7 +379,7 @@ class ReplicationRolesTest {
 
     /** Its address has changed, as that of a pod does. */
     @Test
-    void of_aLeaderThatNobodyListsAndNobodyFollowsAnyMore_isNoPrimary() {
+    void unlistedPrimaryWithoutRemainingStandbysIsDropped() {
         InstanceKey former = server("former");
         InstanceKey present = server("present");
         says(former, true, 1);

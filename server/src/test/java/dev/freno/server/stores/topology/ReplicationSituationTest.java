@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationSituationTest {
     @Test
-    void manual_hasARowForEachSituation() throws IOException {
+    void manualHasARowForEachSituation() throws IOException {
         List<String> rows = Files.readAllLines(Path.of("../docs/mysql.md")).stream()
                 .filter(line -> line.startsWith("| **"))
                 .map(line -> line.substring("| **".length(), line.indexOf("** |")))

@@ -17,19 +17,19 @@ class WriteHistoryTest {
 
     /** An old primary that was up again counted as one, until it had reported its position. */
     @Test
-    void position_afterAnotherConnection_isKnown() {
+    void positionSurvivesAReconnect() {
         assertThat(HISTORY.recordOutage(2).recordReconnect().position()).isEqualTo(HISTORY.position());
     }
 
     /** Positions of before a reload were compared with later ones, and a healthy store refused writes. */
     @Test
-    void position_afterAReload_isNotKnown() {
+    void positionIsDiscardedOnAReload() {
         assertThat(HISTORY.recordConfigReload().position()).isNull();
     }
 
     /** The first write of a promoted replica had no time, so that only a second write ended the refusal. */
     @Test
-    void lastWriteNanos_ofTheFirstLocalTransaction_isKnown() {
+    void firstLocalTransactionIsRecordedAsAWrite() {
         WriteHistory promoted = WriteHistory.UNKNOWN
                 .recordPosition(gtids("id1:1-18"), "id2", WRITABLE, 1)
                 .recordPosition(gtids("id1:1-18,id2:1"), "id2", WRITABLE, 2);
@@ -38,7 +38,7 @@ class WriteHistoryTest {
 
     /** After a reset of the binary log, no write was noticed until the GTIDs had passed the old ones. */
     @Test
-    void lastWriteNanos_afterAResetOfTheLog_isThatOfTheNextWrite() {
+    void firstWriteAfterABinlogResetIsRecorded() {
         WriteHistory reset = HISTORY.recordBinlogReset()
                 .recordPosition(gtids(""), "id1", WRITABLE, 2)
                 .recordPosition(gtids("id1:1"), "id1", WRITABLE, 3);

@@ -42,6 +42,7 @@ final class DatabaseConnectionCheck {
     /** Whether all servers of the store have returned a metric value. A server without one may only be slow. */
     private static boolean haveAllHostsReported(StoreReport store) {
         return store.inventory().hosts() > 0
+                && store.hosts().stream().noneMatch(List::isEmpty)
                 && store.hosts().stream()
                         .flatMap(List::stream)
                         // A MySQL primary has no lag, so there is no value to wait for.

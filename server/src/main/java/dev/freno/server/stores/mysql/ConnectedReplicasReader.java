@@ -1,5 +1,6 @@
 package dev.freno.server.stores.mysql;
 
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.QueryResult;
@@ -45,7 +46,7 @@ final class ConnectedReplicasReader {
                     throw refused;
                 }
                 replicas = ReportedReplicas.NONE;
-                if (!isListRefused) {
+                if (!isListRefused && MySqlFailure.of(refused).kind() != ProbeFailureKind.TIMEOUT) {
                     isListRefused = true;
                     nextReadNanos = nowNanos;
                     return readReplicas(nowNanos);

@@ -2,61 +2,167 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.cli.request.ConnectionFlags;
+import dev.freno.cli.request.NodeCommand;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.lang.reflect.Field;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** {@code docs/commands.md} lists all commands with the first line of their help. */
+/** {@code docs/commands.md} lists all commands with the flags and exit statuses of their picocli annotations. */
 class CommandsPageTest {
-    private static final Path PAGE = FrenoProcess.PROJECT.resolve("docs/commands.md");
-    private static final String BEGIN = "<!-- begin: rendered by CommandsPageTest -->\n";
-    private static final String END = "<!-- end -->";
+    private static final String FLAGS_HEADER = "\n| argument or flag | meaning |\n|---|---|\n";
 
-    private static String rendered() {
-        CommandLine all = Freno.commandLine();
-        StringBuilder page = new StringBuilder();
-        for (HelpTopic topic : HelpTopic.values()) {
-            page.append("\n## ").append(topic.title).append("\n\n| command | what it does |\n|---|---|\n");
-            for (String name : topic.commands()) {
-                CommandLine command =
-                        Objects.requireNonNull(all.getSubcommands().get(name));
-                if (!(command.getCommand() instanceof ExtraCommand) && !name.equals("help")) {
-                    put(page, command);
-                }
-            }
-        }
-        return page.append('\n').toString();
+    private final CommandLine freno = Freno.commandLine();
+    private final StringBuilder page = new StringBuilder();
+
+    /** Returns the commands of a topic, with each subcommand of a group such as {@code freno config}. */
+    private List<CommandLine> commandsOf(HelpTopic topic) {
+        return topic.commands().stream()
+                .filter(name -> !name.equals("help"))
+                .map(this::findCommand)
+                .filter(command -> !(command.getCommand() instanceof ExtraCommand))
+                .flatMap(command -> command.getSubcommands().isEmpty()
+                        ? Stream.of(command)
+                        : command.getSubcommands().values().stream())
+                .toList();
     }
 
-    private static void put(StringBuilder page, CommandLine line) {
-        CommandSpec command = line.getCommandSpec();
-        if (command.subcommands().isEmpty()) {
-            page.append("| `")
-                    .append(command.qualifiedName())
-                    .append("` | ")
-                    .append(command.usageMessage().description()[0])
-                    .append(" |\n");
+    private CommandLine findCommand(String name) {
+        return Objects.requireNonNull(freno.getSubcommands().get(name));
+    }
+
+    private void appendIndex() {
+        for (HelpTopic topic : HelpTopic.values()) {
+            page.append("\n| ").append(topic.title).append(" | |\n|---|---|\n");
+            for (CommandLine command : commandsOf(topic)) {
+                CommandSpec spec = command.getCommandSpec();
+                appendRow(
+                        "[`" + spec.qualifiedName() + "`](#" + spec.qualifiedName("-") + ")",
+                        toMarkdown(spec.usageMessage().description()[0]));
+            }
         }
-        command.subcommands().values().forEach(part -> put(page, part));
+    }
+
+    private void appendSharedFlagsAndStatuses() {
+        CommandLine status = findCommand("status");
+        page.append("\n## Node and login\n\nAll commands that send requests to a node take these flags:\n");
+        page.append(FLAGS_HEADER);
+        status.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden() && isConnectionFlag(option))
+                .forEach(option -> appendArgument(option, status.getHelp()));
+        page.append("\nThey have these exit statuses, unless the command lists its own:\n");
+        appendExitStatuses(sharedExitStatuses());
+    }
+
+    private void appendCommand(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        page.append("\n### ").append(spec.qualifiedName()).append("\n\n");
+        page.append(toMarkdown(spec.usageMessage().description())).append('\n');
+        page.append("\n```usage\n").append(synopsis(command)).append("\n```\n");
+
+        List<ArgSpec> arguments = Stream.<ArgSpec>concat(
+                        spec.positionalParameters().stream(),
+                        spec.options().stream()
+                                .filter(option -> !option.usageHelp() && !isConnectionFlag(option))
+                                .sorted(Comparator.comparingInt(OptionSpec::order)))
+                .filter(argument -> !argument.hidden())
+                .toList();
+        if (!arguments.isEmpty()) {
+            page.append(FLAGS_HEADER);
+            arguments.forEach(argument -> appendArgument(argument, command.getHelp()));
+        }
+        List<String> statuses = spec.usageMessage().exitCodeList().entrySet().stream()
+                .map(status -> status.getKey() + ":" + status.getValue())
+                .toList();
+        boolean hasOwnStatuses = !statuses.isEmpty() && !statuses.equals(sharedExitStatuses());
+        if (spec.options().stream().anyMatch(CommandsPageTest::isConnectionFlag)) {
+            page.append("\nSee also the flags ")
+                    .append(hasOwnStatuses ? "" : "and exit statuses ")
+                    .append("of [Node and login](#node-and-login).\n");
+        }
+        if (hasOwnStatuses) {
+            appendExitStatuses(statuses);
+        }
+    }
+
+    /** Returns the synopsis with one line for each form of the command, whatever the width of the terminal is. */
+    private static String synopsis(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        spec.usageMessage().autoWidth(false).width(1_000).abbreviateSynopsis(true);
+        return command.getHelpFactory()
+                .create(spec, Help.defaultColorScheme(Help.Ansi.OFF))
+                .synopsis(0)
+                .strip()
+                .replaceAll("(?m)^ +", "");
+    }
+
+    private static boolean isConnectionFlag(OptionSpec option) {
+        return option.userObject() instanceof Field field && field.getDeclaringClass() == ConnectionFlags.class;
+    }
+
+    private static List<String> sharedExitStatuses() {
+        return List.of(NodeCommand.class.getAnnotation(Command.class).exitCodeList());
+    }
+
+    private void appendArgument(ArgSpec argument, Help help) {
+        String label = help.parameterLabelRenderer()
+                .renderParameterLabel(argument, Help.Ansi.OFF, List.of())
+                .plainString();
+        String usage = argument instanceof OptionSpec option
+                ? String.join("`, `", option.names()) + label.replaceFirst("^(\\[?)=", " $1")
+                : label;
+        String required = argument.isOption() && argument.required() && argument.group() == null ? " Required." : "";
+        appendRow("`" + usage.replace("|", "\\|") + "`", toMarkdown(argument.description()) + required);
+    }
+
+    private void appendExitStatuses(List<String> statuses) {
+        page.append("\n| exit status | meaning |\n|---|---|\n");
+        for (String status : statuses) {
+            String[] parts = status.split(":", 2);
+            appendRow(parts[0], toMarkdown(parts[1]));
+        }
+    }
+
+    private void appendRow(String name, String meaning) {
+        page.append("| ").append(name).append(" | ").append(meaning).append(" |\n");
+    }
+
+    /** Joins the lines of a help text, and formats flags, variables, URLs and lines with an example as code. */
+    private static String toMarkdown(String... lines) {
+        return Stream.of(lines)
+                .flatMap(line -> Stream.of(line.split("%n|\n")))
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .map(line -> line.matches("(freno|source) .*[^.]")
+                        ? "Example: `" + line + "`"
+                        : line.replaceAll("[<*|]", "\\\\$0")
+                                .replaceAll(
+                                        "(?<![\\w-])--[a-z][a-z-]*|\\$[A-Z_]+|\\w+://[^ ]*[\\w/]|\\{chunk}", "`$0`"))
+                .collect(Collectors.joining(" "));
     }
 
     @Test
-    void page_holdsAllCommands() throws IOException {
-        String page = Files.readString(PAGE);
-        int from = page.indexOf(BEGIN) + BEGIN.length();
-        String expected = page.substring(0, from) + rendered() + page.substring(page.indexOf(END, from));
-        Path written = Path.of("target", "golden", "commands.md");
-        Files.createDirectories(written.getParent());
-        Files.writeString(written, expected);
-
-        assertThat(page).as("docs/commands.md, against cli/" + written).isEqualTo(expected);
+    void pageListsAllCommandsWithTheirFlagsAndExitStatuses() throws IOException {
+        appendIndex();
+        appendSharedFlagsAndStatuses();
+        for (HelpTopic topic : HelpTopic.values()) {
+            page.append("\n## ").append(topic.title).append('\n');
+            commandsOf(topic).forEach(this::appendCommand);
+        }
+        GeneratedPage.assertBlockEquals("commands.md", "rendered by CommandsPageTest", page.toString());
     }
 
     @Test
@@ -68,7 +174,7 @@ class CommandsPageTest {
                                 .getCommandSpec()
                                 .usageMessage()
                                 .hidden())
-                        .map(java.util.Map.Entry::getKey)
+                        .map(Map.Entry::getKey)
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 

@@ -47,6 +47,8 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Databases", "docs/postgresql.md", "PostgreSQL"),
             new ManualPage("Databases", "docs/hosts.md", "Where hosts come from"),
             new ManualPage("Databases", "docs/signals.md", "Further metrics"),
+            new ManualPage("Look up", "docs/statements.md", "Statements"),
+            new ManualPage("Look up", "docs/limits.md", "Limits"),
             new ManualPage("Look up", "docs/configuration.md", "Configuration"),
             new ManualPage("Look up", "docs/migrating.md", "From the original"),
             new ManualPage("Look up", "docs/compatibility.md", "All differences"),

@@ -42,6 +42,7 @@ final class SyntaxCases {
     /** What a case requires on one database product. The file's header explains the words. */
     enum Expectation {
         RUNS,
+        REFUSE,
         SAFE,
         ERROR
     }
@@ -66,6 +67,10 @@ final class SyntaxCases {
             if (expectation == Expectation.RUNS && outcome != JobOutcome.DONE) {
                 throw BulkJobGuarantee.SAME_RESULT.newViolation(
                         "refused a statement that it should run", run.refusalMessage());
+            }
+            if (expectation == Expectation.REFUSE && outcome != JobOutcome.REFUSED) {
+                throw BulkJobGuarantee.TRUE_REPORT.newViolation(
+                        "ran a statement that the manual lists as refused", sql);
             }
             return outcome;
         }

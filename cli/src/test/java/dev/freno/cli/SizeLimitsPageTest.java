@@ -1,0 +1,136 @@
+package dev.freno.cli;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The numbers in {@code docs/limits.md} are the values of the constants that enforce them. */
+class SizeLimitsPageTest {
+    /** A placeholder such as {@code {cli.login.TextFiles#MAX_BYTES:bytes}}: a class, a constant and an optional unit. */
+    private static final Pattern CONSTANT = Pattern.compile("\\{([\\w.$]+)#(\\w+)(?::(\\w+))?}");
+
+    private static final String TABLES = """
+            ## Scripts and statements
+
+            freno refuses a larger input before it changes a row. If a script lists many keys, load the keys into a table, and
+            write one statement with `id IN (SELECT id FROM that_table)`.
+
+            | what is limited | limit |
+            |---|---|
+            | size of a script | {change.script.ScriptLimits#MAX_MEBIBYTES} MiB |
+            | statements in a script | {change.script.ScriptLimits#MAX_STATEMENTS} |
+            | words and symbols in one statement, not counting the constants of `IN (…)` | {change.script.ScriptLimits#MAX_TOKENS_OF_STATEMENT} |
+            | nested parentheses | {change.sql.SqlTokenizer#MAX_DEPTH_OF_INPUT} |
+            | nested queries | {change.syntax.QueryParser#MAX_NESTED_QUERIES} |
+            | nested joins | {change.syntax.FromParser#MAX_NESTED_JOINS} |
+
+            ## Rows of a job
+
+            The number of rows that a job changes is not limited, except in these cases:
+
+            | what is limited | limit | when the limit is exceeded |
+            |---|---|---|
+            | rows that match a condition which needs a key list, because it reads data that the job changes | {change.chunk.MatchingKeys#MAX_ROWS}, whose keys must fit into {change.chunk.MatchingKeys#MAX_HEAP_FRACTION:percent} of Java's heap | the job is refused. Write the keys into a table, and use `id IN (SELECT id FROM that_table)` |
+            | rows of a table without a key and without a suitable index (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_WITHOUT_INDEX} | the job is refused. Add a key or an index |
+            | rows with the same index value, for a delete or move from a table without a key (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_PER_INDEX_VALUE} | the index does not count as suitable |
+            | rows with the same index value, for an `INSERT … SELECT` from a table without a key | {change.keyless.KeylessCopyChunker#MAX_ROWS_PER_INDEX_VALUE} | freno needs another index, or refuses the job |
+
+            ## Chunks, timeouts and retries of a job
+
+            | what is limited | limit | what happens at the limit |
+            |---|---|---|
+            | intended rows of a chunk | {change.chunk.ChunkSize#FIRST_ROWS} at first, and at most {change.chunk.ChunkSize#MAX_ROWS} | the chunk stops growing, even if it takes less than `--chunk-time` |
+            | consecutive failures of a chunk, such as a lost connection | {change.RetryPolicy#MAX_FAILURES}, with pauses of up to {change.RetryPolicy#LONGEST_PAUSE_MILLIS:millis} | the job ends with exit status 1. The same command resumes it |
+            | a query that searches for matching rows | {cli.change.JobSessions#SEARCH_TIMEOUT} | the server cancels the query |
+            | the count of matching rows for the progress line | {cli.change.JobSessions#COUNT_TIMEOUT} | the job runs without that count |
+            | an idle transaction of a suspended job | {cli.change.JobSessions#IDLE_TRANSACTION_TIMEOUT}; on MySQL, {cli.change.JobSessions#MYSQL_IDLE_SESSION_TIMEOUT} | the server ends the session, and releases its locks |
+            | rows that a `SELECT` in a script prints | {change.script.SideStatement#MAX_ROWS} | further rows are not printed |
+            | saved values of a script's user variables | {change.checkpoint.UserVariableStore#MAX_CHARACTERS} characters | the script is refused. Write the values into the statements |
+            | log lines that `--quiet` prints after a failure | {cli.change.RunLog#MAX_BUFFERED_LINES} | earlier lines are dropped |
+
+            ## Rules and checks
+
+            | what is limited | limit | when the limit is exceeded |
+            |---|---|---|
+            | name of an app or a store | {server.http.wire.RequestTarget#MAX_NAME_LENGTH} characters | the request is refused |
+            | `wait` of one HTTP check | {server.stores.check.WaitingChecks#MAX_WAIT} | send the check again, as `freno wait` and the clients do |
+            | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
+            | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
+            | skipped hosts of a group | {core.rules.Rules#MAX_SKIPPED_HOSTS} | the command is refused |
+            | duration of an exemption | {core.rules.Exemption#MAX_MINUTES:minutes} | the command is refused |
+            | duration of a throttle or a skipped host that is not permanent | {server.http.wire.RequestParameters#MAX_TTL_MINUTES:minutes} | the command is refused |
+            | reason of a rule | {core.rules.RuleOrigin#MAX_REASON} characters | the command is refused |
+
+            ## Nodes and stores
+
+            | what is limited | limit | when the limit is exceeded |
+            |---|---|---|
+            | size of the configuration file | {server.config.JsonFile#MAX_BYTES:bytes} | the configuration is refused |
+            | `RaftNodes` | {server.config.NodeGroupSettings$Raft#MAX_NODES} | the configuration is refused |
+            | `Metrics` of a store that are read from its database servers | {server.config.StoreConfigReader#MAX_METRICS} | the configuration is refused |
+            | discovered hosts of a store | {server.sources.StoreHostInventory#MAX_HOSTS} | host discovery counts as failed |
+            | statistics page of HAProxy | {server.sources.HaProxyDiscovery$HaProxyStatsFetcher#MAX_BYTES:bytes} | host discovery counts as failed |
+            | response of ProxySQL's admin interface | {server.sources.ProxySqlAdmin#MAX_ANSWER_BYTES:bytes} | host discovery counts as failed |
+            | response of Vitess | {server.sources.VitessDiscovery#MAX_BODY_BYTES:bytes} | host discovery counts as failed |
+            | response of Patroni | {server.sources.PatroniDiscovery#MAX_BODY_BYTES:bytes} | host discovery counts as failed |
+            | hosts in the Prometheus metrics | {server.features.metrics.StoreMetricsCollector#MAX_HOSTS} | the hosts of the alphabetically last stores are omitted |
+            | history on disk | {server.features.history.HistoryRecorder#MAX_FINE_DISK_BYTES:megabytes} in steps of one second, and {server.features.history.HistoryRecorder#MAX_COARSE_DISK_BYTES:megabytes} in steps of ten seconds | the oldest files are deleted |
+            | other groups in a share domain | {server.features.sharedomain.PeerHealthPoller#MAX_PEERS} | further groups are not polled |
+            """;
+
+    private static Object readConstant(MatchResult placeholder) {
+        try {
+            Field field = Class.forName("dev.freno." + placeholder.group(1)).getDeclaredField(placeholder.group(2));
+            field.setAccessible(true);
+            return field.get(null);
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(placeholder.group(), e);
+        }
+    }
+
+    private static String formatConstant(MatchResult placeholder) {
+        Object value = readConstant(placeholder);
+        if (value instanceof Duration duration) {
+            return formatDuration(duration);
+        }
+        Number number = (Number) value;
+        return switch (placeholder.group(3)) {
+            case null -> formatNumber(number.longValue());
+            case "bytes" -> (number.longValue() >> 20) + " MiB";
+            case "megabytes" -> number.longValue() / 1_000_000 + " MB";
+            case "percent" -> Math.round(number.doubleValue() * 100) + " %";
+            case "millis" -> formatDuration(Duration.ofMillis(number.longValue()));
+            case "minutes" -> formatDuration(Duration.ofMinutes(number.longValue()));
+            default -> throw new AssertionError("unknown unit in " + placeholder.group());
+        };
+    }
+
+    /** Formats a duration in the largest unit of which it is a whole multiple. */
+    private static String formatDuration(Duration duration) {
+        if (duration.toSecondsPart() > 0) {
+            return duration.toSeconds() + " s";
+        }
+        if (duration.toMinutesPart() > 0) {
+            return duration.toMinutes() + " min";
+        }
+        return duration.toHoursPart() > 0 || duration.toDays() == 1
+                ? duration.toHours() + " h"
+                : formatNumber(duration.toDays()) + " days";
+    }
+
+    private static String formatNumber(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    @Test
+    void documentedLimitsAreTheConstantsOfTheCode() throws IOException {
+        GeneratedPage.assertBlockEquals(
+                "limits.md",
+                "rendered by SizeLimitsPageTest",
+                CONSTANT.matcher(TABLES).replaceAll(SizeLimitsPageTest::formatConstant));
+    }
+}

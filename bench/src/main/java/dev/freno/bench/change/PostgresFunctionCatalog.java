@@ -126,10 +126,12 @@ final class PostgresFunctionCatalog implements FunctionCatalog {
                     name + "(" + "1".repeat(direct) + ") within group (order by " + arguments.getLast() + ")",
                     Shape.AGGREGATE);
         }
-        String call = name + "(" + (kind.equals("a") && arguments.isEmpty() ? "*" : String.join(", ", arguments)) + ")";
         if (kind.equals("a")) {
-            return new FunctionCall(call, Shape.AGGREGATE);
+            // Without ORDER BY, SQL does not define the result of an aggregate such as array_agg.
+            String ordered = arguments.isEmpty() ? "*" : String.join(", ", arguments) + " order by id";
+            return new FunctionCall(name + "(" + ordered + ")", Shape.AGGREGATE);
         }
+        String call = name + "(" + String.join(", ", arguments) + ")";
         if (kind.equals("w")) {
             return new FunctionCall(call + " over (order by id)", Shape.WINDOW_OR_SET);
         }

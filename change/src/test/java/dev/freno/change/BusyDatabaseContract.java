@@ -37,7 +37,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: a cart that got an order while the job ran was deleted, and the cascade deleted the order. */
     @Test
-    void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
+    void deleteKeepsARowThatBecomesReferencedDuringTheJob() throws SQLException {
         createCartsAndOrders();
         ChangeJob job = createJob(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
         runOneChunk(job);
@@ -51,7 +51,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: a script's SET statements were ignored, so an UPDATE set the whole column to NULL. */
     @Test
-    void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
+    void setStatementIsRefusedInsteadOfIgnored() throws SQLException {
         executeSql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
         String set = isPostgres() ? "SET search_path = other" : "SET @body = 'new'";
         ChangeTask task =
@@ -66,7 +66,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: moving carts to an archive deleted their orders by cascade, without a copy of the orders. */
     @Test
-    void move_whenChildrenWouldBeDeleted_isRefused() throws SQLException {
+    void moveIsRefusedIfACascadeWouldDeleteChildRows() throws SQLException {
         createCartsAndOrders();
         executeSql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
 
@@ -82,7 +82,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: the DELETE waited for a cart's row lock, and then used a snapshot that lacked the new order. */
     @Test
-    void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
+    void deleteKeepsARowWhoseChildIsInsertedConcurrently() throws Exception {
         createCartsAndOrders();
         ChangeJob job = createJob(new ChangeTask.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
         CompletableFuture<StepResult.ChunkDone> done = new CompletableFuture<>();
@@ -115,7 +115,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
             "who IN (SELECT who FROM (SELECT who FROM logins GROUP BY who HAVING COUNT(*) > 200) frequent)";
 
     @Test
-    void delete_whenTheJobMakesItsOwnConditionFalse_deletesWhatThePlainStatementWould() throws SQLException {
+    void deleteThatInvalidatesItsOwnConditionMatchesThePlainStatement() throws SQLException {
         createLogins();
         ChangeTask task = new ChangeTask.Delete("logins", OF_FREQUENT_USERS, null);
         runOneChunk(createJob(task));
@@ -130,7 +130,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: another session deleted the duplicate that was to stay, and the job deleted the last copy. */
     @Test
-    void delete_whenOthersMakeItsConditionFalse_keepsTheRowsAndShowsHowToDeleteThem() throws SQLException {
+    void deleteSkipsRowsThatStoppedMatchingAndOffersSqlToDeleteThem() throws SQLException {
         executeSql(
                 "CREATE TABLE mails (id VARCHAR(20) PRIMARY KEY, n INT, address INT)",
                 "INSERT INTO mails SELECT CONCAT('it''s ', n + 1000), n, n % 500 FROM numbers");
@@ -150,7 +150,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
     }
 
     @Test
-    void delete_whenOthersChangeAListedRowSoThatItCannotMatch_keepsItWithoutAnError() throws SQLException {
+    void listedRowThatClearlyNoLongerMatchesIsKeptWithoutAnError() throws SQLException {
         createLogins();
         ChangeJob job =
                 createJob(new ChangeTask.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
@@ -167,7 +167,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
      * although another session had cleared its spam flag.
      */
     @Test
-    void delete_ofRowsThatReferToEachOther_keepsThoseThatStoppedMatching() throws SQLException {
+    void deleteInASelfReferencingTableKeepsRowsThatStoppedMatching() throws SQLException {
         executeSql(
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT, spam INT,"
                         + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE SET NULL)",
@@ -192,7 +192,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
     }
 
     @Test
-    void delete_alongAnIndex_findsRowsThatMoveBehindItsCursor() throws SQLException {
+    void deleteAlongAnIndexFindsRowsThatMoveBehindItsCursor() throws SQLException {
         createEvents();
         ChangeJob job = createJob(new ChangeTask.Delete("events", "day < 4", null));
         runOneChunk(job);
@@ -206,7 +206,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
     }
 
     @Test
-    void update_ofTheColumnThatFindsItsRows_changesEachRowOnce() throws SQLException {
+    void updateOfTheIndexedFilterColumnChangesEachRowOnce() throws SQLException {
         createEvents();
         ChangeTask task = new ChangeTask.Update("events", "day = day + 1, times = times + 1", "day < 8");
         runOneChunk(createJob(task));
@@ -220,7 +220,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: when the application changed the key of processed rows, the job reached and updated them again. */
     @Test
-    void update_whenOthersChangeTheStateInTheKey_changesNoRowTwice() throws SQLException {
+    void updateChangesNoRowTwiceWhenAnotherSessionChangesItsPrimaryKey() throws SQLException {
         executeSql(
                 "CREATE TABLE tasks (state VARCHAR(9), id INT, times INT, PRIMARY KEY (state, id))",
                 "INSERT INTO tasks SELECT CASE WHEN n < 900 THEN 'new' ELSE 'sent' END, n, 0 FROM numbers");
@@ -235,7 +235,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: the manual's example with two DELETE statements reported 0 rows after deleting 432 orders. */
     @Test
-    void statements_onSeveralTables_haveACountForEach() throws SQLException {
+    void jobOnSeveralTablesReportsARowCountPerTable() throws SQLException {
         createCartsAndOrders();
         executeSql("INSERT INTO orders VALUES (1, 1)");
         ChangeTask task = new ChangeTask.Statements(
@@ -252,7 +252,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: the row count included rows inserted beyond the job's last key, so a correct backfill failed. */
     @Test
-    void startCount_whileRowsAreInserted_countsWhatTheJobWillChange() throws SQLException {
+    void rowCountExcludesRowsInsertedBeyondTheJobsLastKey() throws SQLException {
         createCounters();
         ChangeJob job = createJob(INCREMENT);
         long changed = runOneChunk(job).changed();
@@ -265,7 +265,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
     }
 
     @Test
-    void move_whenAChildIsAddedWhileItRuns_stopsAndLosesNothing() throws SQLException {
+    void moveStopsWithoutDataLossWhenAChildRowIsAddedDuringTheJob() throws SQLException {
         createCartsAndOrders();
         executeSql("CREATE TABLE old_carts (id INT)");
         ChangeJob job = createJob(new ChangeTask.Delete("carts", "true", "old_carts"));
@@ -280,7 +280,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: the INSERT and the DELETE of a move selected different rows, so rows were lost or duplicated. */
     @Test
-    void move_ofRandomRows_copiesExactlyThoseThatItDeletes() throws SQLException {
+    void moveWithARandomConditionCopiesExactlyTheRowsThatItDeletes() throws SQLException {
         createCounters();
         executeSql("CREATE TABLE old_counters (id INT, n INT)");
 
@@ -294,7 +294,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: a move archived a generated column as NULL, and rounded 1.2345 to 1.23. */
     @Test
-    void move_copiesGeneratedValues_andRefusesToRound() throws SQLException {
+    void moveCopiesGeneratedColumnsAndRefusesToRoundValues() throws SQLException {
         executeSql(
                 "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(9, 4), twice INT GENERATED ALWAYS AS (id * 2) STORED)",
                 "CREATE TABLE rounded (id INT, net DECIMAL(9, 2))",
@@ -311,7 +311,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
 
     /** Regression: a condition was checked only against its own statement's cascades, not those of later statements. */
     @Test
-    void statements_thatReadWhatALaterStatementCascadesTo_areRefused() throws SQLException {
+    void statementThatReadsATableWhichALaterStatementCascadesToIsRefused() throws SQLException {
         createCartsAndOrders();
         String first = "DELETE FROM numbers WHERE n IN (SELECT id FROM carts WHERE %s AND {chunk})";
         String second = "DELETE FROM carts WHERE {chunk}";
@@ -331,7 +331,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
      * function returned fell with each chunk, so matching rows were left.
      */
     @Test
-    void statements_whoseFunctionReadsWhatTheyDelete_areRefused() throws SQLException {
+    void statementsWhoseFunctionReadsTheDeletedRowsAreRefused() throws SQLException {
         createCounters();
         executeSql(
                 isPostgres()

@@ -59,7 +59,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** The catalog hid the foreign key from such an account, and the cascade deleted rows without a copy. */
     @Test
-    void move_withRightsOnSingleTables_isRefusedUntilTheAccountSeesAllTables() throws SQLException {
+    void moveIsRefusedWhileTheAccountCannotSeeAllForeignKeys() throws SQLException {
         createCartsAndOrders();
         executeSql(
                 "CREATE TABLE old_carts (id INT)",
@@ -79,7 +79,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     }
 
     @Test
-    void move_whenAHiddenTriggerDeletesRows_losesNone() throws SQLException {
+    void moveLosesNoRowsToATriggerThatTheAccountCannotSee() throws SQLException {
         createCounters();
         executeSql(
                 "CREATE TABLE old_counters LIKE counters",
@@ -96,7 +96,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** Texts were cut to the width of the archive, and the originals were deleted. */
     @Test
-    void move_withoutStrictMode_cutsNoText() throws SQLException {
+    void moveDoesNotTruncateTextWithoutStrictMode() throws SQLException {
         executeSql(
                 "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
                 "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
@@ -114,7 +114,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** The missing right was retried for a minute, as if it were a lost connection. */
     @Test
-    void statements_onAViewThatTheAccountMayNotExplain_nameTheGrant() throws SQLException {
+    void missingShowViewPrivilegeIsReportedWithTheGrantStatement() throws SQLException {
         createCounters();
         executeSql(
                 "CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
@@ -132,7 +132,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
     @Test
-    void delete_byAHiddenFunctionOnItsOwnTable_deletesWhatThePlainStatementWould() throws SQLException {
+    void deleteWithAnUnreadableStoredFunctionMatchesThePlainStatement() throws SQLException {
         createCounters();
         executeSql(
                 "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
@@ -147,7 +147,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** By default, freno looks for MariaDB's foreign keys only in the database of the job's table. */
     @Test
-    void childrenFirst_whenTheChildIsInAnotherDatabase_deletesItsRows() throws SQLException {
+    void childrenFirstDeletesChildRowsInAnotherDatabase() throws SQLException {
         executeSql(
                 "CREATE DATABASE busy_other",
                 "CREATE TABLE busy_other.uses (n INT, FOREIGN KEY (n) REFERENCES busy.numbers (n))",
@@ -165,7 +165,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** InnoDB allows such a foreign key. The job deleted the prices of a product that stayed. */
     @Test
-    void childrenFirst_whenAForeignKeyRefersToColumnsThatAreNotUnique_refuses() throws SQLException {
+    void childrenFirstRefusesAForeignKeyToNonUniqueColumns() throws SQLException {
         executeSql(
                 "/*!80400 SET restrict_fk_on_non_standard_key = OFF */",
                 "CREATE TABLE products (id INT PRIMARY KEY, sku INT, KEY (sku))",
@@ -182,7 +182,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** In a {@code NOT NULL} column, {@code IS NULL} is true for a zero date, so those rows were copied twice. */
     @Test
-    void keyless_whenTheIndexHasZeroDates_copiesEachRowOnce() throws SQLException {
+    void copyWithoutPrimaryKeyCopiesRowsWithZeroDatesOnce() throws SQLException {
         executeSql(
                 "SET sql_mode = ''",
                 "CREATE TABLE samples (taken DATETIME NOT NULL, KEY (taken))",

@@ -56,7 +56,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** After one purge by the superuser, the backup and the jobs of the application's role were denied. */
     @Test
-    void checkpointTable_thatAnotherRoleHasCreated_isUsable() throws SQLException {
+    void checkpointTableCreatedByAnotherRoleIsUsable() throws SQLException {
         createCounters();
         executeSql("ALTER TABLE counters OWNER TO busy_job");
         runOneChunk(createJob(INCREMENT));
@@ -68,7 +68,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** One tenant's run continued the job of another, whose next run then changed its first rows again. */
     @Test
-    void update_ofTwoTenants_isTwoJobs() throws SQLException {
+    void tenantsUnderRowLevelSecurityGetSeparateCheckpoints() throws SQLException {
         createCounters();
         executeSql(
                 "GRANT ALL ON counters TO busy_job",
@@ -93,7 +93,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** Each run copied the rows again, deleted none, and reported that they were moved. */
     @Test
-    void deleteAndMove_whenAPolicyKeepsTheRows_reportThat() throws SQLException {
+    void deleteAndMoveReportRowsThatRowLevelSecurityKeeps() throws SQLException {
         createCounters();
         executeSql(
                 "CREATE TABLE old_counters (LIKE counters)",
@@ -114,7 +114,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** Only the trigger's own body was searched for the name of the table. */
     @Test
-    void move_whenAFunctionOfATriggerDeletesRows_isRefused() throws SQLException {
+    void moveIsRefusedIfATriggerDeletesRowsThroughAFunction() throws SQLException {
         createCounters();
         executeSql(
                 "CREATE TABLE old_counters (LIKE counters)",
@@ -145,7 +145,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */
     @Test
-    void keyless_whenTheTableIsPartitioned_movesEachRowOnceInSmallTransactions() throws SQLException {
+    void partitionedTableWithoutPrimaryKeyIsMovedInSmallChunks() throws SQLException {
         executeSql(
                 "CREATE TABLE samples (part INT, n INT) PARTITION BY LIST (part)",
                 "CREATE TABLE samples_0 PARTITION OF samples FOR VALUES IN (0)",
@@ -166,7 +166,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     }
 
     @Test
-    void keyless_whenATriggerKeepsRows_endsAndReportsThem() throws SQLException {
+    void deleteWithoutPrimaryKeyEndsAndReportsRowsThatATriggerKeeps() throws SQLException {
         executeSql(
                 "CREATE TABLE samples AS SELECT n FROM numbers WHERE n <= 200",
                 "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql"
@@ -182,7 +182,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** Only the triggers of the partitioned table were examined, so the kept tenant lost most of its orders. */
     @Test
-    void childrenFirst_whenATriggerOfAPartitionKeepsRows_refuses() throws SQLException {
+    void childrenFirstIsRefusedIfAPartitionTriggerCanCancelTheDelete() throws SQLException {
         executeSql(
                 "CREATE TABLE tenants (id INT PRIMARY KEY) PARTITION BY LIST (id)",
                 "CREATE TABLE all_tenants PARTITION OF tenants DEFAULT",
@@ -201,7 +201,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** The counter was only named in a function that the trigger calls, and the tenant kept half of its orders. */
     @Test
-    void childrenFirst_whenAFunctionOfATriggerUpdatesATestedCounter_refuses() throws SQLException {
+    void childrenFirstIsRefusedIfATriggerUpdatesAColumnOfTheCondition() throws SQLException {
         executeSql(
                 "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
                 "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
@@ -222,7 +222,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** A primary key does not cover inheriting tables. Rows were changed because a row with their key matched. */
     @Test
-    void keyList_whenAnInheritingTableRepeatsAKey_changesNoRowThatDoesNotMatch() throws SQLException {
+    void keyListJobStopsWhenAnInheritingTableHasADuplicateKey() throws SQLException {
         createCounters();
         executeSql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
         String belowAverage = "n < (SELECT AVG(n) FROM counters) AND id < 9";
@@ -240,7 +240,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** Two rows with one key were listed for different chunks, and both chunks updated both rows. */
     @Test
-    void update_alongAnIndexWhenAnInheritingTableRepeatsAKey_changesEachRowOnce() throws SQLException {
+    void updateAlongAnIndexChangesDuplicateKeysOfInheritingTablesOnce() throws SQLException {
         executeSql(
                 "CREATE TABLE counters (id INT PRIMARY KEY, n INT, day INT)",
                 "CREATE TABLE more_counters () INHERITS (counters)",
@@ -268,7 +268,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
     /** The rows of the inheriting table were deleted, and their copies lacked its own column. */
     @Test
-    void move_whenAnInheritingTableHasMoreColumns_isRefused() throws SQLException {
+    void moveIsRefusedIfAnInheritingTableHasExtraColumns() throws SQLException {
         executeSql(
                 "CREATE TABLE events (day INT)",
                 "CREATE TABLE old_events (day INT)",

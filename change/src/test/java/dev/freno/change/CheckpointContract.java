@@ -31,7 +31,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: freno advised rerunning a job without a checkpoint, and the rerun updated the first rows twice. */
     @Test
-    void update_withoutTheRightToCreateACheckpoint_isRefusedUnlessItIsSafeToRepeat() throws SQLException {
+    void updateWithoutCheckpointPrivilegesIsRefusedUnlessIdempotent() throws SQLException {
         createCounters();
         executeSql("GRANT SELECT, UPDATE ON counters TO busy_job");
 
@@ -54,7 +54,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
      * row that still matched after the update.
      */
     @Test
-    void update_withoutACheckpointAfterWhichOnlyLateRowsStillMatch_isRefusedBeforeAnyChange() throws SQLException {
+    void nonIdempotentUpdateWithoutACheckpointIsRefusedBeforeTheFirstChunk() throws SQLException {
         executeSql(
                 "CREATE TABLE counters (id INT PRIMARY KEY, n INT, state VARCHAR(9))",
                 "INSERT INTO counters SELECT n, 1000 - n, 'old' FROM numbers",
@@ -77,7 +77,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: after a table rewrite, the job refused to resume, and the advised restart updated rows twice. */
     @Test
-    void resume_afterTheTableWasRewritten_continues() throws SQLException {
+    void jobResumesAfterATableRewrite() throws SQLException {
         createCounters();
         runOneChunk(createJob(INCREMENT));
         executeSql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
@@ -91,7 +91,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: after TRUNCATE and a reload, the resumed job skipped the first rows and exited with status 0. */
     @Test
-    void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
+    void resumeIsRefusedAfterTruncateAndReload() throws SQLException {
         createCounters();
         runOneChunk(createJob(INCREMENT));
         executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
@@ -103,7 +103,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: a job that had changed no rows yet did not detect a reload, and skipped the first rows. */
     @Test
-    void resume_afterANewLoadBeforeAnyRowWasChanged_startsAtTheFirstRow() throws SQLException {
+    void jobThatChangedNoRowsRestartsAtTheFirstRowAfterAReload() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", "n > 0");
         runOneChunk(createJob(task));
@@ -116,7 +116,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: if the first checkpoint write failed, each retry waited for a concurrent run that did not exist. */
     @Test
-    void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {
+    void eachRowIsChangedOnceWhicheverCommitFails() throws SQLException {
         createCounters();
         executeSql("DELETE FROM counters WHERE id > 150");
         for (int failing = 1; failing <= 8; failing++) {
@@ -162,7 +162,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: a duplicate command, started while the first run was working, deleted another 300 rows. */
     @Test
-    void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
+    void concurrentRunThatConnectsAfterTheFirstHasFinishedChangesNothing() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         ChangeJob second = createJob(task);
@@ -180,7 +180,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: a nightly job with the date in its condition left an abandoned key list behind each night. */
     @Test
-    void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
+    void keyListAbandonedForAWeekIsRemovedByAnotherJob() throws SQLException {
         createCounters();
         ChangeTask abandoned = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
         runOneChunk(createJob(abandoned));
@@ -199,7 +199,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: the next run reported the job as done, and left the key list in freno_jobs. */
     @Test
-    void keyList_ofAJobThatWasStoppedAfterItsLastChunk_isRemovedByTheNextRun() throws SQLException {
+    void keyListOfAJobStoppedAfterItsLastChunkIsRemovedByTheNextRun() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", "n = n + 1", FIRST_300);
         ChangeJob stopped = createJob(task);
@@ -220,7 +220,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: a key list of ten million keys, each of two UUIDs, caused an OutOfMemoryError. */
     @Test
-    void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {
+    void oversizedKeyListIsRefusedWithAdviceThatNeedsNoKeyList() throws SQLException {
         createCounters();
         TransactionRunner transactions = new TransactionRunner(this::connect);
         transactions.connect();
@@ -244,7 +244,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: after a reload, the job resumed its old key list, skipped rows, and exited with status 0. */
     @Test
-    void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
+    void deleteWithAKeyListRefusesToResumeAfterAReload() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         runOneChunk(createJob(task));
@@ -256,7 +256,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
     }
 
     @Test
-    void resume_ofSeveralDeletesAfterANewLoad_looksAtTheFirstRowsAgain() throws SQLException {
+    void resumedDeleteStatementsRescanReloadedRowsBeforeTheCheckpoint() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Statements(
                 null,
@@ -273,7 +273,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: a second run deleted the keys of the skipped rows, and then hung when it tried to report them. */
     @Test
-    void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
+    void concurrentRunAlsoReportsTheSkippedRows() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         ChangeJob first = createJob(task);
@@ -288,7 +288,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
 
     /** Regression: reload detection compared only keys, so it missed a reload with the same keys and other values. */
     @Test
-    void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
+    void copyRefusesToResumeAfterAReloadWithDifferentValues() throws SQLException {
         createCounters();
         executeSql("CREATE TABLE copies (id INT, n INT)");
         ChangeTask task = new ChangeTask.Statements(
@@ -306,7 +306,7 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
      * its old key list, and deleted nothing.
      */
     @Test
-    void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
+    void deleteWithAKeyListRefusesToResumeAfterAReloadWithDifferentKeys() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Delete("counters", FIRST_300, null);
         runOneChunk(createJob(task));

@@ -72,7 +72,7 @@ interface ChildRowsContract {
 
     /** Regression: "1 rows deleted" hid one large transaction that deleted all child rows, without any warning. */
     @Test
-    default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
+    default void cascadesToOtherTablesAreReportedBeforeTheFirstChunk() throws SQLException {
         createTenants("ON DELETE CASCADE");
 
         database().createJob(new ChangeTask.Delete("tenants", "closed", null)).runNextStep();
@@ -90,7 +90,7 @@ interface ChildRowsContract {
     /** The job is stopped and resumed after every few chunks. */
     @ParameterizedTest
     @ValueSource(strings = {"", "ON DELETE CASCADE"})
-    default void childrenFirst_whenAFamilyIsLarge_splitsOnlyThatFamily(String onDelete) throws SQLException {
+    default void childrenFirstSplitsOnlyAParentWithManyChildRowsAcrossChunks(String onDelete) throws SQLException {
         createTenants(onDelete);
         StepResult.ChunkDone done = null;
 
@@ -116,7 +116,7 @@ interface ChildRowsContract {
     }
 
     @Test
-    default void childrenFirst_whenAParentStopsMatching_keepsTheRestOfItsFamily() throws SQLException {
+    default void childrenFirstKeepsRemainingChildRowsOfAParentThatStopsMatching() throws SQLException {
         ConcurrentWritesFixture db = database();
         createTenants("");
         try (ChangeJob job = createChildrenFirstJob("tenants", "closed")) {
@@ -134,7 +134,7 @@ interface ChildRowsContract {
 
     /** PostgreSQL allows {@code FOR UPDATE} only to an account that may update the table. */
     @Test
-    default void childrenFirst_whenTheAccountMayNotUpdate_deletesAll() throws SQLException {
+    default void childrenFirstWorksWithoutTheUpdatePrivilege() throws SQLException {
         createTenants("");
         for (String table : List.of("tenants", "orders", "items")) {
             database().executeSql("GRANT SELECT, DELETE ON " + table + " TO busy_job");
@@ -150,7 +150,7 @@ interface ChildRowsContract {
 
     /** Two foreign keys lead to the table {@code parts}, which has no primary key and a nullable referenced column. */
     @Test
-    default void childrenFirst_whenKeysAreNullableAndPathsMeet_deletesEachRowOnce() throws SQLException {
+    default void childrenFirstDeletesARowReachableByTwoForeignKeysOnce() throws SQLException {
         ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE makers (id BIGINT PRIMARY KEY)",
@@ -172,7 +172,7 @@ interface ChildRowsContract {
     }
 
     @Test
-    default void childrenFirst_whenTheConditionDemandsThatChildrenAreMissing_deletesAll() throws SQLException {
+    default void childrenFirstAcceptsANotExistsConditionOnChildRows() throws SQLException {
         createTenants("");
         database().executeSql("INSERT INTO orders SELECT id, 'recent' FROM tenants WHERE NOT closed");
 
@@ -187,7 +187,7 @@ interface ChildRowsContract {
 
     /** With these conditions, a tenant would stop matching once some child rows are gone, and stay half deleted. */
     @Test
-    default void childrenFirst_whenTheConditionNeedsTheChildren_refuses() throws SQLException {
+    default void childrenFirstRefusesAConditionThatNeedsTheChildRows() throws SQLException {
         createTenants("");
         long rows = countParentAndChildRows();
 
@@ -210,7 +210,7 @@ interface ChildRowsContract {
 
     /** The average rises with each deleted tenant, so the job needs a key list. */
     @Test
-    default void childrenFirst_whenTheConditionReadsOtherParents_deletesAsThePlainStatement() throws SQLException {
+    default void childrenFirstWithAConditionOnOtherParentsMatchesThePlainStatement() throws SQLException {
         createTenants("");
 
         try (ChangeJob job =
@@ -222,7 +222,7 @@ interface ChildRowsContract {
     }
 
     @Test
-    default void childrenFirst_whenForeignKeysFormACycle_refuses() throws SQLException {
+    default void childrenFirstRefusesCyclicForeignKeys() throws SQLException {
         database()
                 .executeSql(
                         "CREATE TABLE teams (id INT PRIMARY KEY, captain INT)",
@@ -247,7 +247,7 @@ interface ChildRowsContract {
                 "INSERT INTO numbers SELECT -COUNT(*) FROM orders WHERE tenant = OLD.id",
                 "UPDATE orders SET tenant = 20 WHERE tenant = OLD.id"
             })
-    default void childrenFirst_whenATriggerOfTheParentNeedsItsChildren_refuses(String body) throws SQLException {
+    default void childrenFirstRefusesAParentTriggerThatCanFailOrNeedsTheChildRows(String body) throws SQLException {
         createTenants("");
         createDeleteTrigger("tenants", body);
         long rows = countParentAndChildRows();
@@ -260,7 +260,7 @@ interface ChildRowsContract {
     }
 
     @Test
-    default void childrenFirst_whenATriggerOfTheParentOnlyDeletesChildren_deletesAll() throws SQLException {
+    default void childrenFirstAcceptsAParentTriggerThatOnlyDeletesChildRows() throws SQLException {
         createTenants("");
         createDeleteTrigger("tenants", "DELETE FROM orders WHERE tenant = OLD.id");
 
@@ -286,7 +286,7 @@ interface ChildRowsContract {
 
     /** Regression: only direct replies were counted, so there was no warning about a cascade to all 1,000 rows. */
     @Test
-    default void children_whenATableCascadesToItself_areReportedAsNotAllCounted() throws SQLException {
+    default void cascadeWithinOneTableIsReportedAsAMinimumRowCount() throws SQLException {
         ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE posts (id INT PRIMARY KEY, parent INT,"

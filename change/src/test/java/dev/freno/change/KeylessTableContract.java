@@ -18,7 +18,7 @@ interface KeylessTableContract {
 
     /** The nullable unique key is shorter and first by name, but chunking by it would skip the rows with NULL. */
     @Test
-    default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
+    default void tableWithoutPrimaryKeyIsChunkedByItsNotNullUniqueKey() throws SQLException {
         ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT,"
@@ -71,7 +71,7 @@ interface KeylessTableContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "item, level", "kind"})
-    default void keyless_whenItMoves_copiesEachDeletedRowOnceInSmallTransactions(String index) throws SQLException {
+    default void moveWithoutPrimaryKeyCopiesEachRowOnceInSmallTransactions(String index) throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples(index);
 
@@ -87,7 +87,7 @@ interface KeylessTableContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "item, level"})
-    default void keyless_whenItDeletes_keepsTransactionsSmall(String index) throws SQLException {
+    default void deleteWithoutPrimaryKeyUsesSmallTransactions(String index) throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples(index);
 
@@ -98,7 +98,7 @@ interface KeylessTableContract {
     }
 
     @Test
-    default void keyless_whenAllRowsAreEqual_movesThemInSmallTransactions() throws SQLException {
+    default void identicalRowsAreMovedInSmallTransactions() throws SQLException {
         ConcurrentWritesFixture db = database();
         db.executeSql(
                 "CREATE TABLE samples (kind VARCHAR(9))",
@@ -116,7 +116,7 @@ interface KeylessTableContract {
 
     /** On PostgreSQL, an UPDATE can move a row beyond the page that was the table's last when the job started. */
     @Test
-    default void keyless_whenOthersMoveRowsOutOfItsWay_deletesThemAtTheEnd() throws SQLException {
+    default void rowsThatAConcurrentUpdateMovesOutOfTheScanAreStillDeleted() throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples("clock");
         ChangeJob job = db.createJob(new ChangeTask.Delete("samples", "level IS NOT NULL", null));
@@ -134,7 +134,7 @@ interface KeylessTableContract {
     }
 
     @Test
-    default void keyless_whenACopyIsResumedBesideABetterIndex_copiesEachRowOnce() throws SQLException {
+    default void resumedCopyKeepsItsIndexWhenABetterOneIsCreated() throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples("item, level");
         ChangeTask task = new ChangeTask.Statements(
@@ -153,7 +153,7 @@ interface KeylessTableContract {
     }
 
     @Test
-    default void keyless_whenRowsCouldBeChangedTwice_refuses() throws SQLException {
+    default void jobThatCannotTrackItsRowsWithoutAPrimaryKeyIsRefused() throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples("kind");
         String copy = "INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}";
@@ -177,7 +177,7 @@ interface KeylessTableContract {
      * the job finished without deleting the updated row.
      */
     @Test
-    default void keyless_whenAnotherRowReplacesAListedRow_deletesBoth() throws SQLException {
+    default void deleteRemovesBothAnUpdatedRowAndTheRowInsertedInItsPlace() throws SQLException {
         ConcurrentWritesFixture db = database();
         createSamples("clock");
         db.executeSql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");

@@ -27,13 +27,13 @@ class CorePurityTest {
             .importPackages("dev.freno.core");
 
     @Test
-    void core_isFoundByTheImporter() {
+    void architectureRulesAreAppliedToTheClassesOfCore() {
         assertThat(CORE.contain("dev.freno.core.check.Decision")).isTrue();
         assertThat(CORE).hasSizeGreaterThan(40);
     }
 
     @Test
-    void core_usesNothingButValuesOfTheJdk() {
+    void coreDependsOnlyOnBasicJdkPackagesAndJSpecify() {
         classes()
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
@@ -53,7 +53,7 @@ class CorePurityTest {
     }
 
     @Test
-    void core_startsNothingAndTouchesNoSystem() {
+    void coreUsesNoThreadsProcessesOrSystemClass() {
         for (Class<?> type : new Class<?>[] {
             System.class,
             Thread.class,
@@ -68,7 +68,7 @@ class CorePurityTest {
     }
 
     @Test
-    void core_hasNoChanceOfItsOwn() {
+    void coreCreatesNoRandomGenerator() {
         for (Class<?> type :
                 new Class<?>[] {Random.class, SplittableRandom.class, RandomGeneratorFactory.class, UUID.class}) {
             noClasses().should().dependOnClassesThat().areAssignableTo(type).check(CORE);
@@ -82,12 +82,12 @@ class CorePurityTest {
     }
 
     @Test
-    void core_hasNoCyclesOfPackages() {
+    void coreHasNoPackageCycles() {
         slices().matching("dev.freno.core.(*)..").should().beFreeOfCycles().check(CORE);
     }
 
     @Test
-    void core_marksNullsInEveryPackage() {
+    void everyPackageOfCoreIsNullMarked() {
         classes()
                 .that(not(resideInAnyPackage("dev.freno.core")))
                 .should()

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class PropertyTest {
     @Test
-    void check_whenItHolds_runsAsOftenAsAsked() {
+    void passingPropertyRunsOnceForEachSeed() {
         List<Long> drawn = new ArrayList<>();
         RandomizedCheck.runWithSeeds(20, random -> drawn.add(random.nextLong()));
         assertThat(drawn).hasSize(20).doesNotHaveDuplicates();
     }
 
     @Test
-    void check_whenItFails_namesTheSeedThatRepeatsIt() {
+    void failingPropertyReportsTheSeedThatReproducesIt() {
         List<Long> drawn = new ArrayList<>();
         assertThatThrownBy(() -> RandomizedCheck.runWithSeeds(20, random -> {
                     drawn.add(random.nextLong());

@@ -73,7 +73,7 @@ class ClientIT {
     }
 
     @Test
-    void permission_whateverTheNetworkDoes_comesWhenTheStoreIsFineAndNotBefore() {
+    void clientWaitsThroughNetworkFaultsUntilTheReplicaCatchesUp() {
         CompletableFuture<Void> permission = held();
         List<Runnable> troubles = List.of(
                 () -> proxies.get(0).closeAndRefuseConnections(),
@@ -93,7 +93,7 @@ class ClientIT {
     }
 
     @Test
-    void permission_whenTheLeaderStopsMeanwhile_comesFromTheNext() {
+    void waitingClientGetsPermissionFromTheNewLeaderAfterAFailover() {
         CompletableFuture<Void> permission = held();
 
         leader().close();
@@ -105,7 +105,7 @@ class ClientIT {
 
     /** Alone, each would ask at least once a second. A store that refuses for a moment is asked more often. */
     @Test
-    void awaitPermission_ofManyThreads_costsTheNodesLittle() throws InterruptedException {
+    void twoHundredThreadsSendFewerThanFiftyChecksPerSecond() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             threads.add(Thread.ofPlatform().start(() -> {

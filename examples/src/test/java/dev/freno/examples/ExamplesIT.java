@@ -126,7 +126,7 @@ class ExamplesIT {
     }
 
     @Test
-    void deleteInALoop_deletesWhatIsOld() throws Exception {
+    void deleteInALoopExampleDeletesOldOrders() throws Exception {
         assertThat(run(plain("DeleteInALoop"))).contains("500 orders deleted");
 
         assertThat(orders("created < '2020-01-01'")).isZero();
@@ -134,7 +134,7 @@ class ExamplesIT {
     }
 
     @Test
-    void archiveInChunks_movesWhatIsOld() throws Exception {
+    void archiveInChunksExampleMovesOldOrders() throws Exception {
         assertThat(run(plain("ArchiveInChunks"))).contains("archive orders of 2020: done");
 
         assertThat(orders("TRUE")).isEqualTo(ORDERS / 4);
@@ -142,7 +142,7 @@ class ExamplesIT {
     }
 
     @Test
-    void archiveInChunks_onPostgreSql_movesWhatIsOld() throws Exception {
+    void archiveInChunksExampleMovesOldOrdersOnPostgres() throws Exception {
         try (PostgresCluster postgres = PostgresCluster.start(TestClusterConfig.ofReplicas(1));
                 RealNode watching = RealNode.start(postgres, directory)) {
             PostgresServer primary = postgres.primary();
@@ -174,7 +174,7 @@ class ExamplesIT {
     }
 
     @Test
-    void springApplication_runsItsJobAndItsLoop() throws Exception {
+    void springExampleRunsItsBatchJobAndItsPurgeLoop() throws Exception {
         String output = run(
                 "-jar",
                 PROJECTS.resolve("spring/target/freno-example-spring-1.jar").toString());

@@ -15,18 +15,18 @@ class ChildProcessTest {
     private Path directory;
 
     @Test
-    void find_whenInstalled_givesItsPath() {
+    void installedExecutableIsFound() {
         assertThat(ChildProcess.findExecutable("sh"))
                 .hasValueSatisfying(path -> assertThat(path).isExecutable());
     }
 
     @Test
-    void find_whenNotInstalled_isEmpty() {
+    void missingExecutableIsNotFound() {
         assertThat(ChildProcess.findExecutable("no-such-program-anywhere")).isEmpty();
     }
 
     @Test
-    void program_whenSignalledAndStopped_hearsIt() {
+    void childProcessReceivesSignalsAndSigtermOnStop() {
         String script = "trap 'echo usr1' USR1; trap 'echo term; exit' TERM; echo ready; while :; do sleep 0.05; done";
         try (ChildProcess program = ChildProcess.start(List.of("sh", "-c", script), directory.resolve("log"))) {
             Eventually.eventually("log", SOON, program::logTail, log -> log.contains("ready"));
@@ -39,7 +39,7 @@ class ChildProcessTest {
     }
 
     @Test
-    void close_whenItDoesNotListen_endsItAllTheSame() {
+    void closeKillsAProcessThatIgnoresSigterm() {
         String script = "trap '' TERM; echo ready; while :; do sleep 0.05; done";
         ChildProcess program = ChildProcess.start(List.of("sh", "-c", script), directory.resolve("log"));
         Eventually.eventually("log", SOON, program::logTail, log -> log.contains("ready"));

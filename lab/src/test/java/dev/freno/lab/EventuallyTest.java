@@ -15,28 +15,28 @@ final class EventuallyTest {
     private static final Duration SHORT = Duration.ofMillis(15);
 
     @Test
-    void eventually_whenTheCheckPassesLater_returns() {
+    void eventuallyRetriesUntilTheAssertionPasses() {
         AtomicInteger calls = new AtomicInteger();
         eventually(LONG, () -> assertThat(calls.incrementAndGet()).isEqualTo(2));
         assertThat(calls).hasValue(2);
     }
 
     @Test
-    void eventually_whenTheValueIsAsWanted_returnsIt() {
+    void eventuallyReturnsTheFirstMatchingValue() {
         AtomicInteger calls = new AtomicInteger();
         assertThat(eventually("calls", LONG, calls::incrementAndGet, value -> value >= 2))
                 .isEqualTo(2);
     }
 
     @Test
-    void eventually_whenTheLimitHasPassed_tellsTheLastValue() {
+    void timeoutReportsTheLastValue() {
         assertThatThrownBy(() -> eventually("size", SHORT, () -> 7, value -> value == 8))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("size, last seen: 7");
     }
 
     @Test
-    void eventually_whenTheLimitHasPassed_tellsTheLastError() {
+    void timeoutReportsTheLastException() {
         assertThatThrownBy(() -> eventually(SHORT, () -> {
                     throw new IOException("refused");
                 }))
@@ -46,12 +46,12 @@ final class EventuallyTest {
     }
 
     @Test
-    void eventually_withNoTimeAtAll_asksOnce() {
+    void zeroTimeoutStillEvaluatesTheCondition() {
         eventually("condition", Duration.ZERO, () -> true);
     }
 
     @Test
-    void eventually_whenInterrupted_endsAndKeepsTheInterrupt() {
+    void interruptEndsTheWaitAndPreservesTheInterruptFlag() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> eventually("condition", LONG, () -> false))
                 .isInstanceOf(AssertionError.class)

@@ -93,7 +93,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void proxy_whenNothingIsSwitched_passesBytesAndEndsBothWays() throws IOException {
+    void proxyWithoutFaultsForwardsBytesAndEndOfStreamBothWays() throws IOException {
         byte[] much = new byte[3_000_000];
         Arrays.fill(much, (byte) 7);
         try (Socket socket = connect()) {
@@ -112,7 +112,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void cut_endsConnectionsAndRefusesNewOnes_untilHealed() throws IOException {
+    void proxyClosesAndRefusesConnectionsUntilFaultsAreCleared() throws IOException {
         try (Socket socket = connect()) {
             assertTalks(socket);
             proxy.closeAndRefuseConnections();
@@ -126,7 +126,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void hang_keepsBytesAndNewConnections_andHealLetsThemArrive() throws IOException {
+    void blockedTrafficIsDeliveredWhenFaultsAreCleared() throws IOException {
         try (Socket old = connect()) {
             assertTalks(old);
             proxy.blockTraffic();
@@ -143,7 +143,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void hang_ofMoreThanTheBound_holdsTheSenderBackAndLosesNothing() throws IOException {
+    void blockedTrafficBeyondTheBufferStallsTheSenderWithoutLoss() throws IOException {
         proxy.serverToClient().blockTraffic();
         byte[] much = new byte[100_000_000]; // the system's buffers grow up to 33 MB each
         try (Socket socket = connect()) {
@@ -163,7 +163,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void drop_losesOneDirection_andHealResetsWhatHasAGap() throws IOException {
+    void connectionThatLostBytesIsResetWhenFaultsAreCleared() throws IOException {
         try (Socket hurt = connect();
                 Socket idle = connect()) {
             assertTalks(hurt);
@@ -181,7 +181,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void delay_ofBothDirections_letsEveryByteArriveThatMuchLater() throws IOException {
+    void latenciesOfBothDirectionsAddUp() throws IOException {
         try (Socket socket = connect()) {
             proxy.clientToServer().setLatency(Duration.ofMillis(60));
             proxy.serverToClient().setLatency(Duration.ofMillis(40));
@@ -192,7 +192,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void reset_breaksConnections_andTakesNewOnes() throws IOException {
+    void resetBreaksOpenConnectionsButAcceptsNewOnes() throws IOException {
         try (Socket socket = connect()) {
             assertTalks(socket);
             proxy.resetConnections();
@@ -204,7 +204,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void connection_whenTheTargetIsNotThere_isClosed() throws Exception {
+    void connectionIsClosedWhenTheTargetIsDown() throws Exception {
         server.close();
         acceptor.join(); // who waits for a connection still takes one that comes now
         try (Socket socket = connect()) {
@@ -213,7 +213,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void close_whileItHangs_endsEverything() throws IOException {
+    void closingABlockedProxyEndsAllConnections() throws IOException {
         try (Socket socket = connect()) {
             proxy.blockTraffic();
             say(socket, "kept");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FreePortsTest {
 
     @Test
-    void next_calledOften_givesDifferentPortsThatCanBeBound() throws IOException {
+    void allocatedPortsAreDistinctAndBindable() throws IOException {
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < 50; i++) {
             int port = FreePorts.allocate();
@@ -26,13 +26,13 @@ final class FreePortsTest {
     }
 
     @Test
-    void firstEphemeral_ofTheKernelsFile_isItsFirstNumber(@TempDir Path directory) throws IOException {
+    void firstEphemeralPortIsReadFromTheKernelsPortRange(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("range"), "20000\t60999\n");
         assertThat(FreePorts.firstEphemeralPort(file)).isEqualTo(20_000);
     }
 
     @Test
-    void firstEphemeral_withoutFileOrRoomOrSense_isTheUsualOne(@TempDir Path directory) throws IOException {
+    void firstEphemeralPortDefaultsTo32768WithoutAUsableRange(@TempDir Path directory) throws IOException {
         Path low = Files.writeString(directory.resolve("low"), "1024\t60999\n");
         Path text = Files.writeString(directory.resolve("text"), "many");
         assertThat(FreePorts.firstEphemeralPort(directory.resolve("none"))).isEqualTo(32_768);

@@ -27,7 +27,7 @@ final class LabCertificatesTest {
     }
 
     @Test
-    void serverCertificate_readByTheJdk_isSignedByItsAuthorityOnly() throws Exception {
+    void serverCertificateVerifiesOnlyAgainstItsOwnCa() throws Exception {
         X509Certificate server = read(files.serverCertificate());
         server.checkValidity();
         server.verify(read(files.authority()).getPublicKey());
@@ -36,7 +36,7 @@ final class LabCertificatesTest {
     }
 
     @Test
-    void serverCertificate_readByTheJdk_namesLocalhostAndLoopback() throws Exception {
+    void serverCertificateCoversLocalhostAndLoopback() throws Exception {
         X509Certificate server = read(files.serverCertificate());
         assertThat(server.getSubjectAlternativeNames())
                 .contains(List.of(2, "localhost"), List.of(7, "127.0.0.1"))
@@ -47,7 +47,7 @@ final class LabCertificatesTest {
     }
 
     @Test
-    void authority_readByTheJdk_maySignCertificates() throws Exception {
+    void caCertificateIsSelfSignedAndMaySignCertificates() throws Exception {
         X509Certificate authority = read(files.authority());
         authority.verify(authority.getPublicKey());
         assertThat(authority.getBasicConstraints()).isGreaterThan(-1);

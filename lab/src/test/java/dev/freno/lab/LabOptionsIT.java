@@ -41,7 +41,7 @@ final class LabOptionsIT {
     }
 
     @Test
-    void extraAddresses_ofAReplica_allAnswerAsThatReplica() throws SQLException {
+    void replicaListensOnAllItsExtraAddresses() throws SQLException {
         for (String address : HUNDREDS) {
             try (Connection connection = connect(address, "sslMode=disable")) {
                 assertThat(text(connection, "select @@port, @@server_id")).isEqualTo("2");
@@ -50,12 +50,12 @@ final class LabOptionsIT {
     }
 
     @Test
-    void maxConnections_asConfigured_isInForce() {
+    void configuredMaxConnectionsIsApplied() {
         assertThat(lab.replica(0).queryLong("select @@max_connections")).isEqualTo(321);
     }
 
     @Test
-    void tls_withTheRightAuthority_isVerifiedForLocalhostAndLoopback() throws SQLException {
+    void tlsVerifiesForLocalhostAndLoopbackWithTheRightCa() throws SQLException {
         for (String host : List.of("localhost", "127.0.0.1")) {
             try (Connection connection = connect(host, verifyFull(certificates().authority()))) {
                 assertThat(text(connection, "show status like 'Ssl_version'")).startsWith("TLSv1");
@@ -64,19 +64,19 @@ final class LabOptionsIT {
     }
 
     @Test
-    void tls_withTheStranger_isRefused() {
+    void tlsFailsWithAnUnrelatedCa() {
         assertThatThrownBy(() -> connect("127.0.0.1", verifyFull(certificates().unrelatedAuthority())))
                 .isInstanceOf(SQLException.class);
     }
 
     @Test
-    void tls_underAnotherName_isRefused() {
+    void tlsFailsForAHostNameThatIsNotInTheCertificate() {
         assertThatThrownBy(() -> connect("127.0.1.1", verifyFull(certificates().authority())))
                 .isInstanceOf(SQLException.class);
     }
 
     @Test
-    void tls_whereTheServersHaveNone_isRefused() {
+    void tlsFailsAgainstAServerWithoutTls() {
         MariaDbTestServer plain = SharedTestCluster.cluster().primary();
         assertThatThrownBy(() -> DriverManager.getConnection(
                         "jdbc:mariadb://" + plain.address() + "/?sslMode=trust",
@@ -85,7 +85,7 @@ final class LabOptionsIT {
     }
 
     @Test
-    void close_ofACluster_leavesNothing() {
+    void closedClusterLeavesNoFilesOrProcesses() {
         MariaDbCluster closed = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
         Path directory = closed.directory();
         assertThat(directory).isDirectory();

@@ -36,14 +36,14 @@ final class MariaDbClusterIT {
     }
 
     @Test
-    void heartbeat_whilePaused_growsOld() {
+    void heartbeatLagGrowsWhileTheWriterIsPaused() {
         eventually("lag", LIMIT, () -> lab.replica(0).heartbeatLag(), lag -> lag.compareTo(BEHIND) < 0);
         lab.heartbeatWriter().pause();
         eventually("lag", LIMIT, () -> lab.replica(1).heartbeatLag(), lag -> lag.compareTo(BEHIND) > 0);
     }
 
     @Test
-    void lagQuery_inAnyTimeZone_isTheSame() throws SQLException {
+    void lagQueryIsIndependentOfTheSessionTimeZone() throws SQLException {
         try (Connection connection = lab.replica(0).connect();
                 Statement statement = connection.createStatement()) {
             for (String zone : new String[] {"+00:00", "-11:00", "+13:00"}) {
@@ -58,7 +58,7 @@ final class MariaDbClusterIT {
     }
 
     @Test
-    void slowReplica_underWrites_fallsBehindUntilReleased() {
+    void slowedReplicaLagsUntilItsSpeedIsRestored() {
         lab.primary().execute("create or replace table meta.numbers (n int primary key)");
         lab.slowDownReplica(1, 0.02);
         lab.primary().execute("insert into meta.numbers select seq from meta.seq_1_to_200000");
@@ -68,7 +68,7 @@ final class MariaDbClusterIT {
     }
 
     @Test
-    void heal_whileThePortIsTaken_triesAgain() throws IOException {
+    void replicaRestartIsRetriedWhileItsPortIsInUse() throws IOException {
         lab.killReplica(0);
         CompletableFuture<Void> healing;
         try (ServerSocket _ = new ServerSocket(lab.replica(0).port())) {
@@ -81,7 +81,7 @@ final class MariaDbClusterIT {
 
     /** It received, and applied nothing, once what it had more was left behind. */
     @Test
-    void promote_ofTheOneThatHasLess_hasTheOtherApplyWhatComes() {
+    void replicaThatWasAheadReplicatesFromTheNewPrimaryAfterAFailover() {
         lab.stopReplicaIoThread(0);
         awaitLag(0);
         lab.killPrimary();
@@ -98,7 +98,7 @@ final class MariaDbClusterIT {
     }
 
     @Test
-    void trueLag_ofAStalledReplica_growsFromTheFirstHeartbeatThatItLacks() {
+    void trueLagOfAStalledReplicaCountsFromItsFirstMissingHeartbeat() {
         try (TrueLagMonitor truth = new TrueLagMonitor(lab, Duration.ofMillis(5))) {
             long before = System.nanoTime();
             lab.stopReplicaSqlThread(0);
@@ -135,7 +135,7 @@ final class MariaDbClusterIT {
     }
 
     @Test
-    void probeUser_onReplica_readsLagAndNothingElse() throws SQLException {
+    void probeUserCanReadLagButCannotReadAccountsOrWrite() throws SQLException {
         try (Connection connection = lab.replica(0).connect(lab.probeUser(), "");
                 Statement statement = connection.createStatement()) {
             assertThat(statement.executeQuery("show slave status").next()).isTrue();

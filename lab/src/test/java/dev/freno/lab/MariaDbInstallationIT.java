@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MariaDbInstallationIT {
 
     @Test
-    void extracted_byTwoJvmsAtOnce_isThereOnceAndWorksForBoth(@TempDir Path cache) throws Exception {
+    void twoJvmsExtractingConcurrentlyShareOneInstallation(@TempDir Path cache) throws Exception {
         Process first = start(cache);
         Process second = start(cache);
         String found = output(first);

@@ -53,7 +53,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void probeUser_overTls_seesWhatOthersDo() throws Exception {
+    void probeUserSeesBothStreamingStandbysOverTls() throws Exception {
         String tls = "&sslmode=verify-full&sslrootcert="
                 + lab.certificates().orElseThrow().authority();
         try (Connection connection = lab.primary().connect(lab.probeUser(), tls);
@@ -66,7 +66,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void pauseReplay_untilResumed_keepsChangesBack() {
+    void pausedStandbyAppliesNoChangesUntilResumed() {
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
         lab.standby(0).pauseReplay();
         long before = rows(lab.standby(0));
@@ -78,7 +78,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void freeze_untilThawed_answersNothing() throws Exception {
+    void frozenStandbyDoesNotRespondUntilResumed() throws Exception {
         PostgresServer standby = lab.standby(1);
         try (Connection connection = standby.connect()) {
             connection.setNetworkTimeout(Runnable::run, 300);
@@ -90,7 +90,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void kill_thenStart_comesBackOnItsPort() {
+    void killedStandbyRestartsOnTheSamePort() {
         PostgresServer standby = lab.standby(1);
         int port = standby.port();
         standby.kill();
@@ -101,7 +101,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void follow_throughASlowLink_fallsBehind() {
+    void standbyLagsBehindASlowReplicationLink() {
         try (FaultProxy link = FaultProxy.startForPort(lab.primary().port())) {
             lab.standby(0).replicateFrom(link.port());
             eventually("link", () -> link.openConnectionCount() > 0);
@@ -117,7 +117,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void reader_thatStandsStill_losesItsSlot() {
+    void stalledLogicalConsumerLosesItsReplicationSlot() {
         LogicalSlotConsumer.createSlot(lab.primary(), "cdc");
         try (LogicalSlotConsumer reader = LogicalSlotConsumer.start(lab.primary(), lab.rootUser(), "cdc")) {
             write(10);
@@ -137,7 +137,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void set_ofAnArchiveCommandThatFails_isInForceAtOnce() {
+    void changedArchiveCommandTakesEffectWithoutARestart() {
         lab.primary().alterSystemSetting("archive_command", "false");
         lab.primary().execute("SELECT pg_switch_wal()");
         eventually("failure", () -> lab.primary().queryLong("SELECT failed_count FROM pg_stat_archiver") > 0);
@@ -145,7 +145,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void start_ofAVersion_runsThatOne() {
+    void clusterRunsTheRequestedPostgresVersion() {
         int version = 18;
         Path directory;
         try (PostgresCluster other =
@@ -158,7 +158,7 @@ final class PostgresClusterIT {
     }
 
     @Test
-    void sigkillOfTheJvm_withAFrozenServer_leavesNoProcess(@TempDir Path temporary) throws Exception {
+    void sigkillOfTheJvmAlsoEndsAFrozenServer(@TempDir Path temporary) throws Exception {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
         Process jvm = FrozenMariaDbReplicaMain.childJvmBuilder(FrozenPostgresMain.class, temporary)
                 .start();
@@ -178,7 +178,7 @@ final class PostgresClusterIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void promote_thenFollow_hasAllBehindTheNewPrimary() {
+    void allServersReplicateFromTheNewPrimaryAfterASwitchover() {
         // One that is just connecting would miss the end of the log, and the old primary could never follow it.
         eventually("both follow", DEFAULT_TIMEOUT, () -> lab.primary().queryLong(STREAMING), count -> count == 2);
         lab.awaitCaughtUp(lab.standby(1), lab.primary());

@@ -30,7 +30,7 @@ class ServerProcessTest {
 
     /** One that was frozen while it was still a shell took its watcher with it, which then never saw the end of this JVM. */
     @Test
-    void freeze_ofAShell_leavesItsWatcherAwake() throws Exception {
+    void freezingAServerDoesNotFreezeItsWatchdog() throws Exception {
         Script script = new Script();
         script.startWithoutWaiting();
         List<ProcessHandle> children = Eventually.eventually(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class TestClusterConfigTest {
 
     @Test
-    void with_eachSetting_changesOnlyThat() {
+    void eachWithMethodChangesOnlyItsOwnSetting() {
         assertThat(TestClusterConfig.ofReplicas(2)).isEqualTo(new TestClusterConfig(2, 0, Map.of(), false));
         assertThat(TestClusterConfig.ofReplicas(0)
                         .withTls()
@@ -20,7 +20,7 @@ final class TestClusterConfigTest {
     }
 
     @Test
-    void userToString_never_showsThePassword() {
+    void accountToStringHidesThePassword() {
         assertThat(new DatabaseAccount("freno", "secret")).hasToString("freno");
         assertThat(DatabaseAccount.withRandomPassword("root")).hasToString("root");
     }

@@ -39,7 +39,7 @@ final class WatchdogIT {
     }
 
     @Test
-    void sigkillOfTheJvm_withAFrozenServer_leavesNothingBehind() throws IOException {
+    void sigkillOfTheJvmWithAFrozenServerLeavesNoFilesOrProcesses() throws IOException {
         awaitReady();
         assertThat(commandsWithTemporaryPath()).filteredOn(WatchdogIT::isServer).hasSize(2);
         jvm.destroyForcibly();
@@ -47,14 +47,14 @@ final class WatchdogIT {
     }
 
     @Test
-    void sigkillOfTheJvm_duringStart_leavesNothingBehind() {
+    void sigkillOfTheJvmDuringStartupLeavesNoFilesOrProcesses() {
         eventually("data directory", START_LIMIT, () -> filesBelowTemporary() > 2);
         jvm.destroyForcibly();
         assertNothingLeft();
     }
 
     @Test
-    void normalExit_withoutClose_leavesNothingBehind() throws IOException {
+    void jvmExitWithoutCloseLeavesNoFilesOrProcesses() throws IOException {
         awaitReady();
         jvm.getOutputStream().close();
         assertNothingLeft();

@@ -9,7 +9,7 @@ class ChunkSizeTest {
     private final ChunkSize size = new ChunkSize(Duration.ofMillis(100), 0);
 
     @Test
-    void took_followsTheTimeOfAChunk() {
+    void chunkSizeAdaptsToTheDurationOfTheLastChunk() {
         assertThat(size.rowsPerChunk()).isEqualTo(100);
         size.adaptToLastChunk(Duration.ofMillis(80), 0);
         assertThat(size.rowsPerChunk()).isEqualTo(125);
@@ -26,7 +26,7 @@ class ChunkSizeTest {
      * for each.
      */
     @Test
-    void took_whenMostOfTheTimeIsNotForTheRows_growsAgain() {
+    void chunkSizeGrowsAgainWhenFixedOverheadDominates() {
         for (int i = 0; i < 100; i++) {
             size.adaptToLastChunk(
                     Duration.ofMillis(150).plusNanos(100_000L * size.rowsPerChunk()), size.rowsPerChunk());
@@ -35,7 +35,7 @@ class ChunkSizeTest {
     }
 
     @Test
-    void took_staysWithinItsBounds() {
+    void chunkSizeStaysBetweenOneAnd100000Rows() {
         size.adaptToLastChunk(Duration.ofDays(1), 0);
         assertThat(size.rowsPerChunk()).isEqualTo(1);
         for (int i = 0; i < 50; i++) {
@@ -49,7 +49,7 @@ class ChunkSizeTest {
      * transaction.
      */
     @Test
-    void took_whileNoRowMatches_leavesRoomForChunksInWhichAllDo() {
+    void chunkSizeIsCappedWhileNoRowMatches() {
         for (int i = 0; i < 50; i++) {
             size.adaptToLastChunk(Duration.ofMillis(1), 0);
         }

@@ -128,7 +128,7 @@ abstract class StatementsContract {
                 "INSERT INTO archive SELECT * FROM (SELECT * FROM orders WHERE {chunk}) c WHERE paid OR lost",
                 "INSERT INTO archive SELECT * FROM orders WHERE paid AND {chunk} UNION ALL SELECT * FROM orders WHERE NOT paid AND {chunk}",
             })
-    void check_whenTheChunkLimitsAll_isSilent(String statement) {
+    void statementConfinedToItsChunkIsAccepted(String statement) {
         assertAccepted("orders", statement);
     }
 
@@ -153,7 +153,7 @@ abstract class StatementsContract {
                 "INSERT INTO archive SELECT * FROM orders WHERE paid OR lost AND {chunk}",
                 "INSERT INTO archive (id) SELECT u.id FROM users u LEFT JOIN orders o ON o.id = u.id AND o.{chunk}",
             })
-    void check_whenTheChunkDoesNotLimitAll_refuses(String statement) {
+    void statementThatChangesRowsOutsideItsChunkIsRefused(String statement) {
         assertRefused("rows outside of the chunk", "orders", statement);
     }
 
@@ -173,13 +173,13 @@ abstract class StatementsContract {
                         + " FROM orders WHERE {chunk}) numbered WHERE n > 1)",
                 "UPDATE orders SET total = (SELECT SUM(price) FROM items WHERE items.order_id = orders.id AND {chunk})",
             })
-    void check_whenTheResultDependsOnOtherChunks_refuses(String statement) {
+    void statementWhoseResultDependsOnOtherChunksIsRefused(String statement) {
         assertThatIllegalArgumentException().isThrownBy(() -> planOf("orders", statement));
     }
 
     /** Regression: with a LIMIT, a chunk of 5,000 rows deleted only 1,000, and the job skipped the other 4,000. */
     @Test
-    void check_ofALimit_refuses() {
+    void limitOnTheRowsOfAChunkIsRefused() {
         assertRefused(
                 "LIMIT would leave out", "orders", "INSERT INTO archive SELECT * FROM orders WHERE {chunk} LIMIT 10");
         assertRefused(
@@ -191,7 +191,7 @@ abstract class StatementsContract {
     }
 
     @Test
-    void check_showsTheLineThatWorks() {
+    void refusalSuggestsTheCorrectedStatement() {
         assertRefused(
                 "Write DELETE FROM orders WHERE (total = 1 OR total = 2) AND {chunk}",
                 "orders",
@@ -213,7 +213,7 @@ abstract class StatementsContract {
      * the first table's last key, and reported success.
      */
     @Test
-    void check_whenTheChunkIsOfAnotherTable_namesIt() {
+    void chunkPlaceholderOnTheWrongTableIsRefusedWithTheTableName() {
         assertRefused(
                 "{chunk} refers to orders, but the job splits users into chunks. Write that table's {chunk}",
                 "users",
@@ -235,7 +235,7 @@ abstract class StatementsContract {
 
     /** Regression: an UPDATE that increased the key met the same rows in later chunks, and changed them 21 times. */
     @Test
-    void check_ofAnUpdateOfTheKey_refuses() {
+    void updateOfTheChunkKeyIsRefused() {
         assertRefused(
                 "the job splits orders by id", "orders", "UPDATE orders SET total = 1, id = id + 1 WHERE {chunk}");
         assertAccepted("orders", "UPDATE orders SET total = id WHERE {chunk}");
@@ -255,7 +255,7 @@ abstract class StatementsContract {
 
     /** Regression: the key column was ambiguous in a join, and {@code {chunk}} could not take a table alias. */
     @Test
-    void check_ofAnAmbiguousKey_asksForTheAlias() {
+    void ambiguousKeyColumnIsRefusedWithAdviceToUseTheAlias() {
         String copy = "INSERT INTO archive (id) SELECT a.id FROM orders a JOIN orders b ON b.id = a.id WHERE ";
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> planOf("orders", copy + "{chunk}"))
@@ -265,7 +265,7 @@ abstract class StatementsContract {
 
     /** Regression: a copy into the same table copied its own new rows again if their random keys lay ahead. */
     @Test
-    void check_ofACopyIntoTheSameTable_refuses() {
+    void copyIntoTheSourceTableIsRefused() {
         assertRefused(
                 "copy the new rows of orders again",
                 "orders",
@@ -274,7 +274,7 @@ abstract class StatementsContract {
 
     /** Regression: a user with orders in several chunks was copied several times. */
     @Test
-    void check_ofACopyThatAFilterLimits_refusesWhatRepeatsIt() {
+    void copyThatWouldInsertARowOncePerChunkIsRefused() {
         assertRefused(
                 "once for each chunk of orders",
                 "orders",
@@ -297,7 +297,7 @@ abstract class StatementsContract {
 
     /** Regression: with the chunked table on the nullable side of an outer join, unmatched rows were skipped. */
     @Test
-    void check_ofAnOuterJoinOfTheTable_refuses() {
+    void chunkedTableOnTheNullableSideOfAnOuterJoinIsRefused() {
         String copy =
                 "INSERT INTO archive (id) SELECT u.id FROM users u LEFT JOIN orders o ON o.customer = u.id WHERE ";
         assertRefused("would be in no chunk", "orders", copy + "o.{chunk}");
@@ -306,7 +306,7 @@ abstract class StatementsContract {
 
     /** Regression: with {@code {chunk}} on both sides of a join, pairs of rows from different chunks were skipped. */
     @Test
-    void check_ofChunksOfTwoTables_refuses() {
+    void chunkPlaceholderOnBothSidesOfAJoinIsRefused() {
         assertRefused(
                 "{chunk} only once",
                 "orders",
@@ -315,7 +315,7 @@ abstract class StatementsContract {
 
     /** Regression: with a random or time-dependent condition, the DELETE removed rows that were not copied. */
     @Test
-    void check_ofTwoStatementsThatSelectOtherRows_refuses() {
+    void copyAndDeleteWithAVolatileConditionAreRefused() {
         for (String chance : volatileConditions()) {
             String condition = " FROM orders WHERE " + chance + " AND {chunk}";
             assertRefused(
@@ -361,7 +361,7 @@ abstract class StatementsContract {
                 "users | id IN (SELECT u.id FROM users u LEFT JOIN posts p ON p.author = u.id WHERE p.id IS NULL)",
                 "orders | EXISTS (SELECT 1 FROM orders o JOIN users u ON u.id = o.customer WHERE o.id = orders.id)",
             })
-    void reason_ofWhatTheJobDoesNotChange_isEmpty(String table, String condition) throws SQLException {
+    void conditionUnaffectedByTheJobNeedsNoKeyList(String table, String condition) throws SQLException {
         assertThat(keyListReason(table, condition)).isEmpty();
     }
 
@@ -385,13 +385,14 @@ abstract class StatementsContract {
                 "orders | id IN (SELECT id FROM orders WHERE total < (SELECT AVG(total) FROM orders)) | reads other rows",
                 "topics | parent IS NULL | the foreign key",
             })
-    void reason_ofWhatMayBeAboutOtherRows_saysWhy(String table, String condition, String reason) throws SQLException {
+    void conditionThatMayDependOnOtherRowsNeedsAKeyList(String table, String condition, String reason)
+            throws SQLException {
         assertThat(keyListReason(table, condition)).contains(reason);
     }
 
     /** Regression: a DELETE with a table alias got no key list, and deleted more rows than the plain statement. */
     @Test
-    void reason_ofAStatementWithAnAlias_isThatOfItsCondition() throws SQLException {
+    void tableAliasDoesNotAffectTheNeedForAKeyList() throws SQLException {
         assertThat(planOf(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
                         .reasonToCollectKeysFirst())
                 .contains("reads other rows");
@@ -421,7 +422,7 @@ abstract class StatementsContract {
 
     /** Regression: the SET clause computed its values from rows that earlier chunks had already updated. */
     @Test
-    void work_whoseNewValuesDependOnTheOrder_isRefused() throws SQLException {
+    void updateWhoseValuesDependOnRowOrderIsRefused() throws SQLException {
         for (String set : List.of(
                 "total = (SELECT MAX(total) FROM orders o)",
                 "total = (SELECT orders FROM customers c WHERE c.customer = orders.customer)")) {
@@ -444,7 +445,7 @@ abstract class StatementsContract {
 
     /** Regression: a trailing comment hid the rest of the statement, and {@code {chunk}} was replaced in strings. */
     @Test
-    void condition_canBePutBetweenParentheses() throws SQLException {
+    void conditionMustBeSafeToWrapInParentheses() throws SQLException {
         assertThat("(" + SqlTemplate.validateCondition(connection, "state = '{chunk}' -- old ones") + ")")
                 .isEqualTo("(state = '{chunk}' -- old ones\n)");
         for (String wrong :
@@ -459,7 +460,7 @@ abstract class StatementsContract {
 
     /** Regression: comments and modifiers were taken for the table name, and a name in a list kept its comma. */
     @Test
-    void changedTable_isAsTheStatementNamesIt() throws SQLException {
+    void targetTableIsTakenFromTheStatement() throws SQLException {
         assertThat(changedTable("DELETE FROM orders WHERE {chunk}")).isEqualTo("orders");
         assertThat(changedTable("UPDATE /* why */ walked.orders SET total = 1 WHERE {chunk}"))
                 .isEqualTo("walked.orders");
@@ -472,7 +473,7 @@ abstract class StatementsContract {
 
     /** Regression: a cascade lowered the row count that the condition read, so later rows were not deleted. */
     @Test
-    void check_ofSeveralDeletesThatReadWhatTheirCascadesDelete_refuses() {
+    void deletesThatReadRowsRemovedByTheirCascadesAreRefused() {
         String first = "DELETE FROM totals WHERE customer IN (SELECT id FROM users WHERE {chunk})";
         assertRefused(
                 "the foreign key",

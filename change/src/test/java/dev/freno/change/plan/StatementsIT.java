@@ -50,7 +50,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Test
-    void check_ofAnUpdateOfAnotherTable_refusesWhatRepeatsIt() {
+    void joinedUpdateOfAnotherTableNeverChangesARowTwice() {
         assertChangesEachRowOnce(
                 "UPDATE users u JOIN orders o ON o.customer = u.id SET u.points = u.points + 10 WHERE o.{chunk}");
     }
@@ -72,7 +72,7 @@ class StatementsIT extends StatementsContract {
                 "INSERT INTO totals SELECT customer, COALESCE(SUM(total), 0) FROM orders WHERE {chunk} GROUP BY customer"
                         + " ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)",
             })
-    void check_ofMySql_isSilent(String statement) {
+    void mySqlSyntaxConfinedToItsChunkIsAccepted(String statement) {
         assertAccepted("orders", statement);
     }
 
@@ -88,12 +88,12 @@ class StatementsIT extends StatementsContract {
                 "UPDATE orders o LEFT JOIN users c ON c.id = o.customer AND o.{chunk} SET o.lost = 1 WHERE c.id IS NULL",
                 "INSERT INTO archive SELECT * FROM orders WHERE paid OR lost AND {chunk} ON DUPLICATE KEY UPDATE total = 1",
             })
-    void check_ofMySql_refusesWhatLeavesTheChunk(String statement) {
+    void mySqlSyntaxThatChangesRowsOutsideItsChunkIsRefused(String statement) {
         assertRefused("rows outside of the chunk", "orders", statement);
     }
 
     @Test
-    void check_ofMySql_refusesWhatCannotBeAdded() {
+    void nonAdditiveAggregatesAndDeleteWithLimitAreRefused() {
         for (String sum : List.of("SELECT customer, AVG(total)", "SELECT customer, COUNT(DISTINCT total)")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(
@@ -115,7 +115,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Test
-    void changedTable_ofMySql_isFound() throws SQLException {
+    void targetTableIsFoundInMySqlSyntax() throws SQLException {
         execute("CREATE TABLE `order items` (id INT PRIMARY KEY, `the``key` INT)");
         assertThat(changedTable("UPDATE low_priority ignore orders SET total = 1 WHERE {chunk}"))
                 .isEqualTo("orders");
@@ -133,7 +133,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Test
-    void check_ofAKeyWithSeveralColumns_findsItsTable() {
+    void compositeKeyIsAcceptedButUpdatingItsColumnsIsRefused() {
         assertAccepted("visits", "UPDATE visits SET n = n + 1 WHERE {chunk}");
         assertRefused(
                 "the job splits visits by Day",
@@ -142,7 +142,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Test
-    void work_ofAJoin_isThatOfTheKeysThatItFinds() throws SQLException {
+    void selfJoinDeleteUsesAKeyListAndOrderDependentUpdateIsRefused() throws SQLException {
         assertSelfJoinDeleteUsesKeyList(
                 "DELETE a FROM logged a JOIN logged b ON b.n = a.n AND b.id > a.id WHERE a.{chunk}");
         assertRefused(
@@ -152,7 +152,7 @@ class StatementsIT extends StatementsContract {
     }
 
     @Test
-    void check_withOtherQuotes_readsStatementsAsTheServerDoes() throws SQLException {
+    void statementsAreParsedAccordingToSqlMode() throws SQLException {
         execute("SET sql_mode = 'ANSI_QUOTES,NO_BACKSLASH_ESCAPES,PIPES_AS_CONCAT'");
         try {
             assertAccepted(
@@ -169,14 +169,14 @@ class StatementsIT extends StatementsContract {
 
     /** The job stops the clock of its session, so that no row becomes old enough between its statements. */
     @Test
-    void check_ofTheTimeInTwoStatements_isSilent() {
+    void copyAndDeleteMayBothUseNow() {
         String condition = " FROM orders WHERE created < NOW() AND {chunk}";
         assertAccepted("orders", "INSERT INTO archive SELECT *" + condition, "DELETE" + condition);
     }
 
     /** Rows of a table with such a column could not be moved: the server did not understand the statement. */
     @Test
-    void work_thatCopiesRows_quotesTheirColumns() throws SQLException {
+    void moveQuotesColumnsThatAreReservedWords() throws SQLException {
         execute("CREATE TABLE ranks (id INT PRIMARY KEY, `order` INT)");
         execute("CREATE TABLE old_ranks (id INT PRIMARY KEY, `order` INT)");
         assertThat(planOf(new ChangeTask.Delete("ranks", "id = 1", "old_ranks"))

@@ -56,7 +56,7 @@ class StatementsPostgresIT extends StatementsContract {
     }
 
     @Test
-    void check_ofAnUpdateOfAnotherTable_refusesWhatRepeatsIt() {
+    void joinedUpdateOfAnotherTableNeverChangesARowTwice() {
         assertChangesEachRowOnce(
                 "UPDATE users u SET points = u.points + 10 FROM orders o WHERE o.customer = u.id AND o.{chunk}");
     }
@@ -81,7 +81,7 @@ class StatementsPostgresIT extends StatementsContract {
                 "INSERT INTO totals SELECT customer, COALESCE(SUM(total), 0) FROM orders WHERE {chunk} GROUP BY customer"
                         + " ON CONFLICT (customer) DO UPDATE SET total = totals.total + excluded.total",
             })
-    void check_ofPostgresql_isSilent(String statement) {
+    void postgresSyntaxConfinedToItsChunkIsAccepted(String statement) {
         assertAccepted("orders", statement);
     }
 
@@ -97,12 +97,12 @@ class StatementsPostgresIT extends StatementsContract {
                 "WITH gone AS (DELETE FROM orders WHERE paid OR lost AND {chunk} RETURNING *) INSERT INTO archive SELECT * FROM gone",
                 "WITH gone AS (DELETE FROM orders RETURNING *) INSERT INTO archive SELECT * FROM gone WHERE {chunk}",
             })
-    void check_ofPostgresql_refusesWhatLeavesTheChunk(String statement) {
+    void postgresSyntaxThatChangesRowsOutsideItsChunkIsRefused(String statement) {
         assertRefused("rows outside of the chunk", "orders", statement);
     }
 
     @Test
-    void check_ofPostgresql_refusesWhatDependsOnOtherChunks() {
+    void postgresSyntaxWhoseResultDependsOnOtherChunksIsRefused() {
         for (String statement : List.of(
                 "INSERT INTO archive SELECT * FROM old_orders EXCEPT SELECT * FROM orders WHERE {chunk}",
                 "INSERT INTO archive SELECT DISTINCT ON (customer) * FROM orders WHERE {chunk}",
@@ -124,7 +124,7 @@ class StatementsPostgresIT extends StatementsContract {
 
     /** Rows that a foreign key deleted with those of an earlier chunk were gone without a copy. */
     @Test
-    void work_thatCopiesWhatItDeletes_isRefusedIfOtherRowsGoWithIt() {
+    void deleteReturningIntoAnArchiveIsRefusedIfItCascades() {
         assertRefused(
                 "would not be copied",
                 "replies",
@@ -132,7 +132,7 @@ class StatementsPostgresIT extends StatementsContract {
     }
 
     @Test
-    void changedTable_ofPostgresql_isFound() throws SQLException {
+    void targetTableIsFoundInPostgresSyntax() throws SQLException {
         execute("CREATE SCHEMA \"My Shop\"");
         execute("CREATE TABLE \"My Shop\".\"Order (old)\" (id INT PRIMARY KEY)");
         execute("CREATE TABLE ignore (id INT PRIMARY KEY)");
@@ -150,7 +150,7 @@ class StatementsPostgresIT extends StatementsContract {
     }
 
     @Test
-    void check_ofPartitions_knowsThatTheyAreTheTable() throws SQLException {
+    void partitionsAreTreatedAsPartOfTheirParentTable() throws SQLException {
         execute("CREATE TABLE visits_of_all (day DATE, id INT, n INT, PRIMARY KEY (day, id)) PARTITION BY RANGE (day)");
         execute("CREATE TABLE visits_2024 PARTITION OF visits_of_all FOR VALUES FROM ('2024-01-01') TO ('2025-01-01')");
         execute("CREATE TABLE other_visits PARTITION OF visits_of_all DEFAULT");
@@ -169,7 +169,7 @@ class StatementsPostgresIT extends StatementsContract {
     }
 
     @Test
-    void work_ofAJoin_isThatOfTheKeysThatItFinds() throws SQLException {
+    void selfJoinDeleteUsesAKeyListAndOrderDependentUpdateIsRefused() throws SQLException {
         assertSelfJoinDeleteUsesKeyList(
                 "DELETE FROM logged a USING logged b WHERE b.n = a.n AND b.id > a.id AND a.{chunk}");
         assertRefused(
@@ -180,7 +180,7 @@ class StatementsPostgresIT extends StatementsContract {
 
     /** A function can read any table, and a trigger that only sets a column of its row changes nothing else. */
     @Test
-    void reason_ofFunctionsAndTriggers_looksIntoThem() throws SQLException {
+    void bodiesOfFunctionsAndTriggersDetermineTheNeedForAKeyList() throws SQLException {
         execute(
                 "CREATE FUNCTION is_rare(n INT) RETURNS BOOLEAN LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT COUNT(*) FROM logged) < n; END'");
         execute(

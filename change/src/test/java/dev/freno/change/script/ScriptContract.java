@@ -221,12 +221,12 @@ abstract class ScriptContract {
                 "INSERT INTO totals SELECT id, 1 FROM orders o WHERE NOT EXISTS (SELECT 1 FROM totals t WHERE t.id = o.id)",
                 "DELETE FROM orders WHERE total < 50; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)",
             })
-    void plainStatement_leavesTheSameRows(String script) throws SQLException {
+    void chunkedStatementHasTheSameResultAsThePlainStatement(String script) throws SQLException {
         assertSameAsPlain(script);
     }
 
     @Test
-    void script_withCommentsAndTransaction_leavesTheSameRows() throws SQLException {
+    void scriptWithCommentsAndATransactionMatchesThePlainStatements() throws SQLException {
         assertSameAsPlain(
                 scriptTask(
                         "\uFEFF-- it's a purge; of orders\r\nBEGIN;\r\nDELETE FROM orders -- all; old\r\nWHERE total < 9"
@@ -236,7 +236,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void copyAndDeleteOfTheSameRows_areOneJob() throws SQLException {
+    void copyAndDeleteOfTheSameRowsRunAsOneJob() throws SQLException {
         String script = "insert into old_orders select o.* from orders o where o.total<50;"
                 + " DELETE FROM orders WHERE orders.total < 50";
         assertThat(run(scriptTask(script), null, 0)).isFalse();
@@ -430,7 +430,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void options_withAnAlias_findTheTable() throws SQLException {
+    void tableOptionMayIncludeAnAlias() throws SQLException {
         assertSameAsPlain(
                 new ChangeTask.Delete("orders AS o", "o.total < 50", "old_orders"),
                 "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50",
@@ -442,7 +442,7 @@ abstract class ScriptContract {
 
     /** Regression: with an alias, a move rounded 1.2345 to 1.23, and archived a generated column as NULL. */
     @Test
-    void options_ofAMoveWithAnAlias_copyGeneratedValues_andRefuseToRound() throws SQLException {
+    void moveWithAnAliasCopiesGeneratedColumnsAndRefusesToRound() throws SQLException {
         executeSql(
                 "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(9, 4), twice INT GENERATED ALWAYS AS (id * 2) STORED)",
                 "CREATE TABLE rounded (id INT, net DECIMAL(9, 2))",
@@ -460,7 +460,7 @@ abstract class ScriptContract {
 
     /** A checkpoint's name is derived from the input, so a rewrite would keep jobs of older releases from resuming. */
     @Test
-    void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {
+    void optionsAndStatementsWithAChunkPlaceholderAreNotRewritten() throws SQLException {
         for (ChangeTask input : List.of(
                 new ChangeTask.Delete("orders", "total < 5 -- small", null),
                 scriptTask(
@@ -489,12 +489,13 @@ abstract class ScriptContract {
                         + " | begin to match after the copy"
                         + " | INSERT INTO old_orders SELECT * FROM orders WHERE id < 90; DELETE FROM orders WHERE id < 80",
             })
-    void refusal_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+    void statementSuggestedByARefusalHasTheIntendedResult(String script, String cause, String meant)
+            throws SQLException {
         assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
     @Test
-    void refusal_ofALimitInTheOptions_hasAdviceThatWorks() throws SQLException {
+    void limitInTheWhereOptionIsRefusedWithWorkingAdvice() throws SQLException {
         assertAdviceWorks(
                 new ChangeTask.Delete("orders", "total < 50 LIMIT 10;", null),
                 "only a condition",
@@ -515,7 +516,7 @@ abstract class ScriptContract {
                 "BEGIN; DELETE FROM orders WHERE id > 9; ROLLBACK | --dry-run",
                 "-- nothing | there is no DELETE",
             })
-    void refusal_whenNoStatementWouldBeAccepted_hasNoAdvice(String script, String cause) {
+    void refusalSuggestsNothingIfNoRewriteWouldBeAccepted(String script, String cause) {
         assertNoAdvice(script, cause);
     }
 
@@ -533,7 +534,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void script_withAMistakeInItsLastStatement_changesNothing() throws SQLException {
+    void scriptWithAnErrorInItsLastStatementChangesNothing() throws SQLException {
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> run(scriptTask("DELETE FROM items WHERE true; DELETE FROM orders WHERE totl < 5")))
                 .withMessageContaining("DELETE FROM orders WHERE totl < 5");
@@ -541,7 +542,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void script_afterAStop_repeatsNoFinishedStatement() throws SQLException {
+    void resumedScriptDoesNotRepeatFinishedStatements() throws SQLException {
         String script = "UPDATE items SET price = price + 1 WHERE true;"
                 + "DELETE FROM orders WHERE total < (SELECT mean FROM (SELECT AVG(total) AS mean FROM orders) m);"
                 + "UPDATE orders SET total = total * 2 WHERE true";
@@ -554,7 +555,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void atMost_whenALaterStatementMatchesMore_changesNothing() throws SQLException {
+    void scriptChangesNothingIfALaterStatementExceedsAtMost() throws SQLException {
         ChangeTask script = scriptTask("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 99L, Integer.MAX_VALUE))
@@ -565,7 +566,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void atMost_whenAnEarlierStatementMakesMoreRowsMatch_stopsBeforeThem() throws SQLException {
+    void scriptStopsWhenAnEarlierStatementPushesALaterOneOverAtMost() throws SQLException {
         ChangeTask script = scriptTask("DELETE FROM orders WHERE id <= 100;"
                 + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)");
         assertThatIllegalArgumentException()
@@ -575,7 +576,7 @@ abstract class ScriptContract {
     }
 
     @Test
-    void moveOfParents_afterThatOfTheirChildren_isAccepted() throws SQLException {
+    void moveOfParentRowsIsAcceptedAfterTheMoveOfTheirChildren() throws SQLException {
         executeSql(
                 "CREATE TABLE notes (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE)",
                 "INSERT INTO notes SELECT id, id FROM orders");

@@ -73,7 +73,7 @@ class ScriptIT extends ScriptContract {
                 "DELETE FROM items WHERE id > 50; SET @left = (SELECT COUNT(*) FROM items);"
                         + " SET div_precision_increment = 1; UPDATE orders SET note = @left / 7 WHERE true",
             })
-    void statementOfMySql_leavesTheSameRows(String script) throws SQLException {
+    void chunkedMySqlStatementHasTheSameResultAsThePlainStatement(String script) throws SQLException {
         assertSameAsPlain(script);
     }
 
@@ -88,14 +88,14 @@ class ScriptIT extends ScriptContract {
 
     /** The SET was dropped, and the whole column became NULL. */
     @Test
-    void set_beforeAStatementWithChunk_isExecuted() throws SQLException {
+    void setBeforeAStatementWithAChunkPlaceholderIsExecuted() throws SQLException {
         assertSameAsPlain(
                 scriptTask("SET @note = 'old'; UPDATE orders SET note = @note WHERE {chunk};"),
                 "UPDATE orders SET note = 'old'");
     }
 
     @Test
-    void variable_afterAStop_keepsItsValueUntilTheScriptEnds() throws SQLException {
+    void userVariableKeepsItsValueAcrossAResume() throws SQLException {
         ChangeTask script = scriptTask("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
         assertThat(run(script, null, 0)).isFalse();
         run(script);
@@ -116,7 +116,7 @@ class ScriptIT extends ScriptContract {
                 "DELETE a, b FROM orders a, orders b WHERE a.total = b.customer AND a.id < b.id | different chunks"
                         + " | DELETE a, b FROM orders a, orders b WHERE a.total = b.customer AND a.id < b.id",
             })
-    void refusalOfMySql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+    void refusedMySqlStatementGetsWorkingAdvice(String script, String cause, String meant) throws SQLException {
         assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
@@ -131,13 +131,13 @@ class ScriptIT extends ScriptContract {
                 "DELETE o, i FROM orders o JOIN items i ON i.price = o.customer WHERE true | different chunks",
                 "UPDATE orders o JOIN orders p ON p.id = o.customer SET o.total = p.total + 1 WHERE true | order of the rows",
             })
-    void refusalOfMySql_hasNoAdvice(String script, String cause) {
+    void refusedMySqlStatementWithoutASafeRewriteGetsNoAdvice(String script, String cause) {
         assertNoAdvice(script, cause);
     }
 
     /** The printed statement was refused in turn, because it changes rows twice after a stop. */
     @Test
-    void advice_forAnAccountWithoutCheckpoints_isOnlyGivenIfTheJobNeedsNone() {
+    void accountWithoutCheckpointPrivilegesIsAdvisedOnlyIdempotentStatements() {
         DatabaseAccount user = new DatabaseAccount("pasted_job", "secret");
         server.execute(
                 "CREATE USER pasted_job IDENTIFIED BY 'secret'", "GRANT SELECT, UPDATE ON pasted.orders TO pasted_job");
@@ -161,7 +161,7 @@ class ScriptIT extends ScriptContract {
     }
 
     @Test
-    void cost_ofAChunkThatReadsAWholeTable_isAvoidedOrAnnounced() throws SQLException {
+    void fullTableScanInEachChunkIsAvoidedOrWarnedAbout() throws SQLException {
         createEvents("ANALYZE TABLE");
         String grouped = "UPDATE orders o JOIN (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c ON c.%1$s = o.id"
                 + " SET total = n WHERE true";

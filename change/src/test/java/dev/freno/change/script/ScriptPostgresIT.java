@@ -81,7 +81,7 @@ class ScriptPostgresIT extends ScriptContract {
                         + " WHERE total < current_setting('app.most')::int; RESET timezone;"
                         + " UPDATE orders SET note = current_setting('app.most') WHERE id < 5",
             })
-    void statementOfPostgresql_leavesTheSameRows(String script) throws SQLException {
+    void chunkedPostgresStatementHasTheSameResultAsThePlainStatement(String script) throws SQLException {
         assertSameAsPlain(script);
     }
 
@@ -99,13 +99,13 @@ class ScriptPostgresIT extends ScriptContract {
                         + " WHERE total < 49.5 RETURNING id, total) INSERT INTO totals SELECT * FROM gone",
                 "SET statement_timeout = 0; DELETE FROM orders WHERE id > 9 | --chunk-time | DELETE FROM orders WHERE id > 9",
             })
-    void refusalOfPostgresql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+    void refusedPostgresStatementGetsWorkingAdvice(String script, String cause, String meant) throws SQLException {
         assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"c.total", "total", "(to_json(c) ->> 'total')::int", "length(ROW(c.*)::text)"})
-    void update_thatReadsFromOtherRowsWhatItChanges_isRefused(String value) {
+    void updateThatReadsTheUpdatedColumnFromOtherRowsIsRefused(String value) {
         assertNoAdvice(
                 "UPDATE orders SET total = (SELECT 1 + %s FROM orders c WHERE c.id = orders.customer) WHERE true"
                         .formatted(value),
@@ -166,7 +166,7 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
-    void searchPath_decidesWhichTableIsChanged() throws SQLException {
+    void searchPathDeterminesWhichTableIsChanged() throws SQLException {
         executeSql("CREATE SCHEMA other", "CREATE TABLE other.orders (LIKE orders INCLUDING ALL)");
         executeSql("INSERT INTO other.orders SELECT * FROM orders");
         run(scriptTask("SET search_path TO other, public; DELETE FROM orders WHERE id > 10"));
@@ -176,7 +176,7 @@ class ScriptPostgresIT extends ScriptContract {
 
     /** Behind PgBouncer, other clients get the session between two transactions. */
     @Test
-    void settings_outliveNoTransaction() throws SQLException {
+    void scriptSettingsAreLocalToEachTransaction() throws SQLException {
         Script script = validateScript(scriptTask("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
         try (Connection session = connect()) {
             JobConnectionFactory sessions = new ScriptRun(script, null, notice -> {}).beginNextJob(null, () -> session);
@@ -193,7 +193,7 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
-    void cost_ofAChunkThatReadsAWholeTable_isAvoidedOrAnnounced() throws SQLException {
+    void fullTableScanInEachChunkIsAvoidedOrWarnedAbout() throws SQLException {
         createEvents("ANALYZE");
         executeSql("ALTER ROLE CURRENT_USER SET random_page_cost = 1");
         String grouped = "UPDATE orders o SET total = n FROM (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c"
@@ -254,14 +254,14 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
-    void insert_withAConstantBranchOfAUnion_isRefused() {
+    void insertWithAConstantUnionBranchIsRefused() {
         assertNoAdvice(
                 "INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
     }
 
     /** Later chunks computed their average from totals that earlier chunks had changed. */
     @Test
-    void update_byAFunctionThatReadsWhatItChanges_isRefused() throws SQLException {
+    void updateWhoseFunctionReadsTheUpdatedColumnIsRefused() throws SQLException {
         executeSql("CREATE FUNCTION usual(c INT) RETURNS INT STABLE LANGUAGE sql"
                 + " AS 'SELECT AVG(total) FROM orders WHERE customer = c'");
         assertNoAdvice("UPDATE orders SET total = usual(customer) WHERE true", "order of the rows");
@@ -270,7 +270,7 @@ class ScriptPostgresIT extends ScriptContract {
 
     /** Rows that earlier chunks had inserted kept later ones out. */
     @Test
-    void insert_thatLooksUpOtherRowsThanItsOwnCopy_isRefused() throws SQLException {
+    void insertThatReadsRowsInsertedByOtherChunksIsRefused() throws SQLException {
         String insert = "INSERT INTO totals (total, id) SELECT o.id + 1, o.id FROM orders o WHERE ";
         assertNoAdvice(insert + "NOT EXISTS (SELECT 1 FROM totals t WHERE t.total = o.id)", "into which it inserts");
         assertNoAdvice(insert + "o.id NOT IN (SELECT total FROM totals)", "into which it inserts");

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class MySqlIndexesTest {
     /** The text of such a key is the same for two instants, so a job went back an hour. */
     @Test
-    void mayRepeatHours_ofAZoneWithDaylightSavingTime_isTrue() {
+    void namedTimeZonesExceptUtcMayHaveDaylightSavingTime() {
         assertThat(MySqlIndexes.mayHaveDaylightSavingTime("Europe/Berlin")).isTrue();
         assertThat(MySqlIndexes.mayHaveDaylightSavingTime("CET")).isTrue();
         assertThat(MySqlIndexes.mayHaveDaylightSavingTime("UTC")).isFalse();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RowKeyTest {
 
     @Test
-    void decoded_ofWhatWasEncoded_isTheSame() {
+    void rowKeyRoundTripsThroughItsAsciiEncoding() {
         for (List<String> parts :
                 List.of(List.of("42"), List.of("a,b", ""), List.of("", ""), List.of("%2C", "ß +\n", "x"))) {
             RowKey key = new RowKey(parts);

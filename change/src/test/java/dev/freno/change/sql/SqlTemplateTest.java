@@ -30,7 +30,7 @@ class SqlTemplateTest {
                 "DELETE FROM t /* {chunk} */ WHERE `my o`.{chunk} | DELETE FROM t /* {chunk} */ WHERE (`my o`.id < ?)",
                 "DELETE FROM t WHERE s.`a``b`.{chunk} AND a | DELETE FROM t WHERE (s.`a``b`.id < ?) AND a",
             })
-    void with_replacesTheChunkOutsideOfTextsAndComments(String statement, String expected) {
+    void chunkPlaceholderIsReplacedOnlyOutsideStringsAndComments(String statement, String expected) {
         assertThat(limited(POSTGRESQL, statement)).isEqualTo(expected);
         assertThat(limited(MYSQL, statement)).isEqualTo(expected);
         assertThat(limited(WITHOUT_ESCAPES, statement)).isEqualTo(expected);
@@ -45,7 +45,7 @@ class SqlTemplateTest {
                 "UPDATE t SET n = '{chunk}'",
                 "UPDATE t SET \"{chunk}\" = 1"
             })
-    void chunks_ofTextsAndComments_isFalse(String statement) {
+    void chunkPlaceholderInAStringOrCommentDoesNotCount(String statement) {
         assertThat(new SqlTemplate(POSTGRESQL, statement).chunkPlaceholderIndexes())
                 .isEmpty();
         assertThat(new SqlTemplate(MYSQL, statement).chunkPlaceholderIndexes()).isEmpty();
@@ -53,7 +53,7 @@ class SqlTemplateTest {
 
     /** Apostrophes in what only one database knows hid the rest of the statement. */
     @Test
-    void chunks_ofTextsThatOnlySomeServersKnow_dependsOnTheServer() {
+    void stringsAndCommentsAreRecognizedPerDialect() {
         assertThat(new SqlTemplate(MYSQL, "DELETE FROM t WHERE a # it's {chunk}\n AND {chunk} # that's all")
                         .chunkPlaceholderIndexes())
                 .hasSize(1);
@@ -82,21 +82,21 @@ class SqlTemplateTest {
                 "DELETE FROM t WHERE a) AND {chunk}",
                 "DELETE FROM t /* a WHERE {chunk}"
             })
-    void of_whatDoesNotEnd_isRefused(String statement) {
+    void unterminatedSqlIsRefused(String statement) {
         assertThatIllegalArgumentException().isThrownBy(() -> new SqlTemplate(POSTGRESQL, statement));
         assertThatIllegalArgumentException().isThrownBy(() -> new SqlTemplate(MYSQL, statement));
     }
 
     /** A limit in such a comment was not seen, but obeyed. */
     @Test
-    void of_aCommentThatTheServerExecutes_isRefused() {
+    void executableMySqlCommentIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SqlTemplate(MYSQL, "DELETE FROM t WHERE {chunk} /*!50000 LIMIT 3 */"));
     }
 
     /** The driver wanted a value for each operator with a question mark. */
     @Test
-    void with_ofOperatorsOfPostgresql_doublesTheirQuestionMarks() {
+    void questionMarksOfPostgresOperatorsAreEscapedForJdbc() {
         assertThat(limited(POSTGRESQL, "DELETE FROM t WHERE d ? 'a?' AND d ?| x AND d ?? 'b' AND {chunk}"))
                 .isEqualTo("DELETE FROM t WHERE d ?? 'a?' AND d ??| x AND d ?? 'b' AND (id < ?)");
         assertThat(limited(MYSQL, "DELETE FROM t WHERE a = '?' AND {chunk}"))
@@ -104,7 +104,7 @@ class SqlTemplateTest {
     }
 
     @Test
-    void parts_ofATextWithSeveralStatements_areAllOfThem() {
+    void scriptIsSplitAtSemicolonsOutsideStringsAndComments() {
         List<String> parts = new ArrayList<>();
         new SqlTemplate(
                         POSTGRESQL,

@@ -18,7 +18,7 @@ class AnswerTest {
     }
 
     @Test
-    void toString_ofARefusal_saysWhy() {
+    void answerTextExplainsWhyTheAppMustWait() {
         assertThat(answer(429, FakeFreno.BEHIND))
                 .hasToString(
                         "archiver must wait on mysql/main1: Threshold exceeded, replica-2:3306 is at 2.71, the threshold is 1");
@@ -33,7 +33,7 @@ class AnswerTest {
     }
 
     @Test
-    void of_anAnswerOfTheOriginal_knowsWhatItTells() {
+    void responseOfTheOriginalFrenoIsParsed() {
         Answer behind = answer(429, "{'StatusCode':429,'Value':0.8,'Threshold':0.5,'Message':'Threshold exceeded'}");
 
         assertThat(behind.isWritable()).isFalse();
@@ -46,13 +46,13 @@ class AnswerTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "OK", "<html>It works!</html>", "{}", "{'StatusCode':429}", "{'StatusCode':'200'}", "[200]"})
-    void of_whatFrenoHasNotSaid_isNoAnswer(String body) {
+    void bodyThatIsNotAFrenoResponseIsRejected(String body) {
         assertThatIllegalArgumentException().isThrownBy(() -> answer(200, body));
     }
 
     @ParameterizedTest
     @CsvSource({"0, 1, 0, 1000", "0.5, 1, 100, 400", "0.99, 1, 50, -40", "0, 0, 5, -5"})
-    void provenNanos_isWhatTheLagCanGrow(double value, double threshold, int age, long millis) {
+    void permissionLastsUntilTheLagCouldReachTheThreshold(double value, double threshold, int age, long millis) {
         Answer answer = answer(
                 200, "{'StatusCode':200,'Value':" + value + ",'Threshold':" + threshold + ",'AgeMillis':" + age + "}");
 
@@ -61,7 +61,7 @@ class AnswerTest {
     }
 
     @Test
-    void provenNanos_ofAStoreThatRequiresOthers_isTheShortest() {
+    void permissionLifetimeIsTheShortestOfAllRequiredStores() {
         Answer answer = answer(
                 200,
                 "{'StatusCode':200,'Value':0,'Threshold':1,'Dependencies':[{'StatusCode':200,'Value':0.2,'Threshold':1,"
@@ -71,7 +71,7 @@ class AnswerTest {
     }
 
     @Test
-    void firstValue_ofSeveralMetrics_isThatOfTheFirst() {
+    void firstMetricValueComesFromTheMetricsList() {
         assertThat(answer(
                                 200,
                                 "{'StatusCode':200,'Value':35,'Threshold':40,'Reason':'OK','Metrics':"

@@ -14,26 +14,26 @@ class ChunkPacerTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "0.5, 0", "0.75, 100", "0.9, 400", "0.95, 900", "1, 900"})
-    void restNanos_growsWithTheLoad(double load, long millis) {
+    void pauseGrowsWithTheLoad(double load, long millis) {
         assertThat(ChunkPacer.pauseNanos(CHUNK, load, 1))
                 .isCloseTo(Duration.ofMillis(millis).toNanos(), within(1000L));
     }
 
     @Test
-    void restNanos_whileTheStoreIsAboutToRefuse_hasNoEnd() {
+    void pauseIsUnlimitedWhileTheLoadExceedsOne() {
         assertThat(ChunkPacer.pauseNanos(0, 1.001, 1)).isEqualTo(Long.MAX_VALUE);
     }
 
     @ParameterizedTest
     @CsvSource({"5, 5", "60, 5", "86400, 5"})
-    void restNanos_afterALongTime_isThatOfAChunk(long seconds, long counted) {
+    void chunkDurationUsedForThePauseIsCapped(long seconds, long counted) {
         assertThat(ChunkPacer.pauseNanos(Duration.ofSeconds(seconds).toNanos(), 0.75, 1))
                 .isEqualTo(Duration.ofSeconds(counted).toNanos());
     }
 
     /** A job wrote at full speed again as soon as a slow replica had caught up, and threw it back as far as before. */
     @Test
-    void speed_afterTheStoreWasBusy_isLessAndDoubles() {
+    void speedDropsAfterAnOverloadAndRecoversByDoubling() {
         ChunkPacer pace = new ChunkPacer();
         long busy = System.nanoTime() + SECOND;
         long doubled = busy + Duration.ofMillis(800).toNanos();

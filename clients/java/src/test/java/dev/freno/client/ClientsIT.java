@@ -221,7 +221,7 @@ class ClientsIT {
 
     @ParameterizedTest
     @MethodSource("runs")
-    void job_doesWhatTheTableSays(Run run) throws InterruptedException, ExecutionException {
+    void everyClientBehavesAsTheCaseTableSpecifies(Run run) throws InterruptedException, ExecutionException {
         Future<List<String>> differences = RUNS.get(run);
         assumeTrue(differences != null);
         assertThat(differences.get()).as(run.toString()).isEmpty();
@@ -230,7 +230,7 @@ class ClientsIT {
     /** What each file of a client says of itself, its job has sent. */
     @ParameterizedTest
     @ValueSource(strings = {"../../package.json", "../../clients/node/package.json", "../../docs/java.md"})
-    void package_hasTheVersionOfTheProject(String file) throws IOException {
+    void clientPackagesHaveTheProjectVersion(String file) throws IOException {
         String version = UserAgent.TEXT.replaceAll("^.*/(.*) .*$", "$1");
         assertThat(Files.readString(Path.of(file)))
                 .as("packaging/set-version changes it")
@@ -239,7 +239,7 @@ class ClientsIT {
 
     /** A new client would not be compared with the others. */
     @Test
-    void clients_areAllPlayed() throws IOException {
+    void everyClientDirectoryIsCoveredByThisTest() throws IOException {
         try (Stream<Path> files = Files.list(CLIENTS)) {
             assertThat(files.filter(Files::isDirectory).map(directory -> directory.getFileName() + "/"))
                     .allSatisfy(language ->

@@ -32,7 +32,7 @@ class FaultsTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void check_whateverComes_isNoPermissionAndEnds(FaultyServer server) throws IOException {
+    void checkAgainstAFaultyServerEndsWithoutPermission(FaultyServer server) throws IOException {
         try (server) {
             CompletableFuture<Answer> answer = Freno.at(server.address())
                     .withTimeout(Duration.ofMillis(500))
@@ -47,7 +47,7 @@ class FaultsTest {
 
     /** Each health check left a connection open while a node was frozen. */
     @Test
-    void isReachable_whenAServerHangs_isFalseAndClosesTheConnection() throws IOException {
+    void hangingServerIsUnreachableAndItsConnectionIsClosed() throws IOException {
         try (FaultyServer server = FaultyServer.hangsAfter("")) {
             assertThat(Freno.at(server.address())
                             .withTimeout(Duration.ofMillis(500))
@@ -59,7 +59,7 @@ class FaultsTest {
     }
 
     @Test
-    void permission_whileThereIsNoAnswer_doesNotCome_andIsAskedForLessAndLessOften() throws IOException {
+    void clientBacksOffAndGivesNoPermissionOnInvalidResponses() throws IOException {
         try (FaultyServer server = FaultyServer.sendingOnce("garbage\r\n\r\n")) {
             long began = System.nanoTime();
             CompletableFuture<Void> permission =
@@ -74,7 +74,7 @@ class FaultsTest {
     }
 
     @Test
-    void permission_whenAServerHangs_comesFromAnother() throws IOException {
+    void clientFailsOverWhenAServerHangs() throws IOException {
         // Where the good one is too slow as well, both are asked again.
         try (FaultyServer hanging = FaultyServer.hangsAfter("");
                 FakeFreno good = FakeFreno.start()) {

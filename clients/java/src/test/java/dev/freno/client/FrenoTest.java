@@ -31,7 +31,7 @@ class FrenoTest {
     }
 
     @Test
-    void isWritable_isWhatFrenoSays() {
+    void isWritableReflectsTheServersResponse() {
         assertThat(freno.isWritable("archiver", "mysql/main1")).isTrue();
         server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.isWritable("report", "mysql/main1")).isFalse();
@@ -43,7 +43,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_afterARefusal_asksAgain() {
+    void refusalIsNotCached() {
         server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.check("a", "mysql/m").reason()).isEqualTo("THRESHOLD_EXCEEDED");
         server.respondWith(FakeFreno.OK);
@@ -52,7 +52,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_afterAPermissionThatProvesNothing_asksAgain() {
+    void permissionAtTheThresholdIsNotCached() {
         server.respondWith("{'StatusCode':200,'Value':0.99,'Threshold':1,'Message':'','Reason':'OK','AgeMillis':20}");
         assertThat(freno.check("a", "mysql/m").isWritable()).isTrue();
         server.respondWith(FakeFreno.BEHIND);
@@ -62,7 +62,7 @@ class FrenoTest {
     }
 
     @Test
-    void lag_isThatOfTheStore() {
+    void lagIsObtainedWithAReadCheck() {
         server.respondWith(FakeFreno.BEHIND);
         assertThat(freno.lag("a", "mysql/m")).hasValue(2.71);
         assertThat(server.requests.get(0).target()).isEqualTo("/check-read/a/mysql/m/1000000000");
@@ -72,7 +72,7 @@ class FrenoTest {
     }
 
     @Test
-    void with_aLogin_sendsIt() {
+    void tokenOrPasswordIsSentInTheAuthorizationHeader() {
         freno.withToken("freno_x").check("a", "mysql/m");
         freno.withUser("alice", "pass").check("a", "mysql/m");
         Freno.at(server.address().replace("//", "//alice:pass@"))
@@ -88,14 +88,14 @@ class FrenoTest {
     /** A token read from a file failed with its line end or byte order mark, and Java's error showed the token. */
     @ParameterizedTest
     @ValueSource(strings = {"freno_x\r\n", "freno\n_x", "\ufefffreno_x"})
-    void withToken_withWhatNoHeaderMayHave_sendsTheTokenAlone(String token) {
+    void lineEndAndByteOrderMarkAreStrippedFromTheToken(String token) {
         freno.withToken(token).check("a", "mysql/m");
 
         assertThat(server.requests).extracting(FakeFreno.Request::login).containsExactly("Bearer freno_x");
     }
 
     @Test
-    void check_whenAServerIsGone_asksTheNextAndStaysThere() {
+    void checkFailsOverWhenAServerIsDown() {
         Freno both = Freno.at(server.address(), other.address()).withTimeout(PATIENT);
         server.close();
 
@@ -105,7 +105,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_whenAServerKnowsNoLeader_asksTheNext() {
+    void checkFailsOverWhenAServerHasNoLeader() {
         Freno both = Freno.at(server.address(), other.address()).withTimeout(PATIENT);
         server.respondWith(FakeFreno.NO_LEADER);
         assertThat(both.check("a", "mysql/m").isWritable()).isTrue();
@@ -115,7 +115,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_whenARefusalIsGiven_asksNobodyElse() {
+    void refusalIsNotRetriedOnAnotherServer() {
         server.respondWith(FakeFreno.BEHIND);
 
         assertThat(Freno.at(server.address(), other.address())
@@ -126,7 +126,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_whenThereIsNoAnswer_refusesAndTellsListenersUntilThereIsOne() {
+    void outageRefusesChecksAndNotifiesListenersOfFailureAndRecovery() {
         List<String> news = new CopyOnWriteArrayList<>();
         Freno listened = freno.withListener(new ThrottleListener() {
             @Override
@@ -153,7 +153,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_whenThereIsNoAnswerForLong_mayFailOpen() {
+    void checkFailsOpenAfterTheConfiguredOutageDuration() {
         server.close();
         Freno open = freno.withFailOpenAfter(Duration.ofMillis(300));
 
@@ -166,7 +166,7 @@ class FrenoTest {
 
     /** While freno was down for hours, a job that asked once a minute waited the full time before each chunk. */
     @Test
-    void check_whenThereIsNoAnswer_isRepeatedUntilThereIsOne() {
+    void failOpenClientRetriesInTheBackgroundDuringAnOutage() {
         server.respondWith("It works!");
         Freno open = freno.withFailOpenAfter(Duration.ofHours(1));
 
@@ -177,7 +177,7 @@ class FrenoTest {
     }
 
     @Test
-    void check_whenRefusedForLong_doesNotFailOpen() {
+    void refusalNeverFailsOpen() {
         server.respondWith(FakeFreno.BEHIND);
         Freno open = freno.withFailOpenAfter(Duration.ZERO);
 
@@ -186,7 +186,7 @@ class FrenoTest {
     }
 
     @Test
-    void isReachable_whenOneServerIsAlive_isTrue() {
+    void frenoIsReachableWhileOneServerIsUp() {
         Freno both = Freno.at(server.address(), other.address()).withTimeout(PATIENT);
         server.close();
         assertThat(both.isReachable()).isTrue();
@@ -197,7 +197,7 @@ class FrenoTest {
 
     /** After a short lack of memory had ended the thread of the JDK's client, no question was answered any more. */
     @Test
-    void check_whenTheHttpClientHasStopped_usesANewOne() {
+    void httpClientIsReplacedWhenItsSelectorThreadDies() {
         Set<Thread> others = httpThreads();
         Freno used = Freno.at(server.address());
         Wait.until("an answer", () -> used.isWritable("a", "mysql/m"));
@@ -211,7 +211,7 @@ class FrenoTest {
     }
 
     @Test
-    void freno_whenNobodyRefersToIt_leavesNoThread() {
+    void garbageCollectedClientLeavesNoThreads() {
         Set<Thread> others = httpThreads();
         WeakReference<Freno> dropped = new WeakReference<>(used());
         Set<Thread> its = httpThreads();
@@ -238,7 +238,7 @@ class FrenoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "freno:8087", "ftp://freno", "http://", "http://a b", "http://freno:8087/?a=b"})
-    void at_whatIsNoAddress_namesIt(String address) {
+    void errorMessageQuotesTheInvalidAddress(String address) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Freno.at(address))
                 .withMessageContaining("'" + address + "'");
@@ -247,12 +247,12 @@ class FrenoTest {
     /** The message had the password. */
     @ParameterizedTest
     @ValueSource(strings = {"http://job:secret@freno:x", "job:secret@freno:x"})
-    void at_whatIsNoAddress_hidesItsLogin(String address) {
+    void errorMessageHidesTheCredentialsOfAnInvalidAddress(String address) {
         assertThatIllegalArgumentException().isThrownBy(() -> Freno.at(address)).withMessageEndingWith(": 'freno:x'");
     }
 
     @Test
-    void at_noAddress_isRefused() {
+    void emptyAddressListIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(Freno::at).withMessageContaining("missing");
     }
 }

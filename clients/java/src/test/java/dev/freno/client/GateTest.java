@@ -11,7 +11,7 @@ class GateTest {
     @ParameterizedTest
     @CsvSource({"0.02, 0.02, 250", "0.05, 0.05, 250", "0.2, 0.2, 50", "0.4, 0.9, 50", "0.96, 0.96, 20", "0.99, 0.99, 0"
     })
-    void validNanos_isShortWhereTheReplicaMayBeFallingBehind(double value, double load, long millis) {
+    void permissionIsCachedOnlyBrieflyWhenTheReplicaMayBeFallingBehind(double value, double load, long millis) {
         Answer permission = Answer.of(
                 CheckRequest.forWrite("a", "mysql/m", false),
                 200,

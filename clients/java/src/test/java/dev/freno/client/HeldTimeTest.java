@@ -15,7 +15,7 @@ class HeldTimeTest {
     }
 
     @Test
-    void text_countsTheLastHourOnly() {
+    void waitSummaryCoversOnlyTheLastHour() {
         held.recordWait(at(0), at(50), "replica-1:3306");
         assertThat(held.summarize(at(50))).isEqualTo("for 100 % of the last 50 min, by replica-1:3306");
 
@@ -25,7 +25,7 @@ class HeldTimeTest {
     }
 
     @Test
-    void isWorthTelling_onceAnHour_whereMuchTimeWasWaited() {
+    void waitSummaryIsDueHourlyAndOnlyAfterLongWaits() {
         held.recordWait(at(0), at(1), "");
         assertThat(held.isSummaryDue(at(61))).isFalse();
 

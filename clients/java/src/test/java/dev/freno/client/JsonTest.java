@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
 
     @Test
-    void object_withAllKindsOfValues_isReadWhole() {
+    void objectWithEveryValueTypeIsParsed() {
         String text = " {\"n\": -1.5e1, \"s\": \"a\\\"\\u00e4\\n/\", \"t\": true, \"f\":false, \"no\": null,"
                 + " \"l\": [1, {\"x\": []}, null], \"o\": {}} \n";
 
@@ -54,17 +54,17 @@ class JsonTest {
                 "<html>200 OK</html>",
                 "{\"a\":[1 2]}"
             })
-    void object_whenTheTextIsNone_isRefused(String text) {
+    void textThatIsNotAJsonObjectIsRejected(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> Json.parseObject(text));
     }
 
     @Test
-    void object_whenItIsNestedWithoutEnd_isRefused() {
+    void excessiveNestingIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> Json.parseObject("{\"a\":" + "[".repeat(100_000)));
     }
 
     @Test
-    void object_whenBytesAreChanged_isReadOrRefused() {
+    void corruptedJsonIsParsedOrRejectedWithoutOtherExceptions() {
         Random random = new Random(7);
         for (int i = 0; i < 20_000; i++) {
             StringBuilder text = new StringBuilder(FakeFreno.BEHIND.replace('\'', '"'));

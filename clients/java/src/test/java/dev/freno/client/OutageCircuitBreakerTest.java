@@ -15,7 +15,7 @@ class OutageCircuitBreakerTest {
 
     /** A job that asked at 02:00 and at 02:10, each time in a short restart, wrote without an answer: ten minutes were "over". */
     @Test
-    void length_whenNothingWasAskedForLong_isZero() {
+    void outageDurationResetsAfterALongGapBetweenRequests() {
         outage.recordFailure(START, START + SECOND);
         long later = START + 600 * SECOND;
         assertThat(outage.outageDuration(later)).isZero();
@@ -26,7 +26,7 @@ class OutageCircuitBreakerTest {
     }
 
     @Test
-    void length_whileQuestionsFail_isThatSinceTheFirst() {
+    void outageDurationCountsFromTheFirstFailedRequest() {
         for (int i = 0; i < 60; i++) {
             outage.recordFailure(START + 10 * i * SECOND, START + (10 * i + 2) * SECOND);
         }
@@ -37,7 +37,7 @@ class OutageCircuitBreakerTest {
 
     /** With a timeout of 30 s for each of two nodes, jobs never went on without freno. */
     @Test
-    void length_whileQuestionsTakeLong_isThatSinceTheFirst() {
+    void slowFailingRequestsCountAsOneContinuousOutage() {
         OutageCircuitBreaker slow = new OutageCircuitBreaker(Duration.ofSeconds(60));
         slow.recordFailure(START, START + 60 * SECOND);
         slow.recordFailure(START + 65 * SECOND, START + 125 * SECOND);
@@ -46,7 +46,7 @@ class OutageCircuitBreakerTest {
 
     /** The 5 s for which a node was asked to wait were part of the outage. */
     @Test
-    void missingSince_ofAQuestionThatMayWait_isWhenItsAnswerWasDue() {
+    void longPollWaitDoesNotCountAsOutageTime() {
         Duration wait = Duration.ofSeconds(5);
         assertThat(HttpCheck.responseOverdueSinceNanos(START, wait, START + 7 * SECOND))
                 .isEqualTo(START + 5 * SECOND);

@@ -13,7 +13,7 @@ class QuestionTest {
     private static final URI SERVER = URI.create("http://freno:8087/behind/a/proxy");
 
     @Test
-    void at_namesAppAndStore() {
+    void checkUriContainsTheEncodedAppStoreAndOptions() {
         assertThat(CheckRequest.forWrite("archiver:orders", "mysql/main1", false)
                         .toUri(SERVER, Duration.ZERO))
                 .hasToString("http://freno:8087/behind/a/proxy/check/archiver:orders/mysql/main1");
@@ -29,7 +29,7 @@ class QuestionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/main1", "mysql/", "mysql/a/b"})
-    void write_whenTheStoreIsNone_namesIt(String store) {
+    void errorMessageQuotesTheInvalidStoreName(String store) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CheckRequest.forWrite("a", store, false))
                 .withMessageContaining("'" + store + "'");
@@ -37,7 +37,7 @@ class QuestionTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {-1, Double.NaN, Double.POSITIVE_INFINITY})
-    void read_whenTheThresholdIsNone_namesIt(double threshold) {
+    void errorMessageContainsTheInvalidReadThreshold(double threshold) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CheckRequest.forRead("a", "mysql/m", threshold))
                 .withMessageContaining(Double.toString(threshold));

@@ -12,7 +12,7 @@ class ServersTest {
 
     /** Only the first address of a name was ever tried, such as ::1 for localhost, while freno listened on another. */
     @Test
-    void address_afterEachFailure_isTheNextOne() throws UnknownHostException {
+    void eachFailureMovesToTheNextIpAddressOfTheHostName() throws UnknownHostException {
         URI name = URI.create("http://localhost:9777/freno");
         InetAddress[] addresses = {
             InetAddress.getByName("127.0.0.1"), InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.2")

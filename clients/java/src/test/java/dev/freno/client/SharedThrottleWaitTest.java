@@ -49,7 +49,7 @@ class SharedThrottleWaitTest {
     /** After a short lack of memory, all threads of a job waited forever, without a word in the log. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void join_whenAQuestionFails_endsSoThatThreadsAskAgain(boolean isLater) {
+    void sharedWaitReleasesItsThreadsWhenACheckThrows(boolean isLater) {
         SharedThrottleWait wait = waitFor(new Failing(isLater), answer -> false);
 
         assertThat(wait.joinWait()).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.empty());
@@ -57,7 +57,7 @@ class SharedThrottleWaitTest {
     }
 
     @Test
-    void join_whenReadingAnAnswerFails_endsToo() {
+    void sharedWaitReleasesItsThreadsWhenEvaluatingTheResponseThrows() {
         SharedThrottleWait wait = waitFor(new Failing(false), answer -> {
             throw new OutOfMemoryError("played");
         });

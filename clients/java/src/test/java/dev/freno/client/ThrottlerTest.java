@@ -59,7 +59,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whileTheStoreIsFine_returnsAndAsksSeldom() throws InterruptedException {
+    void permissionIsReusedWhileTheStoreIsHealthy() throws InterruptedException {
         for (int i = 0; i < 100; i++) {
             throttler.awaitPermission();
         }
@@ -69,7 +69,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whileTheStoreIsBehind_waitsWithOneQuestion() {
+    void throttlerWaitsWithOneLongPollWhileTheStoreLags() {
         server.respondWith(FakeFreno.BEHIND);
         CompletableFuture<Boolean> permitted = new CompletableFuture<>();
         start(() -> permitted.complete(waits(throttler)));
@@ -84,7 +84,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whereTheServerDoesNotWait_asksAgainAfterPauses() throws InterruptedException {
+    void throttlerPollsWithBackoffIfTheServerHasNoLongPolling() throws InterruptedException {
         try (FakeFreno old = FakeFreno.withoutLongPolling().respondWith(FakeFreno.BEHIND)) {
             Throttler waiting = Freno.at(old.address()).withTimeout(PATIENT).throttler("archiver", "mysql/main1");
             CompletableFuture<Boolean> permitted = new CompletableFuture<>();
@@ -100,7 +100,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenInterrupted_endsAndTheRequestWithIt() throws InterruptedException {
+    void interruptEndsTheWaitWithoutPermission() throws InterruptedException {
         server.respondWith(FakeFreno.BEHIND);
         CompletableFuture<Boolean> permitted = new CompletableFuture<>();
         Thread thread = start(() -> permitted.complete(waits(throttler)));
@@ -113,7 +113,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenTheThreadIsInterruptedAlready_doesNotAllowAnything() {
+    void alreadyInterruptedThreadGetsNoPermissionAndSendsNoRequest() {
         Thread.currentThread().interrupt();
 
         assertThat(waits(throttler)).isFalse();
@@ -121,12 +121,12 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_ofManyThreads_costsLittle() {
+    void concurrentThreadsShareFewRequests() {
         assertManyThreadsAskLessThan(10);
     }
 
     @Test
-    void awaitPermission_ofManyThreadsNearTheThreshold_costsLittle() {
+    void concurrentThreadsShareFewRequestsNearTheThreshold() {
         server.respondWith(NEAR);
 
         assertManyThreadsAskLessThan(12);
@@ -160,7 +160,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_ofManyThreadsThatWait_letsAllGo() {
+    void allWaitingThreadsAreReleasedWhenTheStoreRecovers() {
         server.respondWith(FakeFreno.BEHIND);
         AtomicInteger permitted = new AtomicInteger();
         for (int i = 0; i < 50; i++) {
@@ -175,7 +175,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_nearTheThreshold_restsByTheTimeOfAChunk() throws InterruptedException {
+    void pauseNearTheThresholdIsProportionalToTheChunkDuration() throws InterruptedException {
         server.respondWith(NEAR);
         long began = System.nanoTime();
         throttler.awaitPermission(Duration.ofMillis(50));
@@ -194,7 +194,7 @@ class ThrottlerTest {
      * for an instant.
      */
     @Test
-    void permission_afterTheStoreRefused_restsFromThenOn() {
+    void timeSpentRefusedDoesNotCountTowardsThePause() {
         Duration chunk = Duration.ofMillis(50);
         server.respondWith(FakeFreno.BEHIND);
         long asked = System.nanoTime();
@@ -210,7 +210,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whileTheStoreIsAboutToRefuse_waits() {
+    void pacedThrottlerWaitsWhileTheLoadExceedsOne() {
         server.respondWith(NEAR.replace("'Load':0.95", "'Load':1.4"));
         CompletableFuture<Void> permission = throttler.permission(Duration.ZERO);
         Wait.until("a look at the load", () -> server.requests.size() > 2);
@@ -227,7 +227,7 @@ class ThrottlerTest {
      * all.
      */
     @Test
-    void awaitPermission_ofAnAppThatIsExempt_doesNotRest() {
+    void exemptAppDoesNotPause() {
         server.respondWith(
                 "{'StatusCode':200,'Value':2.71,'Threshold':1,'Message':'','Reason':'EXEMPT','AgeMillis':23,'Load':0,"
                         + "'Rule':'archiver','RuleUntil':'2026-01-02T03:34:05Z'}");
@@ -237,7 +237,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenTheLoadFalls_restsNoLonger() {
+    void pauseEndsEarlyWhenTheLoadFalls() {
         server.respondWith(NEAR);
         CompletableFuture<Void> permission = throttler.permission(Duration.ofMinutes(1));
         Wait.until("a look at the load", () -> server.requests.size() > 2);
@@ -250,7 +250,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenItTakesTooLong_givesUp() {
+    void throttlerGivesUpAfterTheLongestWait() {
         server.respondWith(FakeFreno.BEHIND);
 
         assertThatExceptionOfType(NotPermittedException.class)
@@ -262,7 +262,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenNothingIsWaitedFor_asksOnce() {
+    void longestWaitOfZeroSendsOneRequest() {
         server.respondWith(FakeFreno.BEHIND);
 
         assertThatExceptionOfType(NotPermittedException.class)
@@ -271,7 +271,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenNoWaitingHelps_saysSoAtOnce() {
+    void unknownStoreOrFailedLoginThrowsImmediately() {
         server.respondWith(
                 "{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
         assertThatExceptionOfType(NotPermittedException.class)
@@ -286,7 +286,7 @@ class ThrottlerTest {
 
     /** A job with a wrong password waited forever if freno was too busy for its first login. */
     @Test
-    void awaitPermission_whenTheLoginIsWrongAfterARefusalWithoutReason_saysSo() {
+    void wrongPasswordIsReportedEvenAfterAnEarlier503() {
         server.respondWith("{'StatusCode':503,'Message':'too many logins at once: ask again'}");
         assertThat(freno.isWritable("archiver", "mysql/main1")).isFalse();
 
@@ -297,7 +297,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_whenAStoreVanishesWhileAJobRuns_waitsForIt() throws InterruptedException {
+    void runningJobWaitsForAStoreThatDisappears() throws InterruptedException {
         throttler.awaitPermission();
         server.respondWith(
                 "{'StatusCode':404,'Value':0,'Threshold':0,'Message':'No such metric','Reason':'NO_SUCH_STORE'}");
@@ -316,7 +316,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void awaitPermission_forSeveralStores_needsAll() {
+    void throttlerForSeveralStoresChecksEachOfThem() {
         Throttler both =
                 freno.throttler("archiver", "mysql/main1", "mysql/main2").withLowPriority();
         assertThat(waits(both)).isTrue();
@@ -327,7 +327,7 @@ class ThrottlerTest {
     }
 
     @Test
-    void forEachChunk_asksBeforeEachAndLeavesNothingOut() throws InterruptedException {
+    void forEachChunkPassesAllElementsInOrder() throws InterruptedException {
         List<List<Integer>> chunks = new ArrayList<>();
 
         throttler.forEachChunk(IntStream.range(0, 7).boxed().toList(), 3, chunks::add);

@@ -140,7 +140,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void throttledMethod_whileTheStoreIsBehind_waitsBeforeItsTransaction() {
+    void throttledMethodWaitsBeforeItsTransactionBegins() {
         context.run(started -> {
             server.respondWith(FakeFreno.BEHIND);
             Purge purge = started.getBean(Purge.class);
@@ -171,7 +171,7 @@ class FrenoAutoConfigurationTest {
 
     /** The caller waited, and the method ran much later, whatever the store said by then. */
     @Test
-    void throttledMethod_thatIsAsync_waitsOnItsOwnThread() {
+    void asyncThrottledMethodWaitsOnItsOwnThread() {
         context.withBean(Later.class).run(started -> {
             server.respondWith(FakeFreno.BEHIND);
             assertThat(CompletableFuture.runAsync(
@@ -186,7 +186,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void throttledMethod_asksAsItsAnnotationSays() {
+    void throttledMethodChecksTheAppStoresAndPriorityOfItsAnnotation() {
         context.run(started -> {
             started.getBean(Purge.class).plain();
 
@@ -197,7 +197,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void throttledMethod_withinATransaction_isRefused() {
+    void throttledMethodIsRefusedInsideATransaction() {
         context.run(started -> {
             TransactionTemplate transaction =
                     new TransactionTemplate(started.getBean(PlatformTransactionManager.class));
@@ -211,7 +211,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void throttledMethod_whenInterrupted_isNotCalled() {
+    void throttledMethodIsNotInvokedOnAnInterruptedThread() {
         context.run(started -> {
             Thread.currentThread().interrupt();
             assertThat(catchThrowable(started.getBean(Purge.class)::deleteChunk))
@@ -229,7 +229,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void throttledMethod_withoutAnAddress_saysWhatIsMissing() {
+    void throttledMethodReportsAMissingFrenoUrlProperty() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(FrenoAutoConfiguration.class))
                 .withUserConfiguration(Application.class)
@@ -239,7 +239,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void freno_isMadeFromProperties() {
+    void frenoBeanIsConfiguredFromProperties() {
         context.withPropertyValues("freno.token=freno_x").run(started -> {
             assertThat(started.getBean(Freno.class).isWritable("a", "mysql/m")).isTrue();
             assertThat(server.requests.get(0).login()).isEqualTo("Bearer freno_x");
@@ -259,7 +259,7 @@ class FrenoAutoConfigurationTest {
                 "FRENO_URL_0=http://127.0.0.1:1 FRENO_URL_1=%s",
                 "FRENO_URL_0_=%s",
             })
-    void freno_isMadeFromAddresses_howeverTheyAreGiven(String settings) {
+    void frenoBeanIsCreatedForEveryNotationOfTheUrlProperty(String settings) {
         Map<String, Object> values = new HashMap<>();
         for (String setting : settings.formatted(server.address()).split(" (?=[fF])")) {
             values.put(setting.split("=")[0], setting.split("=")[1]);
@@ -278,7 +278,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void health_tellsWhetherFrenoCanBeReached() {
+    void healthIndicatorReportsWhetherFrenoIsReachable() {
         context.run(started -> {
             assertThat(status(started)).isEqualTo(Status.UP);
             server.close();
@@ -294,7 +294,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void metrics_areThereWhereThereIsARegistry() {
+    void metricsAreRegisteredOnlyWithAMeterRegistry() {
         context.run(started -> assertThat(started).doesNotHaveBean(ThrottleMetrics.class));
         context.withBean(SimpleMeterRegistry.class).run(started -> {
             server.respondWith(FakeFreno.BEHIND);
@@ -308,7 +308,7 @@ class FrenoAutoConfigurationTest {
     }
 
     @Test
-    void properties_doNotShowWhatIsSecret() {
+    void propertiesToStringHidesSecrets() {
         assertThat(new FrenoProperties(
                         List.of("http://job:secret@freno"),
                         null,

@@ -17,20 +17,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckRequestTest {
     @ParameterizedTest
     @ValueSource(doubles = {-0.1, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
-    void threshold_whenNotFiniteOrNegative_cannotBeMade(double threshold) {
+    void negativeOrNonFiniteThresholdIsRejected(double threshold) {
         assertThatThrownBy(() -> new CheckRequest("a", "mysql", "s", threshold, false, false, CheckOrigin.CLIENT))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void isRead_dependsOnTheThreshold() {
+    void requestWithAThresholdIsAReadCheck() {
         assertThat(CheckRequest.forWriteCheck("a", "mysql", "s").isRead()).isFalse();
         assertThat(new CheckRequest("a", "mysql", "s", 0.0, false, false, CheckOrigin.CLIENT).isRead())
                 .isTrue();
     }
 
     @Test
-    void storeState_hasOneAggregateForEachMetric() {
+    void storeStateRequiresOneAggregatePerMetric() {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "s"),
                 List.of(new MetricSpec("a", 1, 1), new MetricSpec("b", 1, 1)),

@@ -146,7 +146,7 @@ class DecisionPropertyTest {
 
     /** Fail closed: everything has to be provably fine. */
     @Test
-    void decide_whenItAllows_everyMetricIsFreshAndWithinItsThreshold() {
+    void checkPassesOnlyWithFreshMetricsWithinThresholdOrAnExplicitException() {
         RandomizedCheck.runWithSeeds(20_000, random -> {
             CheckRequest request = anyRequest(random);
             CheckInputs evidence = anyEvidence(random);
@@ -226,7 +226,7 @@ class DecisionPropertyTest {
     }
 
     @Test
-    void decide_findingsAreUsable() {
+    void metricResultsHaveFiniteValuesAndAnAgeForEachHost() {
         RandomizedCheck.runWithSeeds(5_000, random -> {
             CheckInputs evidence = anyEvidence(random);
             CheckVerdict verdict = Decision.decide(anyRequest(random), evidence, new CountingRandom(1));
@@ -246,7 +246,7 @@ class DecisionPropertyTest {
 
     /** Nothing of one request is visible to another, and the same evidence gives the same answer. */
     @Test
-    void decide_whenAskedAgain_answersTheSame() {
+    void sameInputsGiveTheSameVerdict() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
             CheckRequest request = anyRequest(random);
             CheckInputs evidence = anyEvidence(random);

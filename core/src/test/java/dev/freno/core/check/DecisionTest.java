@@ -122,7 +122,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenALagMayHavePassedTheThresholdSinceItWasRead_refuses() {
+    void checkIsRefusedOnceLagPlusReadingAgeExceedsTheThreshold() {
         StoreState store = lagging(0.25, 0, false);
         assertThat(decideAfter(write("a"), store, 750)).returns(CheckReason.OK, CheckVerdict::reason);
         CheckVerdict refused = decideAfter(write("a"), store, 751);
@@ -134,7 +134,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenALagWouldPassTheThreshold_refusesWritesOnlyWithForesight() {
+    void predictedLagRefusesOnlyWriteChecksAndOnlyIfPredictionIsEnabled() {
         assertThat(decideAfter(write("a"), lagging(0.5, 0.6, false), 0)).returns(CheckReason.OK, CheckVerdict::reason);
         StoreState store = lagging(0.5, 0.6, true);
         CheckVerdict refused = decideAfter(write("a"), store, 0);
@@ -149,7 +149,7 @@ class DecisionTest {
 
     /** Exactly what says that the store is behind becomes a yes. */
     @Test
-    void decide_forAnExemptApp_allowsWhatIsBehindAndNothingElse() {
+    void exemptionOverridesAnExceededThresholdButNotErrorsOrThrottles() {
         CheckVerdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
         assertThat(exceeded).isEqualTo(new CheckVerdict.Exempt(EXEMPTION, (CheckVerdict.MetricsVerdict)
                 decide(write("b"), exempt(store(TOO_HIGH), true))));
@@ -173,7 +173,7 @@ class DecisionTest {
 
     /** An exempt app could write while the store was behind, and was refused once it had caught up, until it had recovered. */
     @Test
-    void decide_forAnExemptApp_allowsWritesWhileTheStoreRecovers() {
+    void exemptAppMayWriteWhileTheStoreRecovers() {
         StoreState state = store(FINE);
         StoreState recovering = state.withRecoveringFromOverload(true);
         assertThat(decide(write("b"), exempt(recovering, true))).returns(CheckReason.RECOVERING, CheckVerdict::reason);
@@ -187,7 +187,7 @@ class DecisionTest {
 
     /** Who reads wants data that are new enough; and freno's own checks say how the store is. */
     @Test
-    void decide_forAnExemptApp_letsNoReadCheckAndNoCheckOfFrenoPass() {
+    void exemptionDoesNotApplyToReadChecksOrInternalChecks() {
         assertThat(decide(read(1), exempt(store(TOO_HIGH), true)))
                 .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
         Exemption all = new Exemption("all", null, new Expiry(NOW.epochMillis() + 1), RuleOrigin.ofTimestampOnly(0));
@@ -201,7 +201,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_forAnExemptAppWithLowPriority_doesNotStandBack() {
+    void exemptAppPassesLowPriorityChecksToo() {
         assertThat(decide(lowPriority(null), exempt(store(TOO_HIGH), true)))
                 .returns(CheckReason.EXEMPT, CheckVerdict::reason);
         CheckVerdict exempt = decide(write("a"), exempt(store(TOO_HIGH), true));
@@ -210,7 +210,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenNotLeading_comesBeforeEverything() {
+    void nonLeaderRefusesBeforeEvaluatingAnythingElse() {
         CheckInputs evidence = new CheckInputs(false, false, null, true, false, Rules.NONE, NOW);
         assertThat(decide(write(""), evidence)).isEqualTo(new CheckVerdict.NoLeader());
         assertThat(decide(internal(), evidence)).isEqualTo(new CheckVerdict.NoLeader());
@@ -218,21 +218,21 @@ class DecisionTest {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void decide_whenTheStoreTypeIsUnknown_comesBeforeTheApp(boolean allowed) {
+    void unknownStoreTypeIsReportedBeforeAMissingAppName(boolean allowed) {
         CheckInputs evidence = new CheckInputs(true, false, null, false, true, Rules.NONE, NOW);
         CheckRequest request = new CheckRequest("", "redis", "s", 7.0, allowed, false, CheckOrigin.CLIENT);
         assertThat(decide(request, evidence)).isEqualTo(new CheckVerdict.UnknownStore(0, allowed, false));
     }
 
     @Test
-    void decide_whenThereIsNoApp_isRefusedWhateverElseHolds() {
+    void checkWithoutAnAppNameIsRefused() {
         assertThat(decide(write(""), evidence(store(FINE)))).isEqualTo(new CheckVerdict.MissingAppName());
         assertThat(decide(new CheckRequest("", "mysql", "x", 1.0, true, true, CheckOrigin.CLIENT), evidence(null)))
                 .isEqualTo(new CheckVerdict.MissingAppName());
     }
 
     @Test
-    void decide_whenTheStoreIsMarked_refusesLowPriorityBeforeRules() {
+    void lowPriorityDenialTakesPrecedenceOverThrottleRules() {
         Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         CheckInputs marked = new CheckInputs(true, true, store(FINE), true, true, Rules.of(List.of(rule)), NOW);
         assertThat(decide(lowPriority(null), marked)).isEqualTo(new CheckVerdict.LowPriorityDenied(0));
@@ -244,7 +244,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenARuleRefuses_comesBeforeTheQuestionWhetherTheStoreExists() {
+    void throttleRuleTakesPrecedenceOverAnUnknownStore() {
         Throttle rule = new Throttle("a", null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
         assertThat(decide(write("a"), throttled(null, 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 0));
@@ -256,7 +256,7 @@ class DecisionTest {
     @ParameterizedTest
     @CsvSource({"0, 0, 0, false", "0.5, 0.49, 1, true", "0.5, 0.5, 1, false", "0.5, 0.99, 1, false", "1, 0.999, 0, true"
     })
-    void decide_whenARuleHasARatio_drawsOnceAtMost(double ratio, double drawn, int draws, boolean refused) {
+    void throttleRatioDrawsAtMostOneRandomNumber(double ratio, double drawn, int draws, boolean refused) {
         CountingRandom chance = new CountingRandom(drawn);
         CheckVerdict verdict = Decision.decide(write("a:b:c"), throttled(store(FINE), ratio), chance);
         assertThat(verdict instanceof CheckVerdict.AppDenied).isEqualTo(refused);
@@ -264,14 +264,14 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenNoRuleMatches_drawsNothing() {
+    void noRandomNumberIsDrawnWhenNoRuleMatches() {
         CountingRandom chance = new CountingRandom(0);
         Decision.decide(write("other"), throttled(store(FINE), 0.5), chance);
         assertThat(chance.drawCount()).isZero();
     }
 
     @Test
-    void decide_whenTheCheckIsInternal_noRuleAppliesAndNothingIsDrawn() {
+    void internalCheckIgnoresThrottleRules() {
         CountingRandom chance = new CountingRandom(0);
         Rules all = Rules.of(List.of(new Throttle("all", null, 0.5, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0))));
         CheckInputs evidence = new CheckInputs(true, true, store(FINE), true, false, all, NOW);
@@ -281,13 +281,13 @@ class DecisionTest {
 
     /** D27: a client cannot get past rules and share domain by calling itself freno. */
     @Test
-    void decide_whenAClientUsesAnInternalName_itIsAnAppLikeAnyOther() {
+    void clientNamedFrenoIsTreatedLikeAnyOtherApp() {
         CheckInputs evidence = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
         assertThat(decide(write("freno"), evidence)).returns(CheckReason.SHARE_DOMAIN, CheckVerdict::reason);
     }
 
     @Test
-    void decide_whenTheStoreIsUnknown_isExcusedOnlyIfAllowed() {
+    void unknownStorePassesOnlyCheckIfExists() {
         CheckRequest ifExists = new CheckRequest("a", "mysql", "x", 2.5, true, false, CheckOrigin.CLIENT);
         assertThat(decide(write("a"), evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(0, false));
         assertThat(decide(read(2.5), evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(2.5, false));
@@ -296,7 +296,7 @@ class DecisionTest {
 
     /** D3: "if exists" excuses nothing of a store that is configured. */
     @Test
-    void decide_whenAConfiguredStoreHasNoValue_ifExistsIsNoExcuse() {
+    void checkIfExistsStillRefusesAnUnhealthyConfiguredStore() {
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
         assertThat(decide(ifExists, evidence(store(MetricAggregate.NOT_COLLECTED))))
                 .returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
@@ -317,7 +317,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenThereIsNoValue_showsTheThresholdAndNoHost() {
+    void metricWithoutAValueReportsItsThresholdAndNoHost() {
         assertThat(only(
                         decide(write("a"), evidence(store(MetricAggregate.NOT_COLLECTED))),
                         CheckReason.NOT_COLLECTED_YET))
@@ -330,20 +330,20 @@ class DecisionTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STALE")
-    void decide_whenAProbeFailed_showsItsKindHostAndAge(ProbeFailureKind kind) {
+    void failedProbeIsReportedWithItsKindHostAndAge(ProbeFailureKind kind) {
         assertThat(only(decide(write("a"), evidence(store(failed(kind)))), CheckReason.PROBE_FAILED))
                 .isEqualTo(new MetricCheckResult("m0", CheckReason.PROBE_FAILED, 0, 1, HOST, 1_000, kind));
     }
 
     @Test
-    void decide_whenAHostIsStale_isStaleAndNotAFailedProbe() {
+    void staleHostIsReportedAsStaleInsteadOfProbeFailed() {
         assertThat(only(decide(write("a"), evidence(store(failed(ProbeFailureKind.STALE)))), CheckReason.STALE))
                 .isEqualTo(new MetricCheckResult("m0", CheckReason.STALE, 0, 1, HOST, 1_000, ProbeFailureKind.STALE));
     }
 
     /** D1: freshness is decided at check time, whatever was last published. */
     @Test
-    void decide_whenTheAggregateIsPastItsDeadline_isStale() {
+    void aggregatePastItsFreshnessDeadlineIsStale() {
         assertThat(only(decide(write("a"), evidence(store(STALE))), CheckReason.STALE))
                 .isEqualTo(new MetricCheckResult("m0", CheckReason.STALE, 0, 1, HOST, 1_000, ProbeFailureKind.STALE));
         MetricAggregate stillFresh = new MetricAggregate.HighestValue(0.5, HOST, 9_000, 10_000);
@@ -352,7 +352,7 @@ class DecisionTest {
 
     @ParameterizedTest
     @CsvSource({"0, true", "0.999, true", "1, true", "1.0000001, false", "1e300, false"})
-    void decide_whenTheValueEqualsTheThreshold_passes(double value, boolean allowed) {
+    void valueEqualToTheThresholdPassesAndAHigherOneFails(double value, boolean allowed) {
         CheckVerdict verdict = decide(write("a"), evidence(store(collected(value))));
         MetricCheckResult finding = only(verdict, allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED);
         assertThat(finding)
@@ -363,7 +363,7 @@ class DecisionTest {
     /** D6: a threshold of 0 is a threshold. */
     @ParameterizedTest
     @CsvSource({"0.5, true", "0.4, false", "0, false", "100, true"})
-    void decide_whenAReadCheckBringsAThreshold_itReplacesTheStores(double threshold, boolean allowed) {
+    void readCheckThresholdReplacesTheStoreThreshold(double threshold, boolean allowed) {
         CheckVerdict verdict = decide(read(threshold), evidence(store(FINE)));
         assertThat(verdict).returns(allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
         assertThat(((CheckVerdict.MetricsVerdict) verdict).decisive().threshold())
@@ -371,12 +371,12 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenTheValueIsZeroAndSoIsTheThreshold_passes() {
+    void zeroValuePassesAZeroThreshold() {
         assertThat(decide(read(0), evidence(store(collected(0))))).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
     @Test
-    void decide_whenTheShareDomainIsUnhealthy_refusesOnlyWhatWouldPass() {
+    void unhealthyShareDomainRefusesOnlyChecksThatWouldOtherwisePass() {
         CheckInputs unhealthy = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
         assertThat(decide(write("a"), unhealthy)).isInstanceOfSatisfying(CheckVerdict.MetricsVerdict.class, verdict -> {
             assertThat(verdict.reason()).isEqualTo(CheckReason.SHARE_DOMAIN);
@@ -389,7 +389,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenThereAreSeveralMetrics_anyFailingOneRejects() {
+    void anyFailingMetricRefusesTheCheck() {
         assertThat(decide(write("a"), evidence(store(FINE, TOO_HIGH, FINE))))
                 .isInstanceOfSatisfying(CheckVerdict.MetricsVerdict.class, verdict -> {
                     assertThat(verdict.reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
@@ -409,7 +409,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenSeveralMetricsAreAlike_showsTheWorstRelativeToItsThreshold() {
+    void verdictReportsTheMetricThatIsHighestRelativeToItsThreshold() {
         StoreSpec spec = new StoreSpec(
                 new StoreKey("mysql", "s"),
                 List.of(new MetricSpec("lag", 1, 1), new MetricSpec("load", 100, 1), new MetricSpec("zero", 0, 1)),
@@ -427,7 +427,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenAReadCheckMeetsSeveralMetrics_itsThresholdReplacesOnlyTheFirst() {
+    void readCheckThresholdAppliesOnlyToTheFirstMetric() {
         assertThat(decide(read(2), evidence(store(TOO_HIGH, FINE)))).returns(CheckReason.OK, CheckVerdict::reason);
         assertThat(decide(read(2), evidence(store(FINE, TOO_HIGH))))
                 .returns(CheckReason.THRESHOLD_EXCEEDED, CheckVerdict::reason);
@@ -435,7 +435,7 @@ class DecisionTest {
 
     /** A reading can be newer than the instant at which its check began; its age is then 0, never "no age". */
     @Test
-    void decide_whenTheReadingIsNewerThanTheCheck_itsAgeIsZero() {
+    void readingNewerThanTheCheckHasAgeZero() {
         MetricAggregate newer = new MetricAggregate.HighestValue(0.5, HOST, NOW.nanos() + 1, NOW.nanos() + 1_000);
         MetricAggregate newerFailure =
                 new MetricAggregate.Failed(HOST, new Failure(ProbeFailureKind.AUTH, "", NOW.nanos() + 1));
@@ -449,7 +449,7 @@ class DecisionTest {
 
     /** While a primary was down, checks named a standby that only lacked the position of the primary. */
     @Test
-    void decide_whenThePrimaryIsDown_namesItAndNoReplica() {
+    void verdictNamesTheUnreachablePrimaryInsteadOfAStandby() {
         InstanceKey primary = new InstanceKey("primary", 5432);
         List<MetricSpec> metrics = List.of(
                 metric("unreplayed"),
@@ -466,7 +466,7 @@ class DecisionTest {
     }
 
     @Test
-    void isWorthWaiting_forWhatCanChangeWithoutAnotherDraw() {
+    void onlyTransientRefusalsMayPassAfterWaiting() {
         for (MetricAggregate refused :
                 List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
             assertThat(Decision.mayPassAfterWaiting(decide(write("a"), evidence(store(refused)))))
@@ -499,7 +499,7 @@ class DecisionTest {
 
     /** The Ruby client of the original took 40 running threads for 40 s of lag. */
     @Test
-    void decide_whenAnotherMetricComesFirstAndIsNearerToItsThreshold_stillFindsTheLag() {
+    void verdictReportsTheLagEvenWhenAnotherMetricIsDecisive() {
         StoreState store = storeOf(List.of(new MetricSpec("load", 50, 1_000), LAG), collected(40), collected(0.1));
         CheckVerdict.MetricsVerdict verdict = (CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store));
         assertThat(verdict.decisive().value()).isEqualTo(40);
@@ -507,7 +507,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_whenThePrimaryReportsItsStandbys_theirLagIsTheLagAlsoForReadChecks() {
+    void standbyLagReportedByThePrimaryAppliesToReadChecks() {
         StoreState store = storeOf(List.of(LAG, STANDBYS), collected(0), collected(0.5));
         assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store)))
                         .lag()
@@ -522,7 +522,7 @@ class DecisionTest {
 
     /** D10, D51: only a normal write check by an app that exceeded a threshold holds low-priority ones back. */
     @Test
-    void marksLowPriority_onlyForNormalWriteChecksOverTheThreshold() {
+    void onlyNormalWriteChecksOverTheThresholdBlockLowPriorityChecks() {
         CheckVerdict exceeded = decide(write("a"), evidence(store(TOO_HIGH)));
         assertThat(Decision.blocksLowPriorityChecks(write("a"), exceeded)).isTrue();
         assertThat(Decision.blocksLowPriorityChecks(read(1), exceeded)).isFalse();
@@ -552,7 +552,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_byMetricsThatAreOnlyWatched_neverRefuses() {
+    void watchOnlyMetricsNeverRefuseACheck() {
         for (MetricAggregate bad :
                 List.of(TOO_HIGH, STALE, BROKEN, MetricAggregate.NO_HOSTS, MetricAggregate.NOT_COLLECTED)) {
             assertThat(decide(write("a"), evidence(watched(List.of(true, true), bad, bad)))
@@ -563,14 +563,14 @@ class DecisionTest {
 
     /** Jobs that go by the load rested for ever because of a metric that refuses nothing. */
     @Test
-    void load_isNoneOfAWatchedMetric() {
+    void watchOnlyMetricDoesNotCountTowardsTheLoad() {
         StoreState store = watched(List.of(false, true), FINE, TOO_HIGH);
         assertThat(((CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store))).highestLoadRatio())
                 .isLessThan(1);
     }
 
     @Test
-    void load_ofWhatFillsUp_slowsNobodyDownUntilItIsFull() {
+    void capacityMetricReportsAtMostHalfLoadUntilItExceedsItsThreshold() {
         List<MetricSpec> slots = List.of(new MetricSpec("slots", 0.5, 1_000, MetricUnitKind.SHARE, false));
         StoreSpec spec = new StoreSpec(new StoreKey("postgresql", "s"), slots, HostIgnoreRules.NONE);
         for (double share : List.of(0.4, 0.6)) {
@@ -581,7 +581,7 @@ class DecisionTest {
     }
 
     @Test
-    void decide_withAWatchedMetric_goesByTheOthers() {
+    void watchOnlyMetricIsSkippedUnlessAReadCheckSetsItsThreshold() {
         StoreState store = watched(List.of(true, false), BROKEN, TOO_HIGH);
         assertThat(decide(write("a"), evidence(store)).reason()).isEqualTo(CheckReason.READ_ONLY);
         assertThat(decide(read(2), evidence(watched(List.of(true, false), TOO_HIGH, FINE)))

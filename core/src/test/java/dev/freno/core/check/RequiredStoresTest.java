@@ -89,7 +89,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenARequiredStoreExceedsItsThreshold_refusesWithItsReason() {
+    void checkIsRefusedWhenARequiredStoreExceedsItsThreshold() {
         store("orders", 1, "primary", "other");
         store("primary", 11);
         store("other", 2);
@@ -108,7 +108,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenAllAreFine_allows() {
+    void checkPassesWhenAllRequiredStoresAreHealthy() {
         store("orders", 1, "primary");
         store("primary", 10);
         assertThat(check()).returns(true, CheckVerdict::isAllowed).returns(CheckReason.OK, CheckVerdict::reason);
@@ -116,7 +116,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenTheStoreItselfRefuses_thatDecides() {
+    void refusalOfTheCheckedStoreTakesPrecedenceOverRequiredStores() {
         store("orders", new MetricAggregate.NoHosts(), false, "primary");
         store("primary", 11);
         assertThat(check()).returns(CheckReason.NO_HOSTS, CheckVerdict::reason);
@@ -125,7 +125,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenOneThatIsRequiredByARequiredOneFails_namesThatOne() {
+    void refusalNamesTheTransitivelyRequiredStoreThatFails() {
         store("orders", 1, "middle");
         store("middle", 1, "deep");
         store("deep", 11);
@@ -134,7 +134,7 @@ class RequiredStoresTest {
 
     /** In the original the second one that requires a store shows 200. */
     @Test
-    void decide_whenTwoRequireTheSame_bothAreRefusedForIt() {
+    void failingStoreBlocksEveryStoreThatRequiresIt() {
         store("orders", 1, "left", "right");
         store("left", 1, "deep");
         store("right", 1, "deep");
@@ -145,7 +145,7 @@ class RequiredStoresTest {
 
     /** For a moment after a reload. */
     @Test
-    void decide_whenARequiredStoreIsMissingOrInACircle_refuses() {
+    void missingOrCyclicRequiredStoreRefusesTheCheck() {
         store("orders", 1, "gone");
         assertThat(check()).returns(CheckReason.NOT_COLLECTED_YET, CheckVerdict::reason);
         store("gone", 1, "orders");
@@ -153,7 +153,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_ofAReadCheck_holdsRequiredStoresToTheirOwnThresholds() {
+    void readCheckUsesTheConfiguredThresholdsOfRequiredStores() {
         store("orders", 50, "primary");
         store("primary", 10);
         assertThat(check(asks(50.0, false)).isAllowed()).isTrue();
@@ -168,7 +168,7 @@ class RequiredStoresTest {
 
     /** A metric that is only watched refused read checks of the clusters that require its own. */
     @Test
-    void decide_ofAReadCheck_overlooksWatchedMetricsOfRequiredStores() {
+    void readCheckIgnoresWatchOnlyMetricsOfRequiredStores() {
         store("orders", 1, "primary");
         MetricSpec watched =
                 new MetricSpec("m", THRESHOLD, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
@@ -178,7 +178,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenAStoreRecovers_refusesWritesAndNotReads() {
+    void recoveringStoreRefusesWriteChecksButNotReadChecks() {
         store("orders", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
         assertThat(check())
                 .returns(CheckReason.RECOVERING, CheckVerdict::reason)
@@ -192,7 +192,7 @@ class RequiredStoresTest {
 
     /** In the original each store draws: a ratio of a half refuses nearly all checks where several are required. */
     @Test
-    void decide_whenARuleRefusesAShare_drawsOnceForAllStores() {
+    void throttleRatioDrawsOneRandomNumberForAllRequiredStores() {
         store("orders", 1, "left", "right");
         store("left", 1);
         store("right", 1);
@@ -202,7 +202,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenARuleRefusesTheAppOnARequiredStore_refuses() {
+    void throttleOnARequiredStoreRefusesTheCheck() {
         store("orders", 1, "primary");
         store("primary", 1);
         rules = Rules.of(List.of(throttle("primary", 0.5)));
@@ -214,7 +214,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenTheAppIsExemptOnOneStore_othersCount() {
+    void exemptionOnOneStoreDoesNotCoverItsRequiredStores() {
         store("orders", 11, "primary");
         store("primary", 1);
         Rule exemption =
@@ -228,7 +228,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenARequiredStoreIsMarked_lowPriorityWaits() {
+    void lowPriorityBlockOnARequiredStoreRefusesLowPriorityChecks() {
         store("orders", 1, "primary");
         store("primary", 1);
         stores.computeIfPresent(
@@ -238,7 +238,7 @@ class RequiredStoresTest {
     }
 
     @Test
-    void decide_whenAnotherLeaderFindsARequiredStoreUnhealthy_refuses() {
+    void requiredStoreThatIsUnhealthyInTheShareDomainRefusesTheCheck() {
         store("orders", 1, "primary");
         store("primary", 1);
         stores.computeIfPresent(

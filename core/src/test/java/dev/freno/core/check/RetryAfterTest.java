@@ -24,7 +24,7 @@ class RetryAfterTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1", "999, 1", "1999, 1", "2000, 2", "45000, 45", "60000, 60", "3600000, 60"})
-    void seconds_whileTheStoreRefuses_areAsLongAsItHas(long refusedMillis, int expected) {
+    void retryAfterGrowsWithTheTimeThatTheStoreHasBeenRefusing(long refusedMillis, int expected) {
         MetricCheckResult behind = new MetricCheckResult("lag", CheckReason.THRESHOLD_EXCEEDED, 5, 1, null, 0, null);
         Duration refused = Duration.ofMillis(refusedMillis);
         assertThat(seconds(new CheckVerdict.MetricsVerdict(behind.reason(), behind, List.of(behind)), refused))
@@ -35,13 +35,13 @@ class RetryAfterTest {
     /** A rule that has ended between the verdict and now is over in a second, not in none. */
     @ParameterizedTest
     @CsvSource({"-5, 1", "1, 1", "1001, 2", "59001, 60", "3600000, 60"})
-    void seconds_underAWholeThrottle_areUntilItsEnd(long leftMillis, int expected) {
+    void retryAfterOfAFullThrottleIsItsRemainingTime(long leftMillis, int expected) {
         assertThat(seconds(held(1, new Expiry(NOW + leftMillis)), Duration.ofHours(1)))
                 .isEqualTo(expected);
     }
 
     @Test
-    void seconds_whereOnlyAPersonCanChangeTheAnswer_areTheMost() {
+    void retryAfterIsTheMaximumWhenOnlyAnOperatorCanEndTheRefusal() {
         assertThat(seconds(held(1, Expiry.NEVER), Duration.ZERO)).isEqualTo(60);
         assertThat(seconds(new CheckVerdict.UnknownStore(0, false), Duration.ZERO))
                 .isEqualTo(60);
@@ -49,7 +49,7 @@ class RetryAfterTest {
     }
 
     @Test
-    void seconds_whereTheNextAnswerMayBeAnother_areOne() {
+    void retryAfterIsOneSecondForAPartialThrottleOrAMissingLeader() {
         assertThat(seconds(held(0.5, Expiry.NEVER), Duration.ofHours(1))).isEqualTo(1);
         assertThat(seconds(new CheckVerdict.NoLeader(), Duration.ofHours(1))).isEqualTo(1);
     }

@@ -42,39 +42,39 @@ class CatchUpEstimatorTest {
     }
 
     @Test
-    void seconds_ofAFollowerThatKeepsUp_are0HoweverMuchIsWritten() {
+    void replicaThatKeepsUpHasZeroCatchUpTime() {
         assertThat(after(Duration.ofSeconds(9), 500 * MB, 600 * MB)).isZero();
     }
 
     @Test
-    void seconds_ofAQuickFollowerThatLacksMuch_areFew() {
+    void fastReplicaWithALargeBacklogHasAShortCatchUpTime() {
         missing = 50 * MB;
         assertThat(after(Duration.ofSeconds(1), 500 * MB, 500 * MB)).isCloseTo(0.1, within(0.01));
     }
 
     /** Its lag is 0.2 s then. */
     @Test
-    void seconds_ofOneThatStandsStill_areManySoon() {
+    void stalledReplicaQuicklyGetsALongCatchUpTime() {
         after(Duration.ofSeconds(1), 50 * MB, 60 * MB);
         assertThat(after(Duration.ofMillis(200), 50 * MB, 0)).isGreaterThan(1);
     }
 
     @Test
-    void seconds_ofASlowOne_areWhatItTakes() {
+    void catchUpTimeOfASlowReplicaIsBacklogDividedByApplyRate() {
         missing = 10 * MB;
         assertThat(after(Duration.ofSeconds(1), 5 * MB, 5 * MB)).isCloseTo(2, within(0.6));
     }
 
     /** What it applied while there was nothing to do says nothing of its speed. */
     @Test
-    void seconds_afterAnIdleTime_areNotKnownAtOnce() {
+    void noCatchUpTimeIsEstimatedRightAfterAnIdlePeriod() {
         after(Duration.ofSeconds(5), 1_000, 60 * MB);
         missing = 20 * MB;
         assertThat(after(Duration.ofNanos(LOOK), 0, 0)).isZero();
     }
 
     @Test
-    void seconds_whereTheHistoryHasChanged_areNotKnownAtOnce() {
+    void noCatchUpTimeIsEstimatedRightAfterATimelineChange() {
         after(Duration.ofSeconds(1), 50 * MB, 0);
         assertThat(backlog.estimateCatchUpSeconds(new Log(2, 0), 50 * MB, nanos + LOOK))
                 .isZero();

@@ -27,7 +27,7 @@ class PrimaryPositionHistoryTest {
     }
 
     @Test
-    void completeUntilNanos_isWhenThePrimaryWasAskedThatTheFollowerHasReached() {
+    void replicaIsCaughtUpToTheLastPrimarySampleThatItHasApplied() {
         primaryIsAt(10, 100);
         primaryIsAt(20, 200);
         primaryIsAt(30, 300);
@@ -39,7 +39,7 @@ class PrimaryPositionHistoryTest {
     }
 
     @Test
-    void completeUntilNanos_whileThePrimaryIsIdle_goesOn() {
+    void replicaOfAnIdlePrimaryStaysCaughtUp() {
         for (long asked = 100; asked <= 100_000; asked += 100) {
             primaryIsAt(10, asked);
         }
@@ -52,7 +52,7 @@ class PrimaryPositionHistoryTest {
 
     /** A backup was restored, or the log was reset: what was learned before would prove what is not so. */
     @Test
-    void add_whenThePrimaryWentBack_forgetsWhatWasBefore() {
+    void historyIsClearedWhenThePrimaryPositionMovesBackwards() {
         primaryIsAt(10, 100);
         primaryIsAt(20, 200);
         primaryIsAt(5, 300);
@@ -65,7 +65,7 @@ class PrimaryPositionHistoryTest {
      * After GTIDs had been switched off, what was known by them hid the newer positions: jobs were refused for minutes.
      */
     @Test
-    void add_whenThePrimaryCountsInAnotherWay_forgetsWhatWasBefore() {
+    void historyIsClearedWhenThePositionFormatChanges() {
         record Place(long offset) implements ReplicationPosition {
             @Override
             public boolean contains(ReplicationPosition other) {
@@ -85,7 +85,7 @@ class PrimaryPositionHistoryTest {
     }
 
     @Test
-    void completeUntilNanos_afterHoursOfWrites_isNeverTooLateAndTooEarlyByAFiftiethAtMost() {
+    void hoursOfHistoryNeverUnderstateLagAndOverstateItByAtMostTwoPercent() {
         int hour = 36_000;
         for (int i = 1; i <= 3 * hour; i++) {
             primaryIsAt(i, 100L * i * MILLI);

@@ -134,7 +134,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void aggregate_isWhatTheContractSays() {
+    void aggregateMatchesTheReferenceImplementation() {
         RandomizedCheck.runWithSeeds(20_000, random -> {
             Case given = anyCase(random);
             assertThat(essence(given.aggregate())).as("%s", given).isEqualTo(essence(byTheBook(given)));
@@ -142,7 +142,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void aggregate_doesNotDependOnTheOrderOfHosts() {
+    void aggregateDoesNotDependOnHostOrder() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
             List<HostReading> shuffled = new ArrayList<>(given.hosts());
@@ -155,7 +155,7 @@ class AggregatorPropertyTest {
 
     /** A value that improves may fall below the ignore threshold and then count; but it is not above that threshold. */
     @Test
-    void aggregate_whenAValueImproves_isNotWorseThanBeforeOrTheIgnoreThreshold() {
+    void improvedValueNeverRaisesTheAggregateBeyondTheIgnoreThreshold() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> better = new ArrayList<>(given.hosts());
@@ -181,7 +181,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void aggregate_neverRestsOnAStaleValue() {
+    void aggregateIsNeverBasedOnAStaleValue() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             if (given.aggregate() instanceof MetricAggregate.HighestValue collected) {
@@ -196,7 +196,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void aggregate_beforeItsReview_doesNotChange() {
+    void aggregateIsConstantUntilItsRecomputeTime() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             AggregationResult now = given.at(NOW);
@@ -208,7 +208,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void aggregate_whenReviewedOverAndOver_comesToRest() {
+    void recomputationWithoutNewReadingsEventuallyStops() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
             AggregationResult aggregation = given.at(NOW);
@@ -222,7 +222,7 @@ class AggregatorPropertyTest {
 
     /** Nobody can tell that it is there, but that somebody is awaited where no host counts. */
     @Test
-    void aggregate_whenAHostIsJoining_isWhatItIsWithoutIt() {
+    void joiningHostDoesNotAffectTheAggregateOfOtherHosts() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> more = new ArrayList<>(given.hosts());
@@ -245,7 +245,7 @@ class AggregatorPropertyTest {
     }
 
     @Test
-    void status_whenItIsCounted_isThatOfTheHostsThatTheOutcomeRestsOn() {
+    void aggregateDependsOnlyOnHostsWithStatusCounted() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
             Case given = anyCase(random);
             List<HostReading> counted = given.hosts().stream()
@@ -262,7 +262,7 @@ class AggregatorPropertyTest {
 
     /** As a store goes on: time passes, readings replace each other, and now and then the hosts change. */
     @Test
-    void advance_whateverHappens_leadsToWhatAllHostsTogetherSay() {
+    void incrementalUpdateMatchesFullRecomputation() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
             Case given = anyCase(random);
             long now = NOW;

@@ -22,7 +22,7 @@ class HostReadingTest {
     }
 
     @Test
-    void host_whenChanged_keepsTheRest() {
+    void changingReadingOrStatusPreservesTheOtherFields() {
         HostReading host = joinedAt(5, 70);
         MetricReading high = new Value(6, 8);
         assertThat(host.withStatus(HostStatus.COUNTED)).isSameAs(host);
@@ -32,7 +32,7 @@ class HostReadingTest {
 
     /** A value that equals the threshold is within it. */
     @Test
-    void withReading_whenTheValueIsWithinTheThreshold_endsTheGraceForGood() {
+    void valueWithinTheThresholdEndsTheGracePeriodPermanently() {
         HostReading within = joinedAt(5, 70).withReading(new Value(THRESHOLD, 6), METRIC);
         assertThat(within.graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
         assertThat(within.withReading(new Value(600, 7), METRIC).newHostExclusionReason(FRESHNESS, 8))
@@ -40,7 +40,7 @@ class HostReadingTest {
     }
 
     @Test
-    void withReading_whenItIsAFailure_keepsTheGrace() {
+    void failedProbeDoesNotEndTheGracePeriod() {
         assertThat(joinedAt(5, 70)
                         .withReading(new Failure(ProbeFailureKind.QUERY, "", 6), METRIC)
                         .graceUntilNanos())
@@ -48,7 +48,7 @@ class HostReadingTest {
     }
 
     @Test
-    void joining_whileThereIsNoReading_isForTheLengthOfADeadlineOrTheGrace() {
+    void newHostWithoutAReadingIsExcludedUntilItsDeadlineOrGracePeriodEnds() {
         assertThat(joinedAt(5, HostReading.NO_GRACE).newHostExclusionReason(FRESHNESS, 105))
                 .isEqualTo(NewHostExclusionReason.FIRST_READING);
         assertThat(joinedAt(5, HostReading.NO_GRACE).newHostExclusionReason(FRESHNESS, 106))
@@ -59,7 +59,7 @@ class HostReadingTest {
     }
 
     @Test
-    void joining_withAHighReading_isForTheLengthOfTheGrace() {
+    void newHostAboveTheThresholdIsExcludedDuringItsGracePeriod() {
         HostReading high = joinedAt(5, 300).withReading(new Value(600, 6), METRIC);
         assertThat(high.newHostExclusionReason(FRESHNESS, 300)).isEqualTo(NewHostExclusionReason.GRACE);
         assertThat(high.status(FRESHNESS, 300)).isEqualTo(HostStatus.JOINING);
@@ -69,7 +69,7 @@ class HostReadingTest {
 
     /** Reports said that it waits for an HTTP check, in stores that have none. */
     @Test
-    void joining_forAMetricOfThePrimary_awaitsThatItIsKnown() {
+    void newHostIsExcludedFromAPrimaryMetricUntilThePrimaryIsIdentified() {
         MetricSpec load = new MetricSpec(
                 "load", THRESHOLD, FRESHNESS, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.PRIMARY);
         HostReading host = joinedAt(5, HostReading.NO_GRACE).withStatus(HostStatus.JOINING);
@@ -78,7 +78,7 @@ class HostReadingTest {
     }
 
     @Test
-    void joining_beforeTheFirstHttpCheck_lastsUntilTheStandingChanges() {
+    void newHostIsExcludedUntilItsFirstHttpCheck() {
         HostReading unchecked = joinedAt(5, HostReading.NO_GRACE)
                 .withReading(new Value(1, 6), METRIC)
                 .withStatus(HostStatus.JOINING);
@@ -91,7 +91,7 @@ class HostReadingTest {
     /** An operator's word comes before the reasons that pass by themselves. */
     @ParameterizedTest
     @EnumSource(names = {"SKIPPED", "IGNORED", "HTTP_CHECK_404"})
-    void status_whenAHostIsOutForGood_isThatReason(HostStatus out) {
+    void excludedStatusTakesPrecedenceOverJoining(HostStatus out) {
         HostReading host = joinedAt(5, 300).withStatus(out);
         assertThat(host.status(FRESHNESS, 6)).isEqualTo(out);
         assertThat(host.newHostExclusionReason(FRESHNESS, 6)).isNull();

@@ -29,7 +29,7 @@ class LagTrendTest {
     }
 
     @Test
-    void growth_whenTheLagIsSteadyOrFalls_isNone() {
+    void steadyOrFallingLagHasNoGrowth() {
         assertThat(read(null, 0, 5, at -> 0.6).growth()).isZero();
         LagTrend falling = read(null, 0, 5, at -> 5 - at * 0.9);
         assertThat(falling.growth()).isZero();
@@ -37,7 +37,7 @@ class LagTrendTest {
     }
 
     @Test
-    void growth_whenTheLagGrows_isWhatItGainsEachSecond() {
+    void growthIsTheLagIncreasePerSecond() {
         LagTrend healthy = read(null, -1, 0, at -> 0);
         LagTrend growing = read(healthy, 0.05, 0.8, at -> at / 2);
         assertThat(growing.growth()).isEqualTo(0.5, NEARLY);
@@ -47,14 +47,14 @@ class LagTrendTest {
 
     /** Nobody is held for a lag that is small, nor for a jitter. */
     @Test
-    void growth_whenLagOrRiseAreLittle_isNone() {
+    void smallLagAndJitterDoNotCountAsGrowth() {
         assertThat(read(null, 0, 0.3, at -> at).growth()).isZero();
         assertThat(read(null, 0, 5, at -> 0.5 + 0.04 * Math.sin(20 * at)).growth())
                 .isZero();
     }
 
     @Test
-    void growth_whenTheLagHasStoppedGrowing_isForgottenWithinAThresholdsLength() {
+    void growthReturnsToZeroSoonAfterTheLagStopsRising() {
         LagTrend grown = read(null, -1, 0.8, at -> at);
         assertThat(grown.growth()).isPositive();
         assertThat(read(grown, 0.85, 2, at -> 0.8).growth()).isZero();
@@ -62,7 +62,7 @@ class LagTrendTest {
 
     /** A heartbeat each half second looks like a host that stands still, again and again. */
     @Test
-    void growth_whenHeartbeatsAreRare_isNoneOnceThatIsKnown() {
+    void sawtoothOfInfrequentHeartbeatsDoesNotCountAsGrowth() {
         DoubleUnaryOperator saw = at -> 0.2 + at % 0.5;
         LagTrend first = read(null, 0, 2, saw);
         assertThat(read(first, 2.05, 2.45, saw).growth()).isZero();
@@ -71,14 +71,14 @@ class LagTrendTest {
     }
 
     @Test
-    void growth_whenTheHostWasNotReadForLong_beginsAnew() {
+    void trendRestartsAfterALongGapBetweenReadings() {
         LagTrend before = read(null, 0, 1, at -> 0);
         assertThat(read(before, 3, 3, at -> 0.9).growth()).isZero();
     }
 
     /** A value of some instant can be no higher later than the time since makes it. */
     @Test
-    void atMost_growsWithTheClock() {
+    void maximumPossibleLagGrowsWithElapsedTime() {
         LagTrend trend = read(null, 2, 2, at -> 0.25);
         assertThat(trend.maxPossibleLag(2_500_000_000L)).isEqualTo(0.75);
         assertThat(trend.maxPossibleLag(trend.withinThresholdUntilNanos(1))).isEqualTo(1);

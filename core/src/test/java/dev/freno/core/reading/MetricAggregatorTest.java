@@ -70,7 +70,7 @@ class MetricAggregatorTest {
         "0, 0, 1.7", "1, 0, 1.2", "2, 0, 1.1", "3, 0, 0.6", "4, 0, 0.3", "5, 0, 0.3",
         "0, 1, 1.7", "1, 1, 1.2", "2, 1, 1.1", "3, 1, 0.6", "4, 1, 0.6", "5, 1, 0.6"
     })
-    void aggregate_ofTheContractsVectors(int ignored, double threshold, double expected) {
+    void aggregateMatchesTheExamplesOfTheSpecification(int ignored, double threshold, double expected) {
         List<HostReading> hosts = new ArrayList<>();
         for (double value : new double[] {1.2, 1.7, .3, .6, 1.1}) {
             hosts.add(value("h" + hosts.size(), value));
@@ -84,7 +84,7 @@ class MetricAggregatorTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNTED")
-    void aggregate_whenAHostDoesNotCount_itIsLeftOut(HostStatus status) {
+    void excludedHostIsLeftOutOfTheAggregate(HostStatus status) {
         HostReading out = value("a", 9).withStatus(status);
         HostReading failed = failed("c", ProbeFailureKind.QUERY).withStatus(status);
         assertCollected(aggregate(HostIgnoreRules.NONE, out, value("b", 1), failed), 1, "b");
@@ -93,23 +93,23 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenThereIsNoHost_isNoHosts() {
+    void emptyHostListGivesNoHosts() {
         assertThat(aggregate(HostIgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     /** D29: a host that joins does not turn the store away. */
     @Test
-    void aggregate_whenAHostHasJustJoined_itIsLeftOutWhileAnotherHasAReading() {
+    void newHostWithoutAReadingIsLeftOutWhileAnotherHostHasOne() {
         assertCollected(aggregate(HostIgnoreRules.NONE, joined("a", FRESHNESS), value("b", 1)), 1, "b");
     }
 
     @Test
-    void aggregate_whenAHostHasJustJoined_itCostsNoToken() {
+    void newHostDoesNotUseUpIgnoreHostsCount() {
         assertCollected(aggregate(ignoring(1), joined("a", 1), value("b", 2), value("c", 1)), 1, "c");
     }
 
     @Test
-    void aggregate_whenAllHostsHaveJustJoined_isNotCollected() {
+    void aggregateIsNotCollectedWhileNoNewHostHasAReading() {
         assertThat(aggregate(HostIgnoreRules.NONE, joined("a", 0), joined("b", FRESHNESS)))
                 .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
@@ -121,7 +121,7 @@ class MetricAggregatorTest {
     /** D29: within its grace a host disturbs nothing, whatever it reads. */
     @ParameterizedTest
     @MethodSource("disturbances")
-    void aggregate_whenAHostIsWithinItsGrace_itIsLeftOut(@Nullable MetricReading reading) {
+    void hostInItsGracePeriodIsLeftOut(@Nullable MetricReading reading) {
         HostReading host = inGrace("a", NOW, reading);
         assertCollected(aggregate(HostIgnoreRules.NONE, host, value("b", 1)), 1, "b");
         assertCollected(aggregate(ignoring(1), host, value("b", 2), value("c", 1)), 1, "c");
@@ -141,7 +141,7 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenTheGraceOfAHostIsOver_itCounts() {
+    void hostCountsAfterItsGracePeriod() {
         assertCollected(
                 aggregate(HostIgnoreRules.NONE, inGrace("a", NOW - 1, new Value(600, NOW)), value("b", 1)), 600, "a");
         Failure failure = new Failure(ProbeFailureKind.QUERY, "", NOW);
@@ -152,7 +152,7 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenAHostIsWithinItsGrace_isReviewedAtItsEnd() {
+    void aggregateIsRecomputedWhenAGracePeriodEnds() {
         List<HostReading> hosts = List.of(inGrace("a", NOW + 300, new Value(600, NOW)), value("b", 2));
         assertThat(MetricAggregator.aggregate(hosts, HostIgnoreRules.NONE, FRESHNESS, NOW)
                         .recomputeAtNanos())
@@ -161,7 +161,7 @@ class MetricAggregatorTest {
 
     /** All hosts were exchanged at once, and none of the new ones has proved anything yet. */
     @Test
-    void aggregate_whenOnlyJoiningHostsAreLeft_isNotCollected() {
+    void aggregateIsNotCollectedWhenOnlyJoiningHostsRemain() {
         HostReading unchecked = value("a", 1).withStatus(HostStatus.JOINING);
         HostReading out = value("b", 1).withStatus(HostStatus.HTTP_CHECK_404);
         assertThat(aggregate(
@@ -171,7 +171,7 @@ class MetricAggregatorTest {
 
     /** A node that stood still while the time of a new host ended went on without it, and allowed writes. */
     @Test
-    void aggregate_withoutANewHost_provesNothingOnceThatHostIsOverdue() {
+    void aggregateThatLeavesOutANewHostExpiresWhenThatHostIsOverdue() {
         long second = 1_000_000_000;
         AggregationResult aggregation = MetricAggregator.aggregate(
                 List.of(joined("a", 4 * second), value("b", 1)), HostIgnoreRules.NONE, 5 * second, NOW);
@@ -184,7 +184,7 @@ class MetricAggregatorTest {
 
     /** D28: a host that never answers is an error, and can be excused like one. */
     @Test
-    void aggregate_whenAHostGaveNothingWithinItsFirstDeadline_isItsError() {
+    void newHostWithoutAReadingByItsDeadlineCountsAsATimeout() {
         HostReading silent = joined("a", FRESHNESS + 1);
         assertFailed(aggregate(HostIgnoreRules.NONE, silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
         assertCollected(aggregate(ignoring(1), silent, value("b", 1)), 1, "b");
@@ -193,7 +193,7 @@ class MetricAggregatorTest {
 
     /** D1: the last good value of a host that hangs stops counting. */
     @Test
-    void aggregate_whenAValueIsPastItsDeadline_isStale() {
+    void valuePastItsFreshnessDeadlineIsStale() {
         HostReading last = host("a", new Value(1, NOW - FRESHNESS));
         HostReading old = host("a", new Value(1, NOW - FRESHNESS - 1));
         assertCollected(aggregate(HostIgnoreRules.NONE, last), 1, "a");
@@ -206,7 +206,7 @@ class MetricAggregatorTest {
 
     @ParameterizedTest
     @EnumSource(ProbeFailureKind.class)
-    void aggregate_whenConnectFailuresAreIgnored_onlyTheyAreFree(ProbeFailureKind kind) {
+    void ignoreDialTcpErrorsIgnoresOnlyConnectFailures(ProbeFailureKind kind) {
         MetricAggregate aggregate = aggregate(new HostIgnoreRules(0, 0, true), failed("a", kind), value("b", 1));
         if (kind == ProbeFailureKind.CONNECT) {
             assertCollected(aggregate, 1, "b");
@@ -216,14 +216,14 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenAnIgnoredConnectFailureIsFree_theTokenRemains() {
+    void ignoredConnectFailureDoesNotUseUpIgnoreHostsCount() {
         HostIgnoreRules ignore = new HostIgnoreRules(1, 0, true);
         assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT), value("b", 9), value("c", 1)), 1, "c");
         assertThat(aggregate(ignore, failed("a", ProbeFailureKind.CONNECT))).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     @Test
-    void aggregate_whenErrorsExceedTheTokens_isTheErrorOfTheLowestHost() {
+    void moreErrorsThanIgnoreHostsCountReportTheFirstHostByName() {
         HostReading b = failed("b", ProbeFailureKind.AUTH);
         HostReading a = failed("a", ProbeFailureKind.QUERY);
         assertFailed(aggregate(HostIgnoreRules.NONE, b, a, value("c", 1)), "a", ProbeFailureKind.QUERY);
@@ -232,7 +232,7 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenAnErrorIsExcused_itUsesUpAToken() {
+    void ignoredErrorCountsAgainstIgnoreHostsCount() {
         HostReading error = failed("a", ProbeFailureKind.TIMEOUT);
         assertCollected(aggregate(ignoring(1), error, value("b", 9), value("c", 1)), 9, "b");
         assertCollected(aggregate(ignoring(2), error, value("b", 9), value("c", 1)), 1, "c");
@@ -240,19 +240,19 @@ class MetricAggregatorTest {
 
     /** The ignore threshold is for values; errors are excused without it. */
     @Test
-    void aggregate_whenThereIsAnIgnoreThreshold_errorsAreExcusedAllTheSame() {
+    void errorsAreIgnoredRegardlessOfIgnoreHostsThreshold() {
         HostIgnoreRules ignore = new HostIgnoreRules(1, 100, false);
         assertCollected(aggregate(ignore, failed("a", ProbeFailureKind.PARSE), value("b", 5)), 5, "b");
     }
 
     @Test
-    void aggregate_whenEveryHostFailsAndIsExcused_isNoHosts() {
+    void ignoringEveryFailedHostGivesNoHosts() {
         assertThat(aggregate(ignoring(2), failed("a", ProbeFailureKind.AUTH), failed("b", ProbeFailureKind.AUTH)))
                 .isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
     @Test
-    void ignored_always_areThoseWithoutWhichTheOutcomeIsMade() {
+    void ignoredHostsAreExactlyThoseLeftOutOfTheAggregate() {
         HostReading error = failed("a", ProbeFailureKind.AUTH);
         HostReading down = failed("b", ProbeFailureKind.CONNECT);
         HostReading worst = value("c", 9);
@@ -273,24 +273,24 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenOneValueIsLeft_itIsNotIgnored() {
+    void lastRemainingValueIsNeverIgnored() {
         assertCollected(aggregate(ignoring(5), value("a", 7)), 7, "a");
     }
 
     @Test
-    void aggregate_whenTheHighestEqualsTheIgnoreThreshold_itCounts() {
+    void valueEqualToIgnoreHostsThresholdIsNotIgnored() {
         assertCollected(aggregate(new HostIgnoreRules(1, 2, false), value("a", 2), value("b", 1)), 2, "a");
         assertCollected(aggregate(new HostIgnoreRules(1, -1, false), value("a", 2), value("b", 1)), 1, "b");
     }
 
     @Test
-    void aggregate_whenHostsAreEquallyBad_namesTheLowest() {
+    void tieBetweenHostsIsBrokenByHostName() {
         assertCollected(aggregate(HostIgnoreRules.NONE, value("b", 1), value("a", 1), value("c", 1)), 1, "a");
         assertCollected(aggregate(ignoring(1), value("b", 1), value("a", 1), value("c", 1)), 1, "b");
     }
 
     @Test
-    void aggregate_whenCollected_isStaleWithItsOldestReadingAndReviewedThen() {
+    void aggregateExpiresWithItsOldestReading() {
         HostReading oldest = host("a", new Value(1, NOW - 400));
         AggregationResult aggregation =
                 MetricAggregator.aggregate(List.of(oldest, value("b", 2)), HostIgnoreRules.NONE, FRESHNESS, NOW);
@@ -299,7 +299,7 @@ class MetricAggregatorTest {
     }
 
     @Test
-    void aggregate_whenTimeChangesNothing_isNeverReviewed() {
+    void aggregateThatCannotExpireHasNoRecomputeTime() {
         assertThat(MetricAggregator.aggregate(
                                 List.of(failed("a", ProbeFailureKind.AUTH)), HostIgnoreRules.NONE, FRESHNESS, NOW)
                         .recomputeAtNanos())
@@ -308,7 +308,7 @@ class MetricAggregatorTest {
 
     /** Hosts far below their threshold are asked twice a second: after each answer all of them were looked at. */
     @Test
-    void advance_ofReadingsThatAreHalfASecondOld_seldomTakesALookAtAllHosts() {
+    void incrementalUpdateRarelyScansAllHostsAtSlowProbeIntervals() {
         long freshness = 1_700;
         List<HostReading> hosts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -333,7 +333,7 @@ class MetricAggregatorTest {
 
     /** While one of thousands of readings was late, each of the others took a look at all hosts. */
     @Test
-    void advance_whileTheOldestReadingIsAlmostStale_leavesALookAtAllHostsForLater() {
+    void incrementalUpdateDefersTheFullScanWhileOneReadingIsAlmostStale() {
         HostReading late = host("late", new Value(2, NOW - FRESHNESS + 100));
         HostReading before = value("b", 1);
         AggregationResult present =

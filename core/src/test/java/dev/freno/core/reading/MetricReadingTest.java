@@ -11,28 +11,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MetricReadingTest {
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.3, Double.MIN_VALUE, 1e308, Double.MAX_VALUE})
-    void measured_whenTheNumberIsUsable_isItsValue(double number) {
+    void validMeasurementBecomesTheValue(double number) {
         assertThat(MetricReading.ofMeasurement(number, 7)).isEqualTo(new Value(number, 7));
     }
 
     /** Clocks differ a little: small negatives are 0, and a plain one. */
     @ParameterizedTest
     @ValueSource(doubles = {-0.0, -Double.MIN_VALUE, -0.5, -1})
-    void measured_whenTheNumberIsBarelyNegative_isZero(double number) {
+    void slightlyNegativeMeasurementBecomesZero(double number) {
         assertThat(MetricReading.ofMeasurement(number, 7)).isEqualTo(new Value(0.0, 7));
     }
 
     /** D4. */
     @ParameterizedTest
     @ValueSource(doubles = {-1.0000001, -1e9, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
-    void measured_whenTheNumberIsNonsense_isAFailure(double number) {
+    void invalidMeasurementBecomesAParseFailure(double number) {
         assertThat(MetricReading.ofMeasurement(number, 7))
                 .isEqualTo(new Failure(ProbeFailureKind.PARSE, "measured " + number, 7));
     }
 
     @ParameterizedTest
     @ValueSource(doubles = {-0.1, Double.NaN, Double.POSITIVE_INFINITY})
-    void value_whenUnusable_cannotBeMade(double number) {
+    void invalidValueIsRejectedByTheConstructor(double number) {
         assertThatThrownBy(() -> new Value(number, 0)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -40,7 +40,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void alert_holdsItsStoreUntilItIsOverOrNoLongerRepeated() {
+    void alertThrottlesItsStoreUntilItIsResolvedOrExpires() {
         fires("a1", 10, "main1");
         assertThat(held("main1", NOW)).isEqualTo(1);
         assertThat(held("main2", NOW)).isZero();
@@ -50,7 +50,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void alert_besideWhatAnOperatorHasSaid_neitherWeakensNorEndsIt() {
+    void alertDoesNotWeakenOrRemoveAnOperatorsThrottle() {
         apply(new ThrottleApp("archiver", "main1", 0.3, Expiry.NEVER, Expiry.NEVER, origin("index build")));
         Rules said = rules;
         fires("a1", 10, "main1");
@@ -61,7 +61,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void endOfOneAlert_whereAnotherHolds_doesNotFreeTheApp() {
+    void appStaysThrottledUntilAllItsAlertsAreResolved() {
         fires("a1", 10, null);
         fires("b2", 20, null);
         isOver("a1", 10, null);
@@ -75,7 +75,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void lateEndOfAnOldAlert_doesNotFreeWhatTheNewOneHolds() {
+    void lateResolutionOfAnOldAlertDoesNotEndTheNewAlertsThrottle() {
         fires("a1", 10, "main1");
         fires("a1", 500, "main1");
         assertThat(rules.throttles()).hasSize(1);
@@ -87,7 +87,7 @@ class AlertRulesTest {
 
     /** The first message of two comes once more, and last. */
     @Test
-    void endOfAGroup_endsAllThatItsAlertsHave() {
+    void resolvingAnAlertGroupRemovesAllItsThrottles() {
         fires("a1", 500, "main1");
         fires("a1", 10, "main1");
         assertThat(rules.throttles()).hasSize(2);
@@ -96,7 +96,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void unthrottle_byAnOperator_freesTheAppWhateverHoldsIt() {
+    void unthrottleByAnOperatorAlsoRemovesThrottlesOfAlerts() {
         apply(new ThrottleApp("Archiver", "main1", 0.3, Expiry.NEVER, Expiry.NEVER, origin(null)));
         fires("a1", 10, "main1");
         fires("b2", 10, "main1");
@@ -107,7 +107,7 @@ class AlertRulesTest {
     }
 
     @Test
-    void repetition_isNoNews_butAnotherReasonIs() {
+    void repeatedAlertIsRedundantUnlessItsReasonChanges() {
         Expiry until = new Expiry(LATER + 1);
         Alert alert = new Alert("a1", 10);
         RuleCommand again = new ThrottleApp("archiver", null, alert, 1.0, until, until, origin("alert a1"));
@@ -126,7 +126,7 @@ class AlertRulesTest {
 
     /** What an older version has stored for a store is read as it was. */
     @Test
-    void scope_asAText_isReadAgain() {
+    void ruleScopeRoundTripsThroughText() {
         for (RuleScope scope : new RuleScope[] {
             new RuleScope(null, null),
             new RuleScope("main1", null),

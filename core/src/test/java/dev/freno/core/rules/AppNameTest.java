@@ -21,24 +21,24 @@ class AppNameTest {
                 "billing\ufe0f",
                 "\u3164billing\u2028"
             })
-    void folded_ofWhatPeopleTakeForOneName_isOne(String name) {
+    void variantsInCaseAndWhitespaceNormalizeToTheSameName(String name) {
         assertThat(AppName.normalize(name)).isEqualTo("billing");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"batch:café", "Batch : Caf\u00e9", "batch: cafe\u0301 ", "batch:cafe\u200b\u0301"})
-    void folded_ofPartsAndAccents_isOne(String name) {
+    void compoundAndAccentedNamesNormalizeToOneForm(String name) {
         assertThat(AppName.normalize(name)).isEqualTo("batch:caf\u00e9");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "all", "gh-ost", "my_app.v2:job/7", "a b", "a::b", "café"})
-    void folded_ofAFoldedName_isItself(String name) {
+    void normalizationIsIdempotent(String name) {
         assertThat(AppName.normalize(name)).isEqualTo(name);
     }
 
     @Test
-    void folded_ofOtherNames_staysOther() {
+    void differentNamesStayDifferentAfterNormalization() {
         assertThat(AppName.normalize("my-app")).isNotEqualTo(AppName.normalize("my_app"));
         assertThat(AppName.normalize("batch 1 2")).isNotEqualTo(AppName.normalize("batch 12"));
     }

@@ -10,7 +10,7 @@ class RuleOriginTest {
 
     /** Ten thousand rules must not fill the memory with what was said about them. */
     @Test
-    void origin_pastItsBounds_cannotBeMade() {
+    void overlongReasonUserOrAddressIsRejected() {
         assertThat(new RuleOrigin(null, null, 0, EMOJI.repeat(RuleOrigin.MAX_REASON)).reason())
                 .startsWith(EMOJI);
         assertThatThrownBy(() -> new RuleOrigin(null, null, 0, "x".repeat(RuleOrigin.MAX_REASON + 1)))

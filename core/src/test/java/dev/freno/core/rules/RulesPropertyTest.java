@@ -80,7 +80,7 @@ class RulesPropertyTest {
     }
 
     @Test
-    void apply_replayingALog_equalsASnapshotAndItsTail() {
+    void replayingTheWholeLogEqualsSnapshotPlusRemainingLog() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             int cut = random.nextInt(log.size() + 1);
@@ -97,7 +97,7 @@ class RulesPropertyTest {
 
     /** From the instant of dropping on, nobody can tell whether it happened, and neither can later commands. */
     @Test
-    void apply_dropExpired_changesNoAnswer() {
+    void droppingExpiredRulesChangesNoLookup() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             long now = 5L * log.size();
@@ -131,7 +131,7 @@ class RulesPropertyTest {
 
     /** The look-up and the commands, written down a second time over a plain map. */
     @Test
-    void match_isWhatTheContractSays() {
+    void throttleLookupMatchesTheReferenceImplementation() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
             Rules rules = replay(Rules.NONE, log);

@@ -48,7 +48,7 @@ class RulesTest {
         "false, true, 1, 10, 0.5, 10",
         "false, false, 1, 60, 0.5, 30"
     })
-    void apply_throttle_keepsWhatItDoesNotName(
+    void throttleCommandKeepsTheRatioOrTtlThatItOmits(
             boolean withRatio, boolean withTtl, double newRatio, long newTtl, double keptRatio, long keptTtl) {
         RuleCommand command =
                 throttle("a", null, withRatio ? 0.25 : null, withTtl ? Expiry.afterMinutes(NOW, 10) : null);
@@ -63,7 +63,7 @@ class RulesTest {
 
     /** A permanent rule has to be explained a year later: by whoever touched it last. */
     @Test
-    void apply_overARule_keepsTheOriginOfTheNewestCommand() {
+    void updatedRuleRecordsTheOriginOfTheLatestCommand() {
         RuleOrigin first = new RuleOrigin("ann", "10.1.2.3", NOW, "index build");
         RuleOrigin second = new RuleOrigin("bob", "10.1.2.4", NOW + 1, null);
         Rules throttled = rules(
@@ -76,7 +76,7 @@ class RulesTest {
     }
 
     @Test
-    void exemption_isFoundAsAThrottleIsAndAlwaysEnds() {
+    void exemptionIsMatchedLikeAThrottleAndMustExpire() {
         Rules rules = rules(
                 new RuleCommand.ExemptApp("Batch", null, TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
                 new RuleCommand.ExemptApp("batch", "s1", HOUR, RuleOrigin.ofTimestampOnly(NOW)),
@@ -101,7 +101,7 @@ class RulesTest {
     }
 
     @Test
-    void exemptions_areBounded() {
+    void numberOfExemptionsIsLimited() {
         List<Exemption> most = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_EXEMPTIONS; i++) {
             most.add(new Exemption("a" + i, null, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
@@ -118,7 +118,7 @@ class RulesTest {
 
     /** Replaying what an older freno granted must not refuse it. */
     @Test
-    void apply_whereNoPlacesAreKeptForStops_takesRulesOfAnyKindToTheLastPlace() {
+    void withoutReservedCapacityPartialThrottlesMayFillTheWholeLimit() {
         List<Throttle> before = new ArrayList<>();
         for (int i = 1; i < Rules.MAX_THROTTLES; i++) {
             before.add(new Throttle("a" + i, "main1", 0.5, Expiry.NEVER, RuleOrigin.UNKNOWN));
@@ -135,14 +135,14 @@ class RulesTest {
     }
 
     @Test
-    void apply_throttle_whenTheOldRuleHasEnded_countsAsNew() {
+    void throttleCommandInheritsNothingFromAnExpiredRule() {
         Rules ended = rules(throttle("a", null, 0.5, new Expiry(NOW)));
         assertThat(only(ended.applyCommand(throttle("a", null, null, null)).rules()))
                 .isEqualTo(new Throttle("a", null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
     }
 
     @Test
-    void apply_throttle_ofOneStore_leavesTheRuleForAllAlone() {
+    void storeThrottleIsIndependentOfTheThrottleForAllStores() {
         Rules rules = rules(throttle("a", null, 0.5, TEN_MINUTES), throttle("a", "s", null, null));
         assertThat(rules.throttles())
                 .containsExactly(
@@ -157,7 +157,7 @@ class RulesTest {
     }
 
     @Test
-    void apply_whenNothingIsThere_changesNothing() {
+    void removingARuleThatDoesNotExistChangesNothing() {
         Rules rules = rules(throttle("a", "s", null, null));
         for (RuleCommand command : List.of(
                 new RuleCommand.UnthrottleApp("a", null, RuleOrigin.ofTimestampOnly(NOW)),
@@ -184,7 +184,7 @@ class RulesTest {
         "'', s, 0.5",
         "a::, s, 0.4"
     })
-    void match_findsTheMostSpecificName(String app, String store, double ratio) {
+    void lookupFindsTheMostSpecificAppName(String app, String store, double ratio) {
         Rules rules = rules(
                 throttle("a:b:c", "s", 0.1, null),
                 throttle("a:b:c", "other", 0.2, null),
@@ -201,7 +201,7 @@ class RulesTest {
     /** Of one name, the rule for the store and the one for all stores count together. */
     @ParameterizedTest
     @CsvSource({"0.3, 0.7, s", "0.7, 0.3, ''", "0.5, 0.5, s"})
-    void match_whenAStoreHasItsOwnRule_theHigherRatioCounts(double everywhere, double here, String store) {
+    void higherRatioWinsBetweenStoreThrottleAndGlobalThrottle(double everywhere, double here, String store) {
         Rules rules = rules(throttle("a", null, everywhere, null), throttle("a", "s", here, null));
         Throttle found = rules.findThrottle("a", "s", NOW);
         assertThat(found)
@@ -216,7 +216,7 @@ class RulesTest {
     }
 
     @Test
-    void match_whenARatioIsZero_exemptsFromTheRuleForAll() {
+    void ratioZeroExemptsAnAppFromTheThrottleOfAllApps() {
         Rules rules = rules(throttle("all", null, 1.0, null), throttle("a", null, 0.0, null));
         assertThat(rules.findThrottle("a", "s", NOW))
                 .isEqualTo(new Throttle("a", null, 0, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
@@ -225,7 +225,7 @@ class RulesTest {
     }
 
     @Test
-    void match_whenARuleEnds_hasNoEffectFromThatInstant() {
+    void ruleStopsMatchingAtItsExpiryTime() {
         Rules rules = rules(throttle("a:b", null, 1.0, new Expiry(NOW + 5)), throttle("a", null, 0.5, Expiry.NEVER));
         assertThat(rules.findThrottle("a:b", "s", NOW + 4))
                 .isEqualTo(new Throttle("a:b", null, 1, new Expiry(NOW + 5), RuleOrigin.ofTimestampOnly(NOW)));
@@ -236,7 +236,7 @@ class RulesTest {
     }
 
     @Test
-    void isSkipped_byHostOrByHostAndPort() {
+    void hostIsSkippedByNameOrByNameAndPort() {
         Rules rules = rules(
                 new RuleCommand.SkipHost("h1", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
                 new RuleCommand.SkipHost("h2:3307", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)),
@@ -262,7 +262,7 @@ class RulesTest {
 
     /** A host that was skipped as {@code DB1} went on counting as {@code db1}. */
     @Test
-    void isSkipped_howeverTheNameIsWritten() {
+    void skippedHostNamesAreCaseInsensitive() {
         Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)));
         assertThat(skipped(rules, "db1:1")).isTrue();
         assertThat(skipped(rules, "Db1:1")).isTrue();
@@ -278,7 +278,7 @@ class RulesTest {
     }
 
     @Test
-    void apply_dropExpired_forgetsExactlyWhatHasEnded() {
+    void dropExpiredRemovesExactlyTheExpiredRules() {
         Rules rules = rules(
                 throttle("a", null, 1.0, new Expiry(NOW)),
                 throttle("a", "s", 1.0, new Expiry(NOW + 1)),
@@ -301,7 +301,7 @@ class RulesTest {
     }
 
     @Test
-    void apply_whenThereAreTooManyThrottles_refusesOneMore() {
+    void newThrottleIsRefusedAtTheThrottleLimit() {
         List<Throttle> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_THROTTLES; i++) {
             many.add(new Throttle("app" + i / 2, i % 2 == 0 ? null : "s", 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
@@ -319,7 +319,7 @@ class RulesTest {
     }
 
     @Test
-    void apply_whenThereAreTooManySkippedHosts_refusesOneMore() {
+    void newSkippedHostIsRefusedAtTheLimit() {
         List<SkippedHost> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_SKIPPED_HOSTS; i++) {
             many.add(new SkippedHost("h" + i, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
@@ -336,7 +336,7 @@ class RulesTest {
 
     /** Rules for anything filled all places, and an operator could not stop a job any more. */
     @Test
-    void apply_whenOnlyTheLastPlacesAreLeft_takesRulesThatStopAnAppWhollyAndNoOthers() {
+    void reservedCapacityAcceptsOnlyFullThrottles() {
         List<Throttle> many = new ArrayList<>();
         for (int i = 0; i < Rules.MAX_THROTTLES - Rules.RESERVED_FOR_FULL_THROTTLES; i++) {
             many.add(new Throttle("app" + i, null, 1, HOUR, RuleOrigin.ofTimestampOnly(NOW)));
@@ -356,7 +356,7 @@ class RulesTest {
 
     /** {@code Billing} and {@code billing } slipped past a throttle of {@code billing}. */
     @Test
-    void match_howeverTheNameIsWritten_findsTheRuleAsItWasGiven() {
+    void throttleLookupIgnoresCaseAndWhitespaceInAppNames() {
         Rules rules = rules(throttle("Billing", null, 0.5, null), throttle("batch : Night", "s", 1.0, null));
         assertThat(rules.findThrottle(AppName.normalize("billing "), "s", NOW))
                 .extracting(Throttle::key)
@@ -369,7 +369,7 @@ class RulesTest {
     }
 
     @Test
-    void commandsFor_whereTheAppHasARule_isForThatRule() {
+    void commandWithAnotherSpellingUpdatesTheExistingRule() {
         Rules rules = rules(throttle("Billing", null, 0.5, null), throttle("Billing", "s", 0.5, null));
         Rules changed = run(rules, throttle("billing", null, null, TEN_MINUTES));
         assertThat(changed.throttles()).extracting(Throttle::key).containsExactly("Billing", "Billing/s");
@@ -389,7 +389,7 @@ class RulesTest {
 
     /** As a node of an older version leaves them, or two commands at once: all count, and the next command makes them one. */
     @Test
-    void commandsFor_whereTheAppHasSeveralRules_leavesOne() {
+    void commandMergesRulesWhoseAppNamesDifferOnlyInCase() {
         Rules rules = rules(throttle("billing", null, 0.1, null), throttle("Billing", null, 0.5, null));
         assertThat(rules.findThrottle("billing", "s", NOW))
                 .extracting(Throttle::ratio)
@@ -412,7 +412,7 @@ class RulesTest {
 
     /** A list by {@code app/store} took an app with a slash for another app's rule, and a snapshot lost one of them. */
     @Test
-    void throttles_whenTwoRulesHaveOneKey_holdsBoth() {
+    void appNameWithASlashDoesNotCollideWithAStoreThrottle() {
         Rules rules = rules(throttle("a/s", null, 0.5, null), throttle("a", "s", 1.0, null));
         assertThat(rules.throttles()).hasSize(2);
         assertThat(Rules.of(rules.allRules())).isEqualTo(rules);
@@ -421,7 +421,7 @@ class RulesTest {
     /** Applying a command must never fail, so one that cannot be applied cannot be made. */
     @ParameterizedTest
     @MethodSource("impossible")
-    void impossibleValues_cannotBeMade(ThrowingCallable making) {
+    void invalidRulesAndCommandsAreRejectedByTheirConstructors(ThrowingCallable making) {
         assertThatThrownBy(making).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -442,7 +442,7 @@ class RulesTest {
 
     /** D18: neither negative nor so long that it wraps around. */
     @Test
-    void afterMinutes_countsFromNow() {
+    void expiryCountsMinutesFromNowAndZeroMeansNever() {
         assertThat(Expiry.afterMinutes(NOW, 0)).isEqualTo(Expiry.NEVER);
         assertThat(Expiry.afterMinutes(NOW, 0).isPermanent()).isTrue();
         assertThat(Expiry.afterMinutes(NOW, 1)).isEqualTo(new Expiry(NOW + 60_000));
@@ -451,12 +451,12 @@ class RulesTest {
 
     @ParameterizedTest
     @CsvSource({"freno, true", "freno-share-domain, true", "freno:x, false", "Freno, true", "all, false"})
-    void isInternal_isOnlyForFrenosOwnNames(String name, boolean internal) {
+    void onlyFrenosOwnAppNamesAreInternal(String name, boolean internal) {
         assertThat(AppName.isInternal(name)).isEqualTo(internal);
     }
 
     @Test
-    void skipsSameHosts_whenOnlyThrottlesDiffer() {
+    void comparisonOfSkippedHostsIgnoresThrottles() {
         Rules before = rules(new RuleCommand.SkipHost("h", HOUR, RuleOrigin.ofTimestampOnly(NOW)));
         Rules throttled = before.applyCommand(throttle("a", null, null, null)).rules();
         assertThat(before.hasSameSkippedHosts(throttled)).isTrue();

@@ -30,7 +30,7 @@ class InstanceKeyTest {
         "[::ffff:10.0.0.1]:1, ::ffff:10.0.0.1, 1",
         "[fe80::1%eth0]:3307, fe80::1%eth0, 3307"
     })
-    void parse_whenTheTextIsAHost_readsIt(String text, String host, int port) {
+    void validAddressIsParsedIntoHostAndPort(String text, String host, int port) {
         assertThat(InstanceKey.parse(text, 3306)).isEqualTo(new InstanceKey(host, port));
     }
 
@@ -76,25 +76,25 @@ class InstanceKeyTest {
                 "é",
                 "${HOST}"
             })
-    void parse_whenTheTextIsNoHost_isRefused(String text) {
+    void invalidAddressIsRejected(String text) {
         assertThatThrownBy(() -> InstanceKey.parse(text, 3306)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void parse_whenTheTextIsNoHost_theRefusalNamesIt() {
+    void errorMessageQuotesTheInvalidAddress() {
         assertThatThrownBy(() -> InstanceKey.parse("db1:x", 3306)).hasMessageContaining("'db1:x'");
         assertThatThrownBy(() -> InstanceKey.parse("db 1", 3306)).hasMessageContaining("'db 1'");
         assertThatThrownBy(() -> InstanceKey.parse("[x]:1", 3306)).hasMessageContaining("'[x]:1'");
     }
 
     @Test
-    void parse_whenTheNameIsTooLong_isRefused() {
+    void hostNameLongerThan253CharactersIsRejected() {
         assertThat(InstanceKey.parse("a".repeat(253), 1).host()).hasSize(253);
         assertThatThrownBy(() -> InstanceKey.parse("a".repeat(254), 1)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void parse_ofWhatToStringGives_isTheSameKey() {
+    void addressRoundTripsThroughToString() {
         RandomizedCheck.runWithSeeds(5_000, random -> {
             InstanceKey key = new InstanceKey(anyHost(random), 1 + random.nextInt(65535));
             assertThat(InstanceKey.parse(key.toString(), 1 + random.nextInt(65535)))
@@ -113,7 +113,7 @@ class InstanceKeyTest {
     }
 
     @Test
-    void parse_ofGarbage_isAKeyThatRoundTripsOrRefused() {
+    void randomTextIsRejectedOrParsedIntoAnAddressThatRoundTrips() {
         String alphabet = "a1:.[]%-_ /x";
         RandomizedCheck.runWithSeeds(20_000, random -> {
             StringBuilder text = new StringBuilder();
@@ -128,7 +128,7 @@ class InstanceKeyTest {
     }
 
     @Test
-    void compareTo_ordersByHostThenPort() {
+    void addressesSortByHostThenPort() {
         List<String> ordered = List.of("a:2", "a:10", "b:1");
         assertThat(Stream.of("b:1", "a:10", "a:2")
                         .map(text -> InstanceKey.parse(text, 1))
@@ -138,7 +138,7 @@ class InstanceKeyTest {
     }
 
     @Test
-    void parse_ofAnAccount_isRefusedWithoutShowingIt() {
+    void addressWithCredentialsIsRejectedWithoutShowingThePassword() {
         for (String text : List.of("user:s3cret@db1", "user:s3cret@db1:x", "s3cret@[::1]:3306", "[s3cret@")) {
             assertThatThrownBy(() -> InstanceKey.parse(text, 3306))
                     .isInstanceOf(IllegalArgumentException.class)

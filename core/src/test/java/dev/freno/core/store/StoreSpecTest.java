@@ -16,7 +16,7 @@ class StoreSpecTest {
 
     @ParameterizedTest
     @MethodSource("impossible")
-    void impossibleValues_cannotBeMade(ThrowingCallable making) {
+    void invalidStoreSettingsAreRejected(ThrowingCallable making) {
         assertThatThrownBy(making).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -36,7 +36,7 @@ class StoreSpecTest {
     }
 
     @Test
-    void storeKey_isWrittenTypeSlashName() {
+    void storeKeyPrintsAndSortsByTypeThenName() {
         assertThat(KEY).hasToString("mysql/main1");
         assertThat(KEY).isLessThan(new StoreKey("mysql", "main2")).isLessThan(new StoreKey("redis", "a"));
     }

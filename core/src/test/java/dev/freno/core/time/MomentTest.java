@@ -18,18 +18,18 @@ class MomentTest {
         "5000001, 1001",
         "6000000, 1001"
     })
-    void epochMillisOf_placesAnInstantOnTheWallClock(long otherNanos, long epochMillis) {
+    void monotonicTimeIsConvertedToWallClockTime(long otherNanos, long epochMillis) {
         assertThat(new Moment(5_000_000, 1_000).monotonicToEpochMillis(otherNanos))
                 .isEqualTo(epochMillis);
     }
 
     @Test
-    void plusNanos_movesBothClocks() {
+    void addingNanosAdvancesMonotonicAndWallClockTime() {
         assertThat(new Moment(1, 1_000).plusNanos(2_999_999)).isEqualTo(new Moment(3_000_000, 1_002));
     }
 
     @Test
-    void epochMillisOf_whereTheMomentCameFrom_isItsWallClock() {
+    void advancedMomentConvertsItsStartBackToTheOriginalWallClockTime() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             Moment start = new Moment(random.nextLong(1L << 50), random.nextLong(1L << 42));
             Moment later = start.plusNanos(random.nextLong(1L << 50));

@@ -108,7 +108,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_whenAborted_goesOnWhereItWas() throws Exception {
+    void abortedJobResumesFromItsCheckpoint() throws Exception {
         fillTable(5000);
         for (int abort = 1; abort <= 3; abort++) {
             int chunks = 3 * abort;
@@ -133,7 +133,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_whileConnectionsAreKilled_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWhileConnectionsAreKilled() throws Exception {
         fillTable(10_000);
         CompletableFuture<Progress> done;
         try (Connection other = connect();
@@ -163,7 +163,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_twiceAtATime_changesEachRowOnce() throws Exception {
+    void twoConcurrentRunsChangeEachRowOnce() throws Exception {
         fillTable(5000);
         CompletableFuture<Progress> one = runInBackground(newJob().withName("shared"));
         CompletableFuture<Progress> other = runInBackground(newJob().withName("shared"));
@@ -208,7 +208,7 @@ abstract class ChunkedJobContract {
 
     /** With dense keys, the job computes most chunk boundaries without a query, and some of them fall into the gap. */
     @Test
-    void run_whenKeysHaveFewGaps_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWhenDenseKeysHaveAGap() throws Exception {
         fillWithConsecutiveIds(10_000);
         execute("DELETE FROM chunked.t WHERE id BETWEEN 9000 AND 12999");
 
@@ -224,7 +224,7 @@ abstract class ChunkedJobContract {
 
     /** Regression: a job gave up after another session had held a row lock for a minute. */
     @Test
-    void run_whileARowIsLocked_waitsForItHoweverOftenThatFails() throws Exception {
+    void jobRetriesLockTimeoutsUntilTheRowIsUnlocked() throws Exception {
         fillTable(1000);
         AtomicInteger tries = new AtomicInteger();
         ConnectionSource impatient = () -> {
@@ -265,7 +265,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void tryOut_changesNothingAndCounts() throws Exception {
+    void trialRunCountsRowsAndChangesNothing() throws Exception {
         fillTable(3000);
 
         Trial trial = newJob().tryOut("DELETE FROM t WHERE id >= 3000 AND {chunk}");
@@ -276,7 +276,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void tryOut_ofAStatementThatReadsTheWholeTable_warns() throws Exception {
+    void trialRunWarnsAboutAFullTableScan() throws Exception {
         fillWithConsecutiveIds(10_000);
         analyzeTable();
         execute("CREATE TABLE chunked.old AS SELECT id AS other FROM chunked.t");
@@ -291,7 +291,7 @@ abstract class ChunkedJobContract {
     abstract void analyzeTable() throws SQLException;
 
     @Test
-    void run_ofTwoStatements_movesRows() throws Exception {
+    void insertFollowedByDeleteMovesRows() throws Exception {
         fillTable(3000);
         execute("CREATE TABLE chunked.old AS SELECT * FROM chunked.t WHERE id < 0");
 
@@ -308,7 +308,7 @@ abstract class ChunkedJobContract {
 
     /** Regression: the key column was ambiguous in a join, and {@code {chunk}} could not take a table alias. */
     @Test
-    void run_ofAJoin_takesTheAliasOfTheTable() throws Exception {
+    void chunkPlaceholderInAJoinAcceptsATableAlias() throws Exception {
         fillTable(2_000);
         execute("CREATE TABLE chunked.old AS SELECT id FROM chunked.t WHERE id < 0");
         String copy = "INSERT INTO old SELECT a.id FROM t a JOIN t b ON b.id = a.id WHERE ";
@@ -324,7 +324,7 @@ abstract class ChunkedJobContract {
      * become old enough was deleted without a copy.
      */
     @Test
-    void run_ofTwoStatements_givesThemTheSameTime() throws Exception {
+    void statementsOfOneChunkSeeTheSameCurrentTimestamp() throws Exception {
         fillTable(500);
         execute("ALTER TABLE chunked.t ADD one TIMESTAMP(6) NULL, ADD other TIMESTAMP(6) NULL");
 
@@ -340,7 +340,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_whileTheStoreIsBehind_waitsWithoutATransaction() throws Exception {
+    void throttledJobHoldsNoOpenTransaction() throws Exception {
         fillTable(1000);
         freno.respondWith(FakeFreno.BEHIND);
         ConnectionSource pool = () -> {
@@ -360,7 +360,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_whenTheStatementIsWrong_failsAtOnceAndChangesNothing() throws SQLException {
+    void invalidStatementFailsWithoutRetriesOrChanges() throws SQLException {
         fillTable(10);
         AtomicInteger tries = new AtomicInteger();
         ConnectionSource counted = () -> {
@@ -380,7 +380,7 @@ abstract class ChunkedJobContract {
 
     /** Regression: each chunk of such a statement changed the whole table in one transaction. */
     @Test
-    void run_ofAStatementThatLeavesItsChunk_changesNothing() throws SQLException {
+    void statementThatReachesOutsideItsChunkIsRefusedBeforeAnyChange() throws SQLException {
         fillTable(5000);
 
         assertThatIllegalArgumentException()
@@ -410,7 +410,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_underTheNameOfOtherWork_isRefused() throws Exception {
+    void reusingAJobNameForAnotherStatementIsRefused() throws Exception {
         fillTable(10);
         newJob().withName("x").run(ONCE_MORE);
 
@@ -420,7 +420,7 @@ abstract class ChunkedJobContract {
     }
 
     @Test
-    void run_ofAnEmptyTable_isDone() throws Exception {
+    void jobOnAnEmptyTableFinishes() throws Exception {
         fillTable(1);
         execute("DELETE FROM chunked.t");
 
@@ -429,7 +429,7 @@ abstract class ChunkedJobContract {
 
     /** Regression: the job deleted the last copy of a row after another session had deleted the copy to be kept. */
     @Test
-    void run_whenItCannotTellWhetherRowsStillMatch_keepsThemAndFails() throws Exception {
+    void jobKeepsRowsAndFailsIfItCannotVerifyThatTheyStillMatch() throws Exception {
         fillTable(600);
         ChunkedJob job = newJob().withListener(progress -> {
             try {

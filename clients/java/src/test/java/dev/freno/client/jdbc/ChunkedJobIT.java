@@ -102,7 +102,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** It left its copies there. */
     @Test
-    void tryOut_ofACopyToATableThatCannotRollBack_isRefused() throws Exception {
+    void trialRunRefusesToWriteToAMyIsamTable() throws Exception {
         fillTable(10);
         execute("CREATE TABLE chunked.old (id INT) ENGINE=MyISAM");
 
@@ -117,7 +117,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** The job went on with ever smaller chunks, and took the last bytes of the disk. */
     @Test
-    void run_whenThereIsNoMoreRoom_stopsAtOnce() throws Exception {
+    void tableFullErrorStopsTheJobWithoutRetries() throws Exception {
         fillTable(5000);
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
@@ -142,7 +142,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** Chunks shrank to single rows, because no chunk was as quick as the way there. */
     @Test
-    void run_farFromTheDatabase_hasLargeChunks() throws Exception {
+    void networkLatencyDoesNotShrinkChunksToSingleRows() throws Exception {
         fillTable(5000);
         execute("CREATE USER far@'%' IDENTIFIED BY 'far'");
         execute("GRANT ALL ON chunked.* TO far@'%'");
@@ -180,7 +180,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 "a VARCHAR(9), b TINYINT(1), c INT | a, b, c | CONCAT('k', seq % 3), seq % 2, seq",
                 "a INT, b INT, c INT, d INT | a, b, c, d | 1, seq DIV 700, 1, seq",
             })
-    void run_withAnyKey_changesEachRowOnce(String columns, String key, String values) throws Exception {
+    void eachRowIsChangedOnceForEveryKeyType(String columns, String key, String values) throws Exception {
         fill(columns, key, values, 1500);
         assertChangesEachRowOnce(1500);
     }
@@ -198,14 +198,14 @@ class ChunkedJobIT extends ChunkedJobContract {
                 "chunked.`ba``ck`, chunked.`ba``ck`",
                 "per%cent_, chunked.`per%cent_`",
             })
-    void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
+    void eachRowIsChangedOnceInATableWithAQuotedName(String name, String quoted) throws Exception {
         fillTable(500);
         assertWorksOnQuotedTable(name, quoted);
     }
 
     /** A strict server refuses such a date in a condition, although a row has it. */
     @Test
-    void run_withADateOfZeroInTheKey_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWithZeroDatesInTheKey() throws Exception {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SET sql_mode = ''");
@@ -226,7 +226,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** A list of many keys did not fit into the table of positions. */
     @Test
-    void run_ofALongStatement_savesItsPosition() throws Exception {
+    void veryLongStatementFitsIntoTheCheckpoint() throws Exception {
         fillTable(100);
         String ids = "0" + ", 3".repeat(30_000);
         assertThat(newJob().withName("long")
@@ -237,7 +237,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** Others may add rows to a chunk while its statement waits for a lock. These are no reason to stop. */
     @Test
-    void run_whileManyRowsAreAddedToAChunk_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWhenManyRowsAreInsertedIntoARunningChunk() throws Exception {
         fillTable(10);
         execute("UPDATE chunked.t SET id = 100000 WHERE id = 27");
         CompletableFuture<Progress> done;
@@ -268,7 +268,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** A condition that the database does not answer from the index costs each chunk all rows before it. */
     @Test
-    void run_withACompositeKey_readsEachRowAFewTimesOnly() throws Exception {
+    void jobOnACompositeKeyReadsEachRowOnlyAFewTimes() throws Exception {
         fill("tenant INT, id INT", "tenant, id", "1, seq", 10_000);
         List<Long> reads = new ArrayList<>();
         ConnectionSource counting = () -> {
@@ -311,7 +311,7 @@ class ChunkedJobIT extends ChunkedJobContract {
      * With READ COMMITTED, a row that an app added between the two statements of a chunk was deleted without a copy.
      */
     @Test
-    void run_whileRowsComeBetweenItsStatements_losesNone() throws Exception {
+    void moveLosesNoRowInsertedBetweenItsCopyAndDelete() throws Exception {
         fillTable(300);
         execute("CREATE TABLE chunked.old LIKE chunked.t");
         execute("CREATE TRIGGER chunked.pause AFTER INSERT ON chunked.old FOR EACH ROW"
@@ -354,7 +354,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** A trial changed the whole table, and rolled that back. */
     @Test
-    void tryOut_ofPipesThatMeanOr_isRefused() throws SQLException {
+    void trialRunRefusesPipesThatActAsOr() throws SQLException {
         fillTable(10);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> newJob().tryOut("DELETE FROM t WHERE times = 0 || id = 3 AND {chunk}"))
@@ -363,7 +363,7 @@ class ChunkedJobIT extends ChunkedJobContract {
 
     /** A pool gives the connection to others, whose time would stand still. */
     @Test
-    void run_ofTwoStatements_leavesNoTimeOnTheConnection() throws Exception {
+    void jobResetsTheSessionTimestampOfAPooledConnection() throws Exception {
         fillTable(10);
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
@@ -385,7 +385,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     }
 
     @Test
-    void run_whenThereIsNoPrimaryKey_isRefused() {
+    void tableWithoutAPrimaryKeyIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> newJob().run(ONCE_MORE))
                 .withMessageContaining("t");
@@ -394,7 +394,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     /** Rows with such a key could not be changed: they are not in the order in which their keys compare. */
     @ParameterizedTest
     @ValueSource(strings = {"ENUM('b', 'a', 'c')", "SET('b', 'a')"})
-    void run_withAKeyWithoutAnOrder_changesEachRowOnce(String type) throws Exception {
+    void eachRowIsChangedOnceWhenTheKeySortsDifferentlyThanItCompares(String type) throws Exception {
         fill("id " + type, "id", "seq + 1", 3);
         assertThat(newJob().run(ONCE_MORE).changed()).isEqualTo(3);
         assertEachRowWasChangedOnce(3);

@@ -89,7 +89,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** Rows were changed twice: their keys were noted again after the search for them had failed halfway. */
     @Test
-    void run_whenTheSearchFailsHalfway_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWhenCollectingKeysFailsHalfway() throws Exception {
         fillTable(20_000);
         execute("CREATE SEQUENCE chunked.calls");
         execute("CREATE FUNCTION chunked.is_meant(id INT) RETURNS BOOLEAN LANGUAGE plpgsql AS $$"
@@ -104,7 +104,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
      * In one text, the second statement saw what apps had written since the first one: it deleted rows without a copy.
      */
     @Test
-    void run_ofTwoStatementsInOneText_givesThemTheSameRows() throws Exception {
+    void twoStatementsInOneStringRunUnderRepeatableRead() throws Exception {
         fillTable(10);
         execute("CREATE TABLE chunked.old (level TEXT)");
 
@@ -138,7 +138,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 "tenant INT, id INT | tenant, id | CASE WHEN n < 1200 THEN 1 ELSE n END, n",
                 "a UUID, b BOOLEAN, \"The C\" INT | a, b, \"The C\" | md5((n % 3)::text)::uuid, n % 2 = 0, n",
             })
-    void run_withAnyKey_changesEachRowOnce(String columns, String key, String values) throws Exception {
+    void eachRowIsChangedOnceForEveryKeyType(String columns, String key, String values) throws Exception {
         fill(columns, key, values, 1500);
         assertChangesEachRowOnce(1500);
     }
@@ -155,13 +155,13 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 "Größe, chunked.\"größe\"",
                 "chunked.\"quo\"\"te\", chunked.\"quo\"\"te\"",
             })
-    void run_onATableWhoseNameNeedsQuotes_changesEachRowOnce(String name, String quoted) throws Exception {
+    void eachRowIsChangedOnceInATableWithAQuotedName(String name, String quoted) throws Exception {
         fillTable(500);
         assertWorksOnQuotedTable(name, quoted);
     }
 
     @Test
-    void run_onAPartitionedTableWithAQuotedName_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceInAPartitionedTableWithAQuotedName() throws Exception {
         execute("CREATE TABLE chunked.\"The T\" (id INT, day DATE, times INT DEFAULT 0,"
                 + " PRIMARY KEY (id, day) INCLUDE (times)) PARTITION BY RANGE (day)");
         execute(
@@ -180,7 +180,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     @Test
-    void run_ofOneStatement_movesRows() throws Exception {
+    void deleteReturningIntoAnInsertMovesRows() throws Exception {
         fillTable(3000);
         execute("CREATE TABLE chunked.old (LIKE chunked.t)");
 
@@ -194,7 +194,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** The job created its table, and the subscribers stopped because they did not have it. */
     @Test
-    void run_withANameAndAPublicationOfAllTables_doesNotCreateItsTable() throws Exception {
+    void checkpointTableIsNotCreatedUnderAPublicationForAllTables() throws Exception {
         fillTable(10);
         execute("CREATE PUBLICATION everything FOR ALL TABLES");
         try {
@@ -227,7 +227,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** What an app writes while a chunk is between its two statements must not be deleted without a copy. */
     @Test
-    void run_whileRowsComeBetweenItsStatements_losesNone() throws Exception {
+    void moveLosesNoRowWrittenBetweenItsCopyAndDelete() throws Exception {
         fillTable(300);
         execute("CREATE TABLE chunked.old (LIKE chunked.t)");
         execute("CREATE FUNCTION chunked.pause() RETURNS trigger LANGUAGE plpgsql AS"
@@ -255,7 +255,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** A condition that the database does not answer from the index costs each chunk all rows before it. */
     @Test
-    void run_withACompositeKey_readsEachRowAFewTimesOnly() throws Exception {
+    void jobOnACompositeKeyReadsEachRowOnlyAFewTimes() throws Exception {
         fill("tenant INT, id INT", "tenant, id", "1, n", 10_000);
         execute("ANALYZE chunked.t");
 
@@ -279,7 +279,8 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 "a INT, b INT, c INT | a, b, c | 1, n / 3, n",
                 "a INT, b INT, c INT | a, b, c | n / 30000, 1, n"
             })
-    void run_withFewTenants_readsEachRowAFewTimesOnly(String columns, String key, String row) throws Exception {
+    void jobOnAKeyWithFewLeadingValuesReadsEachRowOnlyAFewTimes(String columns, String key, String row)
+            throws Exception {
         fill(columns, key, row, 60_000);
         execute("CREATE INDEX ON chunked.t (times)");
         execute("ANALYZE chunked.t");
@@ -293,7 +294,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** An inherited table can have the same key again. The job gave up, and said that others had added rows. */
     @Test
-    void run_whenManyRowsHaveTheSameKey_changesEachRowOnce() throws Exception {
+    void eachRowIsChangedOnceWhenInheritedRowsShareAKey() throws Exception {
         fillTable(10);
         execute("CREATE TABLE chunked.old () INHERITS (chunked.t)");
         execute("INSERT INTO chunked.old (id) SELECT n % 5 FROM generate_series(1, 3000) n");
@@ -304,7 +305,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** Such a table seemed to be empty. */
     @Test
-    void estimatedRows_ofPartitionsWithPartitions_countsAll() throws Exception {
+    void rowEstimateIncludesSubpartitions() throws Exception {
         execute("CREATE TABLE chunked.t (a INT, b INT, PRIMARY KEY (a, b)) PARTITION BY LIST (a)");
         execute("CREATE TABLE chunked.old PARTITION OF chunked.t DEFAULT PARTITION BY LIST (b)");
         execute("CREATE TABLE chunked.oldest PARTITION OF chunked.old DEFAULT");
@@ -316,7 +317,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     /** The driver wants a value for the operator. People had to write it twice, and still may. */
     @ParameterizedTest
     @ValueSource(strings = {"?", "??"})
-    void run_withAnOperatorThatIsAQuestionMark_works(String operator) throws Exception {
+    void jsonbQuestionMarkOperatorWorksEscapedOrNot(String operator) throws Exception {
         fillTable(10);
         assertThat(newJob().run("DELETE FROM t WHERE '{\"a\": 1}'::jsonb " + operator + " 'a' AND {chunk}")
                         .changed())
@@ -325,7 +326,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
     /** Only its state tells a commit that the server has refused from one that it may have done. */
     @Test
-    void run_whenTheCommitIsRefused_saysWhy() throws Exception {
+    void deferredConstraintViolationAtCommitIsReported() throws Exception {
         fillTable(10);
         execute("CREATE TABLE chunked.old (id INT REFERENCES chunked.t DEFERRABLE INITIALLY DEFERRED)");
         execute("INSERT INTO chunked.old VALUES (3)");

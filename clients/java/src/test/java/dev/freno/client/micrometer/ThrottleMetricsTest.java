@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ThrottleMetricsTest {
 
     @Test
-    void metrics_tellWhoWaitedForWhatAndHowOften() {
+    void metricsRecordWaitsRefusalsFailuresAndOutages() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (FakeFreno server = FakeFreno.start()) {
             Freno freno = Freno.at(server.address())

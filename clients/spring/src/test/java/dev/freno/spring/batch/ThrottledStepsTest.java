@@ -68,7 +68,7 @@ class ThrottledStepsTest {
     }
 
     @Test
-    void step_asksBeforeEachChunkOutsideOfItsTransaction() throws Exception {
+    void stepChecksBeforeEachChunkOutsideTheTransaction() throws Exception {
         JobExecution done = operator().start(job(throttler), new JobParameters());
 
         assertThat(done.getStatus()).isEqualTo(BatchStatus.COMPLETED);
@@ -78,7 +78,7 @@ class ThrottledStepsTest {
     }
 
     @Test
-    void step_whenTheThrottlerGivesUp_isStoppedAfterAWholeChunk() throws Exception {
+    void stepStopsWithoutWritingWhenTheThrottlerGivesUp() throws Exception {
         server.respondWith(FakeFreno.BEHIND);
 
         JobExecution done =
@@ -89,7 +89,7 @@ class ThrottledStepsTest {
     }
 
     @Test
-    void step_whenTheJobIsStopped_waitsNoLonger() throws Exception {
+    void stoppingTheJobEndsTheWaitForPermission() throws Exception {
         server.respondWith(FakeFreno.BEHIND);
         JobOperator operator = operator();
         Job job = job(throttler);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On MariaDB. */
+/** Runs {@link BusyDatabaseContract} on MariaDB. */
 class BusyDatabaseIT extends BusyDatabaseContract {
     private StandaloneServer standalone;
 
@@ -57,7 +57,10 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         return connection;
     }
 
-    /** The catalog hid the foreign key from such an account, and the cascade deleted rows without a copy. */
+    /**
+     * Regression: the catalog hid a foreign key from an account with privileges on single tables, and the cascade
+     * deleted rows without a copy.
+     */
     @Test
     void moveIsRefusedWhileTheAccountCannotSeeAllForeignKeys() throws SQLException {
         createCartsAndOrders();
@@ -94,7 +97,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("numbers")).isEqualTo(1_000);
     }
 
-    /** Texts were cut to the width of the archive, and the originals were deleted. */
+    /** Regression: text was truncated to the width of the archive's column, and the original rows were deleted. */
     @Test
     void moveDoesNotTruncateTextWithoutStrictMode() throws SQLException {
         executeSql(
@@ -112,7 +115,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("notes")).isOne();
     }
 
-    /** The missing right was retried for a minute, as if it were a lost connection. */
+    /** Regression: the privilege error was retried for a minute, as if it were a lost connection. */
     @Test
     void missingShowViewPrivilegeIsReportedWithTheGrantStatement() throws SQLException {
         createCounters();
@@ -130,7 +133,10 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 .isEqualTo(8);
     }
 
-    /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
+    /**
+     * Regression: the job kept matching rows without any concurrent write, because the account could not read the body
+     * of the function.
+     */
     @Test
     void deleteWithAnUnreadableStoredFunctionMatchesThePlainStatement() throws SQLException {
         createCounters();
@@ -163,7 +169,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         }
     }
 
-    /** InnoDB allows such a foreign key. The job deleted the prices of a product that stayed. */
+    /** InnoDB allows a foreign key to non-unique columns. The job once deleted the prices of a product that stayed. */
     @Test
     void childrenFirstRefusesAForeignKeyToNonUniqueColumns() throws SQLException {
         executeSql(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** On PostgreSQL. */
+/** Runs {@link BusyDatabaseContract} on PostgreSQL. */
 @Tag("slow")
 class BusyDatabasePostgresIT extends BusyDatabaseContract {
     private PostgresCluster lab;
@@ -54,7 +54,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         return connection;
     }
 
-    /** After one purge by the superuser, the backup and the jobs of the application's role were denied. */
+    /**
+     * Regression: after a purge by the superuser had created freno_jobs, backups and jobs of the application's role
+     * failed with "permission denied".
+     */
     @Test
     void checkpointTableCreatedByAnotherRoleIsUsable() throws SQLException {
         createCounters();
@@ -66,7 +69,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
     }
 
-    /** One tenant's run continued the job of another, whose next run then changed its first rows again. */
+    /**
+     * Regression: one tenant's run resumed the checkpoint of another tenant, whose next run then updated its first rows
+     * again.
+     */
     @Test
     void tenantsUnderRowLevelSecurityGetSeparateCheckpoints() throws SQLException {
         createCounters();
@@ -91,7 +97,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         };
     }
 
-    /** Each run copied the rows again, deleted none, and reported that they were moved. */
+    /** Regression: each run copied the rows again, deleted none, and reported the rows as moved. */
     @Test
     void deleteAndMoveReportRowsThatRowLevelSecurityKeeps() throws SQLException {
         createCounters();
@@ -112,7 +118,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("old_counters")).isZero();
     }
 
-    /** Only the trigger's own body was searched for the name of the table. */
+    /** Regression: only the trigger's own body was searched for the table name, not the functions that it calls. */
     @Test
     void moveIsRefusedIfATriggerDeletesRowsThroughAFunction() throws SQLException {
         createCounters();
@@ -180,7 +186,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("samples")).isEqualTo(3);
     }
 
-    /** Only the triggers of the partitioned table were examined, so the kept tenant lost most of its orders. */
+    /**
+     * Regression: only the triggers of the partitioned table were examined, so a tenant that a partition's trigger kept
+     * lost most of its orders.
+     */
     @Test
     void childrenFirstIsRefusedIfAPartitionTriggerCanCancelTheDelete() throws SQLException {
         executeSql(
@@ -199,7 +208,10 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("orders")).isEqualTo(1_000);
     }
 
-    /** The counter was only named in a function that the trigger calls, and the tenant kept half of its orders. */
+    /**
+     * Regression: the counter was updated by a function that the trigger calls. The tenant stopped matching after half
+     * of its orders were deleted.
+     */
     @Test
     void childrenFirstIsRefusedIfATriggerUpdatesAColumnOfTheCondition() throws SQLException {
         executeSql(
@@ -238,7 +250,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("more_counters WHERE n = 7")).isOne();
     }
 
-    /** Two rows with one key were listed for different chunks, and both chunks updated both rows. */
+    /** Regression: two rows with the same key were listed for different chunks, and both chunks updated both rows. */
     @Test
     void updateAlongAnIndexChangesDuplicateKeysOfInheritingTablesOnce() throws SQLException {
         executeSql(
@@ -266,7 +278,9 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(151);
     }
 
-    /** The rows of the inheriting table were deleted, and their copies lacked its own column. */
+    /**
+     * Regression: rows of the inheriting table were deleted, although their copies lacked that table's extra column.
+     */
     @Test
     void moveIsRefusedIfAnInheritingTableHasExtraColumns() throws SQLException {
         executeSql(

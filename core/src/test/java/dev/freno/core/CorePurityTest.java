@@ -20,7 +20,10 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
-/** Core decides purely: no clock, no chance of its own, no thread, no I/O, nothing but the JDK and JSpecify. */
+/**
+ * Verifies that core is deterministic: it uses no clock, random generator of its own, thread or I/O, and depends only
+ * on the JDK and JSpecify.
+ */
 class CorePurityTest {
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

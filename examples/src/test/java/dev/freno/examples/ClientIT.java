@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client for Java before a real group and real replication, while nodes die and the network breaks. */
+/** Tests the Java client against a real group of nodes and real replication, with node failures and network faults. */
 @Tag("slow")
 class ClientIT {
     private static final Duration SOON = Duration.ofMinutes(3);
@@ -65,7 +65,7 @@ class ClientIT {
         return group.stream().filter(RealNode::leads).findFirst().orElseGet(ClientIT::leader);
     }
 
-    /** A permission that is waited for because the store is behind. */
+    /** Makes the replica lag, and returns a pending request for permission. */
     private static CompletableFuture<Void> held() {
         RealNode.fallBehind(lab);
         leader().await("/check/test/mysql/main1", 429);
@@ -103,7 +103,10 @@ class ClientIT {
         assertThat(permission).succeedsWithin(SOON);
     }
 
-    /** Alone, each would ask at least once a second. A store that refuses for a moment is asked more often. */
+    /**
+     * Without shared checks, each thread would send at least one check per second. The rate is higher while the store
+     * briefly refuses, so the test repeats the measurement.
+     */
     @Test
     void twoHundredThreadsSendFewerThanFiftyChecksPerSecond() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();

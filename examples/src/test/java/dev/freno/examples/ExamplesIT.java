@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The example projects, as the build has just made them from installed artifacts, do their work before a real node and a real
- * database. Each begins while the store is behind, and has to wait for it.
+ * Runs the example projects, built from the installed artifacts, against a real node and a real database. Each example
+ * starts while the replica lags, and must wait for it to catch up.
  */
 @Tag("slow")
 class ExamplesIT {
@@ -55,7 +55,7 @@ class ExamplesIT {
         database.execute("DROP DATABASE IF EXISTS shop");
     }
 
-    /** A quarter of the orders is of each of the years 2018 to 2021; each other one was never paid. */
+    /** Creates orders that are spread evenly over the years 2018 to 2021. Half of the orders are unpaid. */
     @BeforeEach
     void fill() {
         database.execute("DROP DATABASE IF EXISTS shop");
@@ -68,7 +68,7 @@ class ExamplesIT {
         database.execute("CREATE TABLE shop.old_orders LIKE shop.orders");
     }
 
-    /** Runs a program to its end, having held it back first, and returns what it printed. */
+    /** Starts a program while the replica lags, lets the replica catch up, and returns the program's output. */
     private static String run(String... arguments) throws IOException, InterruptedException {
         RealNode.fallBehind(lab);
         DatabaseAccount root = lab.rootUser();
@@ -82,10 +82,10 @@ class ExamplesIT {
     }
 
     /**
-     * The same with any store, which is behind already.
+     * Runs a program against the given store, which must already lag, and returns the output.
      *
      * @param old counts the orders that the program is to change
-     * @param heal has the store catch up
+     * @param heal lets the replica catch up
      */
     private static String run(
             RealNode node, String store, String url, LongSupplier old, Runnable heal, String... arguments)

@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** A node of freno that watches the first replica of a lab, as {@code mysql/main1}, or PostgreSQL, as {@code postgresql/orders}. */
+/**
+ * A freno node that monitors the first replica of a MariaDB cluster as {@code mysql/main1}, or a PostgreSQL cluster as
+ * {@code postgresql/orders}.
+ */
 final class RealNode implements AutoCloseable {
     private static final Pattern WAITING = Pattern.compile("(?m)^freno_checks_waiting\\S* (\\S+)$");
     private static final Pattern CHECKS = Pattern.compile("(?m)^freno_checks_total\\S* (\\S+)$");
@@ -38,12 +41,12 @@ final class RealNode implements AutoCloseable {
         this.server = server;
     }
 
-    /** One that is alone. */
+    /** Starts a single node that monitors a MariaDB cluster. */
     static RealNode start(MariaDbCluster lab, Path directory) {
         return group(lab, directory, 1).get(0);
     }
 
-    /** One that is alone. */
+    /** Starts a single node that monitors a PostgreSQL cluster. */
     static RealNode start(PostgresCluster lab, Path directory) {
         String member = "127.0.0.1:" + FreePorts.allocate();
         return start(directory, member, List.of(member), """
@@ -55,7 +58,7 @@ final class RealNode implements AutoCloseable {
                         lab.standby(0).address()));
     }
 
-    /** So many that are a group; none leads yet. */
+    /** Starts a group of nodes, and returns without waiting for a leader. */
     static List<RealNode> group(MariaDbCluster lab, Path directory, int size) {
         String stores = """
                 "MySQL": {"User": "%s", "Password": "%s", "MetricQuery": "%s", "ThrottleThreshold": 1,
@@ -131,12 +134,12 @@ final class RealNode implements AutoCloseable {
         }
     }
 
-    /** How many checks wait until they are allowed. */
+    /** Returns the number of checks that are currently waiting in a long poll. */
     double waiting() {
         return number(WAITING);
     }
 
-    /** How many checks it has answered. */
+    /** Returns the number of checks that this node has answered. */
     double checks() {
         return number(CHECKS);
     }

@@ -29,7 +29,7 @@ class FaultProxyTest {
     private Thread acceptor;
     private FaultProxy proxy;
 
-    /** A server that says back what it hears. */
+    /** Starts an echo server, and a proxy in front of it. */
     @BeforeEach
     void start() throws IOException {
         server = new ServerSocket(0, 50, LOCALHOST);
@@ -206,7 +206,7 @@ class FaultProxyTest {
     @Test
     void connectionIsClosedWhenTheTargetIsDown() throws Exception {
         server.close();
-        acceptor.join(); // who waits for a connection still takes one that comes now
+        acceptor.join(); // a thread that is blocked in accept() could still take a new connection
         try (Socket socket = connect()) {
             assertThatThrownBy(() -> hear(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
         }

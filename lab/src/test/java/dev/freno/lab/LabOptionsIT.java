@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a cluster can be configured to do, and what is left when it is closed. */
+/** Tests the options of a MariaDB test cluster, and the cleanup when the cluster is closed. */
 @Tag("slow")
 final class LabOptionsIT {
 
@@ -124,7 +124,7 @@ final class LabOptionsIT {
         return credentials;
     }
 
-    /** The second column of the first row. */
+    /** Runs a query, and returns the second column of its first row. */
     private static String text(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {

@@ -79,7 +79,10 @@ final class MariaDbClusterIT {
         assertThat(lab.replica(0).secondsBehindPrimary()).isPresent();
     }
 
-    /** It received, and applied nothing, once what it had more was left behind. */
+    /**
+     * Regression: a replica that was ahead of the promoted server received the new primary's transactions, but applied
+     * none of them.
+     */
     @Test
     void replicaThatWasAheadReplicatesFromTheNewPrimaryAfterAFailover() {
         lab.stopReplicaIoThread(0);

@@ -84,7 +84,7 @@ final class MariaDbInstallationTest {
         return Files.writeString(directory.resolve("a.jar"), "abc").toUri().toURL();
     }
 
-    /** A new version of the dependency needs a new pin. */
+    /** Fails if the dependency is upgraded without updating the pinned version and checksum. */
     @Test
     void pinnedVersionAndChecksumMatchTheJarOnTheClassPath() throws Exception {
         Path jar = Arrays.stream(System.getProperty("java.class.path").split(":"))

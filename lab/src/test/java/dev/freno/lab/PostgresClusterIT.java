@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One cluster for all; the tests that change who is the primary come last. */
+/** All tests share one cluster, so the tests that promote another server run last. */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PostgresClusterIT {
@@ -179,7 +179,7 @@ final class PostgresClusterIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void allServersReplicateFromTheNewPrimaryAfterASwitchover() {
-        // One that is just connecting would miss the end of the log, and the old primary could never follow it.
+        // A standby that is still connecting would miss the last WAL, and the old primary could not rejoin.
         eventually("both follow", DEFAULT_TIMEOUT, () -> lab.primary().queryLong(STREAMING), count -> count == 2);
         lab.awaitCaughtUp(lab.standby(1), lab.primary());
         lab.primary().stop();

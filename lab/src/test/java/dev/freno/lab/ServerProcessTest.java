@@ -28,7 +28,10 @@ class ServerProcessTest {
         }
     }
 
-    /** One that was frozen while it was still a shell took its watcher with it, which then never saw the end of this JVM. */
+    /**
+     * Regression: freezing a server that was still in its startup shell also froze its watchdog, which then missed the
+     * exit of this JVM.
+     */
     @Test
     void freezingAServerDoesNotFreezeItsWatchdog() throws Exception {
         Script script = new Script();
@@ -55,7 +58,7 @@ class ServerProcessTest {
         assertThat(script.shouldBeRunning()).isFalse();
     }
 
-    /** The letter after the command's name: T for what is stopped by a signal. */
+    /** Returns the process state from {@code /proc}: {@code T} for a process that a signal has stopped. */
     private static String state(long pid) throws Exception {
         return Files.readString(Path.of("/proc/" + pid + "/stat")).replaceAll("(?s).*\\) (\\S).*", "$1");
     }

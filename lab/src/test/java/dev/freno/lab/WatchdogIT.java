@@ -71,7 +71,10 @@ final class WatchdogIT {
         assertThat(line).as(seen.toString()).isEqualTo(FrozenMariaDbReplicaMain.READY);
     }
 
-    /** What was just being started when the JVM died shows a moment later, and is over soon, too: hence the second look. */
+    /**
+     * Checks twice, because a process that was starting when the JVM died can appear a moment later, before it ends
+     * too.
+     */
     private void assertNothingLeft() {
         for (int look = 0; look < 2; look++) {
             eventually("processes", END_LIMIT, this::commandsWithTemporaryPath, List::isEmpty);
@@ -83,7 +86,10 @@ final class WatchdogIT {
         return command.contains("--server-id=") && !command.contains("exec ");
     }
 
-    /** Servers, shells and the JVM itself: everything the lab starts names a path below it. A zombie names nothing. */
+    /**
+     * Lists the command lines that contain the temporary directory, as those of all the lab's processes do. A zombie
+     * has no command line.
+     */
     private List<String> commandsWithTemporaryPath() {
         return ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())

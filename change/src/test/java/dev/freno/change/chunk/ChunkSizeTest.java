@@ -22,8 +22,8 @@ class ChunkSizeTest {
     }
 
     /**
-     * A job whose statement sums up another table for each chunk went on with one row at a time, and read that table
-     * for each.
+     * Regression: a statement that aggregated another table in each chunk was always too slow, so chunks shrank to one
+     * row, and the job read the other table once per row.
      */
     @Test
     void chunkSizeGrowsAgainWhenFixedOverheadDominates() {
@@ -45,8 +45,8 @@ class ChunkSizeTest {
     }
 
     /**
-     * Chunks without a match grew to 100,000 rows, and the first one in which all rows matched was one huge
-     * transaction.
+     * Regression: chunks without matching rows grew to 100,000 rows, and the first chunk in which all rows matched
+     * became one huge transaction.
      */
     @Test
     void chunkSizeIsCappedWhileNoRowMatches() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On MariaDB. */
+/** Runs {@link StatementsContract} on MariaDB. */
 class StatementsIT extends StatementsContract {
     private StandaloneServer standalone;
 
@@ -76,7 +76,10 @@ class StatementsIT extends StatementsContract {
         assertAccepted("orders", statement);
     }
 
-    /** What the server read in another way than freno hid an OR, or changed the whole table. */
+    /**
+     * Regression: freno parsed these statements differently than the server, and missed an OR or a change to the whole
+     * table.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -167,14 +170,14 @@ class StatementsIT extends StatementsContract {
         }
     }
 
-    /** The job stops the clock of its session, so that no row becomes old enough between its statements. */
+    /** The job fixes the session's timestamp for each chunk, so {@code NOW()} is the same in both statements. */
     @Test
     void copyAndDeleteMayBothUseNow() {
         String condition = " FROM orders WHERE created < NOW() AND {chunk}";
         assertAccepted("orders", "INSERT INTO archive SELECT *" + condition, "DELETE" + condition);
     }
 
-    /** Rows of a table with such a column could not be moved: the server did not understand the statement. */
+    /** Regression: moving rows of a table with a column named {@code order} caused a syntax error. */
     @Test
     void moveQuotesColumnsThatAreReservedWords() throws SQLException {
         execute("CREATE TABLE ranks (id INT PRIMARY KEY, `order` INT)");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On PostgreSQL. */
+/** Runs {@link StatementsContract} on PostgreSQL. */
 class StatementsPostgresIT extends StatementsContract {
     private PostgresCluster lab;
 
@@ -85,7 +85,10 @@ class StatementsPostgresIT extends StatementsContract {
         assertAccepted("orders", statement);
     }
 
-    /** What the server read in another way than freno hid an OR, or changed the whole table. */
+    /**
+     * Regression: freno parsed these statements differently than the server, and missed an OR or a change to the whole
+     * table.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -122,7 +125,7 @@ class StatementsPostgresIT extends StatementsContract {
                 "DELETE FROM orders WHERE id IN (SELECT id FROM orders WHERE {chunk} FETCH FIRST 10 ROWS ONLY)");
     }
 
-    /** Rows that a foreign key deleted with those of an earlier chunk were gone without a copy. */
+    /** Regression: the cascade of an earlier chunk deleted rows of later chunks before they were copied. */
     @Test
     void deleteReturningIntoAnArchiveIsRefusedIfItCascades() {
         assertRefused(

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On MariaDB. */
+/** Runs {@link ScriptContract} on MariaDB. */
 class ScriptIT extends ScriptContract {
     private StandaloneServer standalone;
     private DatabaseServer server;
@@ -86,7 +86,7 @@ class ScriptIT extends ScriptContract {
         assertSameAsPlain("DELETE o FROM orders o LEFT JOIN days d ON d.id = o.id WHERE d.day IS NULL");
     }
 
-    /** The SET was dropped, and the whole column became NULL. */
+    /** Regression: the SET statement was ignored, so the UPDATE set the whole column to NULL. */
     @Test
     void setBeforeAStatementWithAChunkPlaceholderIsExecuted() throws SQLException {
         assertSameAsPlain(
@@ -135,7 +135,10 @@ class ScriptIT extends ScriptContract {
         assertNoAdvice(script, cause);
     }
 
-    /** The printed statement was refused in turn, because it changes rows twice after a stop. */
+    /**
+     * Regression: a refusal suggested a statement that freno refused as well, because it is not idempotent and the
+     * account cannot write a checkpoint.
+     */
     @Test
     void accountWithoutCheckpointPrivilegesIsAdvisedOnlyIdempotentStatements() {
         DatabaseAccount user = new DatabaseAccount("pasted_job", "secret");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On PostgreSQL. */
+/** Runs {@link ScriptContract} on PostgreSQL. */
 @Tag("slow")
 class ScriptPostgresIT extends ScriptContract {
     private PostgresCluster lab;
@@ -174,7 +174,7 @@ class ScriptPostgresIT extends ScriptContract {
         assertThat(countRows("orders")).isEqualTo(200);
     }
 
-    /** Behind PgBouncer, other clients get the session between two transactions. */
+    /** Behind PgBouncer, other clients use the same server session between two transactions of the job. */
     @Test
     void scriptSettingsAreLocalToEachTransaction() throws SQLException {
         Script script = validateScript(scriptTask("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
@@ -208,7 +208,6 @@ class ScriptPostgresIT extends ScriptContract {
         assertThat(warnings(new ChangeTask.Delete("orders", unused, null))).isEmpty();
     }
 
-    /** The constant row was inserted once for each chunk. */
     @Test
     void userDefinedAggregateIsRefusedButASetReturningFunctionRuns() throws SQLException {
         executeSql("CREATE AGGREGATE biggest (int) (SFUNC = int4larger, STYPE = int)");
@@ -253,13 +252,14 @@ class ScriptPostgresIT extends ScriptContract {
         }
     }
 
+    /** Regression: the constant row was inserted once for each chunk. */
     @Test
     void insertWithAConstantUnionBranchIsRefused() {
         assertNoAdvice(
                 "INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
     }
 
-    /** Later chunks computed their average from totals that earlier chunks had changed. */
+    /** Regression: later chunks computed their average from totals that earlier chunks had changed. */
     @Test
     void updateWhoseFunctionReadsTheUpdatedColumnIsRefused() throws SQLException {
         executeSql("CREATE FUNCTION usual(c INT) RETURNS INT STABLE LANGUAGE sql"
@@ -268,7 +268,7 @@ class ScriptPostgresIT extends ScriptContract {
         assertSameAsPlain("UPDATE orders SET note = usual(customer) WHERE true");
     }
 
-    /** Rows that earlier chunks had inserted kept later ones out. */
+    /** Regression: rows inserted by earlier chunks made the condition false for rows of later chunks. */
     @Test
     void insertThatReadsRowsInsertedByOtherChunksIsRefused() throws SQLException {
         String insert = "INSERT INTO totals (total, id) SELECT o.id + 1, o.id FROM orders o WHERE ";

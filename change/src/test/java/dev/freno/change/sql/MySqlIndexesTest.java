@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class MySqlIndexesTest {
-    /** The text of such a key is the same for two instants, so a job went back an hour. */
+    /**
+     * When daylight saving time ends, two TIMESTAMP keys have the same text. A job's cursor once jumped back by an
+     * hour.
+     */
     @Test
     void namedTimeZonesExceptUtcMayHaveDaylightSavingTime() {
         assertThat(MySqlIndexes.mayHaveDaylightSavingTime("Europe/Berlin")).isTrue();

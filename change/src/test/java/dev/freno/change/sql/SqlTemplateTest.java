@@ -19,7 +19,10 @@ class SqlTemplateTest {
         return new SqlTemplate(syntax, statement).replacePlaceholders(alias -> "(" + alias + "id < ?)");
     }
 
-    /** The condition of the chunk was written into the column. */
+    /**
+     * Regression: {@code {chunk}} was replaced inside a string literal, so the chunk's condition was stored in a
+     * column.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -36,7 +39,7 @@ class SqlTemplateTest {
         assertThat(limited(WITHOUT_ESCAPES, statement)).isEqualTo(expected);
     }
 
-    /** Such a statement changed all rows at once, as often as there are chunks. */
+    /** Regression: a statement with {@code {chunk}} only in a string or comment changed all rows in every chunk. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -51,7 +54,10 @@ class SqlTemplateTest {
         assertThat(new SqlTemplate(MYSQL, statement).chunkPlaceholderIndexes()).isEmpty();
     }
 
-    /** Apostrophes in what only one database knows hid the rest of the statement. */
+    /**
+     * Regression: an apostrophe in a dialect-specific comment or string was read as the start of a string literal,
+     * which hid the rest of the statement.
+     */
     @Test
     void stringsAndCommentsAreRecognizedPerDialect() {
         assertThat(new SqlTemplate(MYSQL, "DELETE FROM t WHERE a # it's {chunk}\n AND {chunk} # that's all")
@@ -87,14 +93,14 @@ class SqlTemplateTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new SqlTemplate(MYSQL, statement));
     }
 
-    /** A limit in such a comment was not seen, but obeyed. */
+    /** Regression: freno ignored a LIMIT in an executable comment, but the server applied it. */
     @Test
     void executableMySqlCommentIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new SqlTemplate(MYSQL, "DELETE FROM t WHERE {chunk} /*!50000 LIMIT 3 */"));
     }
 
-    /** The driver wanted a value for each operator with a question mark. */
+    /** Regression: the JDBC driver read the question mark of an operator as a parameter marker. */
     @Test
     void questionMarksOfPostgresOperatorsAreEscapedForJdbc() {
         assertThat(limited(POSTGRESQL, "DELETE FROM t WHERE d ? 'a?' AND d ?| x AND d ?? 'b' AND {chunk}"))

@@ -31,7 +31,9 @@ class ChunkPacerTest {
                 .isEqualTo(Duration.ofSeconds(counted).toNanos());
     }
 
-    /** A job wrote at full speed again as soon as a slow replica had caught up, and threw it back as far as before. */
+    /**
+     * Regression: a job returned to full speed as soon as a slow replica had caught up, and caused the same lag again.
+     */
     @Test
     void speedDropsAfterAnOverloadAndRecoversByDoubling() {
         ChunkPacer pace = new ChunkPacer();

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plays the cases of {@code clients/cases.md} to all clients, which have to do the same. */
+/** Runs the cases of {@code clients/cases.md} against the client of every language. All clients must behave alike. */
 @Tag("slow")
 class ClientsIT {
     private static final Path CLIENTS = Path.of("../../clients");
@@ -41,15 +41,15 @@ class ClientsIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Duration FIRST_BUILD = Duration.ofMinutes(5);
 
-    /** How many jobs run at a time. Most of them wait. */
+    /** The number of jobs that run concurrently. Most of them are idle, waiting for the mock server. */
     private static final int AT_A_TIME = 12;
 
-    /** Ports of the mocks, one for each job that runs at a time: from this one on, or free ones. */
+    /** The first port of the mock servers, one for each concurrent job. With 0, the mock servers use any free ports. */
     private static final int FIRST_PORT = Integer.getInteger("freno.mock.port", 0);
 
-    /** A client, with the file that a job has beside it. */
+    /** A client under test: its source file, the job that uses it, and the program that runs the job. */
     enum Client {
-        /** In this process. */
+        /** Runs in the JVM of this test. */
         JAVA("", "", "java", "openjdk-25-jdk-headless"),
         SHELL("shell/freno-wait", "job.sh", "curl", "curl", "sh", "job.sh"),
         PYTHON("python/freno.py", "job.py", "python3", "python3", "python3", "job.py"),
@@ -83,7 +83,7 @@ class ClientsIT {
 
     private static final Map<Run, Future<List<String>>> RUNS = new LinkedHashMap<>();
     private static final ExecutorService SLOTS = Executors.newFixedThreadPool(AT_A_TIME);
-    /** The JVM has one proxy for all. */
+    /** Java jobs run one at a time, because the proxy selector is global to the JVM. */
     private static final ExecutorService JAVA = Executors.newSingleThreadExecutor();
 
     private static final ProxySelector PROXIES = ProxySelector.getDefault();
@@ -139,7 +139,7 @@ class ClientsIT {
         }
     }
 
-    /** What is wrong with how the job went. */
+    /** Runs one case with one client, and returns the differences from the expected behaviour. */
     private static List<String> play(Run run) throws IOException, InterruptedException {
         MockFreno mock = MOCKS.take();
         try {
@@ -161,13 +161,13 @@ class ClientsIT {
         }
     }
 
-    /** Whether the job may write in the end; empty if it never ends. */
+    /** Runs the job as a child process. Returns whether the job got permission to write, or empty if it did not end. */
     private static Optional<Boolean> playInProgram(Run run, int port, StringBuffer text) throws IOException {
         Map<String, String> environment = new HashMap<>(run.played.environment());
         environment.put("APP", run.played.app());
         environment.put("STORE", run.played.store());
         environment.put("MOCK", "" + port);
-        // Java writes the environment of a process as its own locale wants it.
+        // The JVM encodes the environment of a child process in its own locale.
         Path variables = Files.createTempFile(directory, "job", ".env");
         Files.write(
                 variables,
@@ -189,7 +189,7 @@ class ClientsIT {
 
     private static Optional<Boolean> playInJava(ClientCase played, int port, StringBuffer text)
             throws InterruptedException {
-        // The mock plays each server, also for a client that replaces another one meanwhile.
+        // A JVM-wide proxy routes every server name to the mock, even if the client replaces its HttpClient.
         ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", port)));
         ThrottleListener listener = new ThrottleListener() {
             @Override
@@ -227,7 +227,7 @@ class ClientsIT {
         assertThat(differences.get()).as(run.toString()).isEmpty();
     }
 
-    /** What each file of a client says of itself, its job has sent. */
+    /** The versions inside the clients' source files are checked through the {@code User-Agent} header of each case. */
     @ParameterizedTest
     @ValueSource(strings = {"../../package.json", "../../clients/node/package.json", "../../docs/java.md"})
     void clientPackagesHaveTheProjectVersion(String file) throws IOException {
@@ -237,7 +237,7 @@ class ClientsIT {
                 .containsPattern("version(\": \"|>)" + Pattern.quote(version) + "[\"<]");
     }
 
-    /** A new client would not be compared with the others. */
+    /** Fails if a client is added to the repository but not to {@link Client}. */
     @Test
     void everyClientDirectoryIsCoveredByThisTest() throws IOException {
         try (Stream<Path> files = Files.list(CLIENTS)) {

@@ -45,7 +45,7 @@ class FaultsTest {
         }
     }
 
-    /** Each health check left a connection open while a node was frozen. */
+    /** Regression: while a node was frozen, each health check leaked a connection. */
     @Test
     void hangingServerIsUnreachableAndItsConnectionIsClosed() throws IOException {
         try (FaultyServer server = FaultyServer.hangsAfter("")) {
@@ -75,7 +75,7 @@ class FaultsTest {
 
     @Test
     void clientFailsOverWhenAServerHangs() throws IOException {
-        // Where the good one is too slow as well, both are asked again.
+        // If the healthy server also times out, the client retries both servers.
         try (FaultyServer hanging = FaultyServer.hangsAfter("");
                 FakeFreno good = FakeFreno.start()) {
             CompletableFuture<Void> permission = Freno.at(hanging.address(), good.address())

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated("looks for threads that a client leaves behind")
 class FrenoTest {
-    /** A busy machine is no fault of the server. */
+    /** A generous timeout, so that a busy test machine does not look like a server outage. */
     private static final Duration PATIENT = Duration.ofMinutes(1);
 
     private final FakeFreno server = FakeFreno.start();
@@ -85,7 +85,10 @@ class FrenoTest {
         assertThat(freno.withToken("freno_x").toString()).doesNotContain("freno_x");
     }
 
-    /** A token read from a file failed with its line end or byte order mark, and Java's error showed the token. */
+    /**
+     * Regression: a token read from a file was rejected because of its line end or byte order mark, and the JDK's error
+     * message showed the token.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"freno_x\r\n", "freno\n_x", "\ufefffreno_x"})
     void lineEndAndByteOrderMarkAreStrippedFromTheToken(String token) {
@@ -164,7 +167,10 @@ class FrenoTest {
                 .isFalse();
     }
 
-    /** While freno was down for hours, a job that asked once a minute waited the full time before each chunk. */
+    /**
+     * Regression: during an outage of hours, a job that checked once a minute waited for the whole fail-open delay
+     * before each chunk.
+     */
     @Test
     void failOpenClientRetriesInTheBackgroundDuringAnOutage() {
         server.respondWith("It works!");
@@ -195,7 +201,9 @@ class FrenoTest {
         assertThat(both.isReachable()).isFalse();
     }
 
-    /** After a short lack of memory had ended the thread of the JDK's client, no question was answered any more. */
+    /**
+     * Regression: after an OutOfMemoryError had ended the selector thread of the JDK's HTTP client, no check completed.
+     */
     @Test
     void httpClientIsReplacedWhenItsSelectorThreadDies() {
         Set<Thread> others = httpThreads();
@@ -244,7 +252,7 @@ class FrenoTest {
                 .withMessageContaining("'" + address + "'");
     }
 
-    /** The message had the password. */
+    /** Regression: the error message contained the password. */
     @ParameterizedTest
     @ValueSource(strings = {"http://job:secret@freno:x", "job:secret@freno:x"})
     void errorMessageHidesTheCredentialsOfAnInvalidAddress(String address) {

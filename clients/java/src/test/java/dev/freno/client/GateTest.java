@@ -7,7 +7,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GateTest {
-    /** The third is for whom a job wrote on for a quarter of a second while a replica fell behind. */
+    /**
+     * The third case is a regression: a job kept writing on a cached permission for 250 ms while a replica fell behind.
+     */
     @ParameterizedTest
     @CsvSource({"0.02, 0.02, 250", "0.05, 0.05, 250", "0.2, 0.2, 50", "0.4, 0.9, 50", "0.96, 0.96, 20", "0.99, 0.99, 0"
     })

@@ -8,12 +8,15 @@ import org.junit.jupiter.api.Test;
 class OutageCircuitBreakerTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    /** Near the overflow of the clock, which can begin anywhere. */
+    /** Close to overflow, because {@code System.nanoTime()} can start at any value. */
     private static final long START = Long.MAX_VALUE - 5 * SECOND;
 
     private final OutageCircuitBreaker outage = new OutageCircuitBreaker(Duration.ofSeconds(4));
 
-    /** A job that asked at 02:00 and at 02:10, each time in a short restart, wrote without an answer: ten minutes were "over". */
+    /**
+     * Regression: checks at 02:00 and 02:10 each hit a short restart of freno. The client counted an outage of ten
+     * minutes, and failed open.
+     */
     @Test
     void outageDurationResetsAfterALongGapBetweenRequests() {
         outage.recordFailure(START, START + SECOND);
@@ -35,7 +38,7 @@ class OutageCircuitBreakerTest {
         assertThat(outage.outageDuration(START + 601 * SECOND)).isZero();
     }
 
-    /** With a timeout of 30 s for each of two nodes, jobs never went on without freno. */
+    /** Regression: with two nodes and a timeout of 30 s for each, the client never failed open. */
     @Test
     void slowFailingRequestsCountAsOneContinuousOutage() {
         OutageCircuitBreaker slow = new OutageCircuitBreaker(Duration.ofSeconds(60));
@@ -44,7 +47,7 @@ class OutageCircuitBreakerTest {
         assertThat(slow.outageDuration(START + 130 * SECOND)).isEqualTo(Duration.ofSeconds(130));
     }
 
-    /** The 5 s for which a node was asked to wait were part of the outage. */
+    /** Regression: the 5 s that a long poll asked the server to wait were counted as part of the outage. */
     @Test
     void longPollWaitDoesNotCountAsOutageTime() {
         Duration wait = Duration.ofSeconds(5);

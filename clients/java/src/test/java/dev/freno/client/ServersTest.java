@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 class ServersTest {
 
-    /** Only the first address of a name was ever tried, such as ::1 for localhost, while freno listened on another. */
+    /**
+     * Regression: the client tried only the first IP address of a host name, such as ::1 for localhost, while freno
+     * listened on another address.
+     */
     @Test
     void eachFailureMovesToTheNextIpAddressOfTheHostName() throws UnknownHostException {
         URI name = URI.create("http://localhost:9777/freno");

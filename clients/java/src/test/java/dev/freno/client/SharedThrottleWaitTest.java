@@ -14,7 +14,7 @@ class SharedThrottleWaitTest {
     private static final CheckRequest QUESTION = CheckRequest.forWrite("a", "mysql/m", false);
     private static final Answer REFUSAL = Answer.of(QUESTION, 429, FakeFreno.BEHIND.replace('\'', '"'));
 
-    /** Refuses once, and then has no memory. */
+    /** A transport that refuses the first check, and fails every later check with an OutOfMemoryError. */
     private static final class Failing implements CheckTransport {
         private final boolean isLater;
         private boolean isAsked;
@@ -46,7 +46,7 @@ class SharedThrottleWaitTest {
                 QUESTION, transport, new WaitStatistics(System.nanoTime()), "", isPermanentRefusal);
     }
 
-    /** After a short lack of memory, all threads of a job waited forever, without a word in the log. */
+    /** Regression: after an OutOfMemoryError, all threads of a job waited forever, and nothing was logged. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void sharedWaitReleasesItsThreadsWhenACheckThrows(boolean isLater) {

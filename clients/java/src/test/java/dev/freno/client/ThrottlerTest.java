@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ThrottlerTest {
-    /** A busy machine is no fault of the server. */
+    /** A generous timeout, so that a busy test machine does not look like a server outage. */
     private static final Duration PATIENT = Duration.ofMinutes(1);
 
     private static final String NEAR =
@@ -48,7 +48,7 @@ class ThrottlerTest {
         return thread;
     }
 
-    /** Whether the permission came; false if the thread was interrupted. */
+    /** Waits for permission. Returns true when it is granted, and false if the thread was interrupted. */
     private static boolean waits(Throttler throttler) {
         try {
             throttler.awaitPermission();
@@ -132,7 +132,7 @@ class ThrottlerTest {
         assertManyThreadsAskLessThan(12);
     }
 
-    /** Threads that a busy machine runs one after the other share fewer answers: hence it looks again. */
+    /** Repeats the measurement, because threads that a busy machine runs one after another share fewer responses. */
     private void assertManyThreadsAskLessThan(double mostPerSecond) {
         long began = System.nanoTime();
         for (int i = 0; i < 200; i++) {
@@ -150,7 +150,10 @@ class ThrottlerTest {
         });
     }
 
-    /** For two seconds from then, when there were so many requests. */
+    /**
+     * Waits until two seconds after {@code sinceNanos}, and returns the rate of the requests beyond the first {@code
+     * before}.
+     */
     private double requestsPerSecond(int before, long sinceNanos) {
         Wait.until(
                 "two seconds",
@@ -190,8 +193,8 @@ class ThrottlerTest {
     }
 
     /**
-     * The time of the wait once counted as rest, so that a chunk was written whenever the store was below its threshold
-     * for an instant.
+     * Regression: the time spent refused counted towards the pause, so a job wrote a chunk whenever the lag dipped
+     * below the threshold.
      */
     @Test
     void timeSpentRefusedDoesNotCountTowardsThePause() {
@@ -223,8 +226,7 @@ class ThrottlerTest {
     }
 
     /**
-     * An operator lets this app write although the store is behind: to rest by the store's lag would be to wait after
-     * all.
+     * An exempt app may write although the store lags. Pausing in proportion to that lag would defeat the exemption.
      */
     @Test
     void exemptAppDoesNotPause() {
@@ -284,7 +286,7 @@ class ThrottlerTest {
                 .withMessageContaining("log in");
     }
 
-    /** A job with a wrong password waited forever if freno was too busy for its first login. */
+    /** Regression: a job with a wrong password waited forever if freno had answered its first login with 503. */
     @Test
     void wrongPasswordIsReportedEvenAfterAnEarlier503() {
         server.respondWith("{'StatusCode':503,'Message':'too many logins at once: ask again'}");

@@ -56,7 +56,7 @@ class FrenoAutoConfigurationTest {
         server.close();
     }
 
-    /** What is of interest in the order in which it happened. */
+    /** Records throttling, transaction and method events in the order in which they occur. */
     static class Events extends CopyOnWriteArrayList<String> {}
 
     static class Purge {
@@ -169,7 +169,10 @@ class FrenoAutoConfigurationTest {
         }
     }
 
-    /** The caller waited, and the method ran much later, whatever the store said by then. */
+    /**
+     * Regression: the calling thread waited for permission, and the method ran much later, regardless of the store's
+     * state by then.
+     */
     @Test
     void asyncThrottledMethodWaitsOnItsOwnThread() {
         context.withBean(Later.class).run(started -> {
@@ -249,7 +252,7 @@ class FrenoAutoConfigurationTest {
                         .isTrue());
     }
 
-    /** With a list, as YAML has them, there was no {@code Freno} bean. */
+    /** Regression: no {@code Freno} bean was created if {@code freno.url} was a YAML list. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -36,7 +36,7 @@ class DecisionPropertyTest {
     private static final Moment NOW = new Moment(1_000, 1_000);
     private static final InstanceKey HOST = new InstanceKey("h", 1);
 
-    /** Stores that the one that is asked about may require. */
+    /** The stores that the checked store may require. */
     private static final List<StoreKey> OTHERS = List.of(new StoreKey("mysql", "t"), new StoreKey("mysql", "u"));
 
     private static CheckRequest anyRequest(RandomGenerator random) {
@@ -64,7 +64,7 @@ class DecisionPropertyTest {
         };
     }
 
-    /** Of a lag, which may have passed its threshold since it was read. */
+    /** Returns a random aggregate of a lag metric. The lag may have grown past its threshold since it was read. */
     private static MetricAggregate anyLag(MetricSpec metric, RandomGenerator random) {
         HostReading host = new HostReading(HOST, HostStatus.COUNTED, 0, null);
         for (int reading = 0; reading <= random.nextInt(3); reading++) {
@@ -144,7 +144,7 @@ class DecisionPropertyTest {
                 anyOthers(random));
     }
 
-    /** Fail closed: everything has to be provably fine. */
+    /** Checks fail closed. The only exceptions are an exempt app, and check-if-exists on an unknown store. */
     @Test
     void checkPassesOnlyWithFreshMetricsWithinThresholdOrAnExplicitException() {
         RandomizedCheck.runWithSeeds(20_000, random -> {
@@ -174,7 +174,7 @@ class DecisionPropertyTest {
         });
     }
 
-    /** Whether the store, and all that it requires, may be written to, or read if the check brings a threshold. */
+    /** Whether the store and all its required stores allow a write, or a read if the request has a threshold. */
     private static boolean isFine(CheckRequest request, StoreState store, CheckInputs evidence) {
         MetricSpec first = store.spec().metrics().getFirst();
         if (!request.isRead()
@@ -244,7 +244,7 @@ class DecisionPropertyTest {
         });
     }
 
-    /** Nothing of one request is visible to another, and the same evidence gives the same answer. */
+    /** A decision keeps no state, so a request in between cannot affect the verdict. */
     @Test
     void sameInputsGiveTheSameVerdict() {
         RandomizedCheck.runWithSeeds(3_000, random -> {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The decision order of the contract's "Checks", step by step. */
+/** Tests the verdict of a check, and the precedence among the reasons for a refusal. */
 class DecisionTest {
     private static final Moment NOW = new Moment(10_000, 1_700_000_000_000L);
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
@@ -101,7 +101,10 @@ class DecisionTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    /** A replica that was fine for a second, and whose lag then grew to a value, for which it took up to a second. */
+    /**
+     * Returns a store whose replica was probed for two seconds, while its lag rose to {@code value} at {@code growth}
+     * seconds per second.
+     */
     private static StoreState lagging(double value, double growth, boolean foresight) {
         MetricSpec metric = new MetricSpec("lag", 1, 10 * SECOND, MetricUnitKind.AGE, foresight);
         HostReading host = new HostReading(HOST, HostStatus.COUNTED, 0, null);
@@ -147,7 +150,6 @@ class DecisionTest {
         assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(CheckReason.OK, CheckVerdict::reason);
     }
 
-    /** Exactly what says that the store is behind becomes a yes. */
     @Test
     void exemptionOverridesAnExceededThresholdButNotErrorsOrThrottles() {
         CheckVerdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
@@ -171,7 +173,10 @@ class DecisionTest {
                 .returns(CheckReason.APP_DENIED, CheckVerdict::reason);
     }
 
-    /** An exempt app could write while the store was behind, and was refused once it had caught up, until it had recovered. */
+    /**
+     * Regression: an exempt app could write while the store lagged, but was refused during the recovery period that
+     * followed.
+     */
     @Test
     void exemptAppMayWriteWhileTheStoreRecovers() {
         StoreState state = store(FINE);
@@ -185,7 +190,10 @@ class DecisionTest {
         assertThat(decide(write("a"), exempt(readOnly, true))).returns(CheckReason.READ_ONLY, CheckVerdict::reason);
     }
 
-    /** Who reads wants data that are new enough; and freno's own checks say how the store is. */
+    /**
+     * A reader needs fresh data even if its app is exempt, and freno's internal checks must report the store's true
+     * state.
+     */
     @Test
     void exemptionDoesNotApplyToReadChecksOrInternalChecks() {
         assertThat(decide(read(1), exempt(store(TOO_HIGH), true)))
@@ -252,7 +260,7 @@ class DecisionTest {
         assertThat(decide(read(7), throttled(store(TOO_HIGH), 1))).isEqualTo(new CheckVerdict.AppDenied(rule, 7));
     }
 
-    /** One draw at most, and only where it decides. */
+    /** A random number is drawn only if the ratio is strictly between 0 and 1. */
     @ParameterizedTest
     @CsvSource({"0, 0, 0, false", "0.5, 0.49, 1, true", "0.5, 0.5, 1, false", "0.5, 0.99, 1, false", "1, 0.999, 0, true"
     })
@@ -279,7 +287,7 @@ class DecisionTest {
         assertThat(chance.drawCount()).isZero();
     }
 
-    /** D27: a client cannot get past rules and share domain by calling itself freno. */
+    /** A client must not bypass throttle rules or the share domain by using the app name {@code freno}. */
     @Test
     void clientNamedFrenoIsTreatedLikeAnyOtherApp() {
         CheckInputs evidence = new CheckInputs(true, true, store(FINE), false, false, Rules.NONE, NOW);
@@ -294,7 +302,6 @@ class DecisionTest {
         assertThat(decide(ifExists, evidence(null))).isEqualTo(new CheckVerdict.UnknownStore(2.5, true));
     }
 
-    /** D3: "if exists" excuses nothing of a store that is configured. */
     @Test
     void checkIfExistsStillRefusesAnUnhealthyConfiguredStore() {
         CheckRequest ifExists = new CheckRequest("a", "mysql", "s", null, true, false, CheckOrigin.CLIENT);
@@ -341,7 +348,7 @@ class DecisionTest {
                 .isEqualTo(new MetricCheckResult("m0", CheckReason.STALE, 0, 1, HOST, 1_000, ProbeFailureKind.STALE));
     }
 
-    /** D1: freshness is decided at check time, whatever was last published. */
+    /** Freshness is evaluated at the time of the check, not when the aggregate was published. */
     @Test
     void aggregatePastItsFreshnessDeadlineIsStale() {
         assertThat(only(decide(write("a"), evidence(store(STALE))), CheckReason.STALE))
@@ -360,7 +367,7 @@ class DecisionTest {
                         "m0", allowed ? CheckReason.OK : CheckReason.THRESHOLD_EXCEEDED, value, 1, HOST, 100, null));
     }
 
-    /** D6: a threshold of 0 is a threshold. */
+    /** A threshold of 0 is a real threshold, and does not mean "use the store's threshold". */
     @ParameterizedTest
     @CsvSource({"0.5, true", "0.4, false", "0, false", "100, true"})
     void readCheckThresholdReplacesTheStoreThreshold(double threshold, boolean allowed) {
@@ -447,7 +454,10 @@ class DecisionTest {
                 .isZero();
     }
 
-    /** While a primary was down, checks named a standby that only lacked the position of the primary. */
+    /**
+     * Regression: while the primary was down, checks blamed a standby whose probe failed only because the primary's
+     * position was missing.
+     */
     @Test
     void verdictNamesTheUnreachablePrimaryInsteadOfAStandby() {
         InstanceKey primary = new InstanceKey("primary", 5432);
@@ -497,7 +507,7 @@ class DecisionTest {
     private static final MetricSpec STANDBYS =
             new MetricSpec("standbys", 1, 1_000, MetricUnitKind.AGE, false, MetricSpec.ProbeTarget.FOLLOWERS);
 
-    /** The Ruby client of the original took 40 running threads for 40 s of lag. */
+    /** Regression: the original freno's Ruby client read a value of 40 running threads as 40 s of lag. */
     @Test
     void verdictReportsTheLagEvenWhenAnotherMetricIsDecisive() {
         StoreState store = storeOf(List.of(new MetricSpec("load", 50, 1_000), LAG), collected(40), collected(0.1));
@@ -520,7 +530,6 @@ class DecisionTest {
         return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
-    /** D10, D51: only a normal write check by an app that exceeded a threshold holds low-priority ones back. */
     @Test
     void onlyNormalWriteChecksOverTheThresholdBlockLowPriorityChecks() {
         CheckVerdict exceeded = decide(write("a"), evidence(store(TOO_HIGH)));
@@ -561,7 +570,7 @@ class DecisionTest {
         }
     }
 
-    /** Jobs that go by the load rested for ever because of a metric that refuses nothing. */
+    /** Regression: jobs that pace themselves by the load paused forever because of a watch-only metric. */
     @Test
     void watchOnlyMetricDoesNotCountTowardsTheLoad() {
         StoreState store = watched(List.of(false, true), FINE, TOO_HIGH);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A store that requires others is fine if all of them are. */
+/** Tests stores that require other stores. A check passes only if the store and all its required stores pass. */
 class RequiredStoresTest {
     private static final Moment NOW = new Moment(10_000, 1_700_000_000_000L);
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
@@ -132,7 +132,7 @@ class RequiredStoresTest {
         assertThat(blocker(check())).isEqualTo("deep");
     }
 
-    /** In the original the second one that requires a store shows 200. */
+    /** The original freno reports 200 for the second of two stores that require the same failing store. */
     @Test
     void failingStoreBlocksEveryStoreThatRequiresIt() {
         store("orders", 1, "left", "right");
@@ -143,7 +143,7 @@ class RequiredStoresTest {
                 .allSatisfy(other -> assertThat(other.verdict().isAllowed()).isFalse());
     }
 
-    /** For a moment after a reload. */
+    /** Both states can occur briefly after a configuration reload. */
     @Test
     void missingOrCyclicRequiredStoreRefusesTheCheck() {
         store("orders", 1, "gone");
@@ -166,7 +166,7 @@ class RequiredStoresTest {
                 .isFalse();
     }
 
-    /** A metric that is only watched refused read checks of the clusters that require its own. */
+    /** Regression: a watch-only metric of one cluster refused read checks of the clusters that require it. */
     @Test
     void readCheckIgnoresWatchOnlyMetricsOfRequiredStores() {
         store("orders", 1, "primary");
@@ -190,7 +190,9 @@ class RequiredStoresTest {
         assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
     }
 
-    /** In the original each store draws: a ratio of a half refuses nearly all checks where several are required. */
+    /**
+     * The original freno draws once per store, so a ratio of 0.5 refuses nearly all checks that require several stores.
+     */
     @Test
     void throttleRatioDrawsOneRandomNumberForAllRequiredStores() {
         store("orders", 1, "left", "right");

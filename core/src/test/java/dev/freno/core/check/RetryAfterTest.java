@@ -32,7 +32,7 @@ class RetryAfterTest {
         assertThat(seconds(new CheckVerdict.LowPriorityDenied(0), refused)).isEqualTo(expected);
     }
 
-    /** A rule that has ended between the verdict and now is over in a second, not in none. */
+    /** If the rule has expired since the verdict, Retry-After is 1, not 0. */
     @ParameterizedTest
     @CsvSource({"-5, 1", "1, 1", "1001, 2", "59001, 60", "3600000, 60"})
     void retryAfterOfAFullThrottleIsItsRemainingTime(long leftMillis, int expected) {

@@ -15,7 +15,7 @@ class CatchUpEstimatorTest {
     private double missing;
     private long nanos;
 
-    /** So many bytes of one history. */
+    /** A replication position: a byte offset on one timeline. */
     private record Log(int history, double bytes) implements ReplicationPosition {
         @Override
         public boolean contains(ReplicationPosition other) {
@@ -28,7 +28,10 @@ class CatchUpEstimatorTest {
         }
     }
 
-    /** Looks at a follower for a second, while so much is written and applied; returns what it needs at the end. */
+    /**
+     * Simulates probes of a replica for the given time, at the given write and apply rates in bytes. Returns the last
+     * estimate of the catch-up time in seconds.
+     */
     private double after(Duration time, double writtenPerSecond, double appliedPerSecond) {
         double seconds = 0;
         for (long end = nanos + time.toNanos(); nanos < end; ) {
@@ -52,7 +55,7 @@ class CatchUpEstimatorTest {
         assertThat(after(Duration.ofSeconds(1), 500 * MB, 500 * MB)).isCloseTo(0.1, within(0.01));
     }
 
-    /** Its lag is 0.2 s then. */
+    /** The replica's lag is only 0.2 s at this point, but the estimate already exceeds one second. */
     @Test
     void stalledReplicaQuicklyGetsALongCatchUpTime() {
         after(Duration.ofSeconds(1), 50 * MB, 60 * MB);
@@ -65,7 +68,7 @@ class CatchUpEstimatorTest {
         assertThat(after(Duration.ofSeconds(1), 5 * MB, 5 * MB)).isCloseTo(2, within(0.6));
     }
 
-    /** What it applied while there was nothing to do says nothing of its speed. */
+    /** The apply rate of an idle period does not show how fast the replica can apply changes. */
     @Test
     void noCatchUpTimeIsEstimatedRightAfterAnIdlePeriod() {
         after(Duration.ofSeconds(5), 1_000, 60 * MB);

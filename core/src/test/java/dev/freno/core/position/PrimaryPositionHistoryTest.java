@@ -10,7 +10,7 @@ class PrimaryPositionHistoryTest {
 
     private final PrimaryPositionHistory clock = new PrimaryPositionHistory();
 
-    /** So many transactions of one history. */
+    /** A replication position that counts transactions. */
     private record Count(long transactions) implements ReplicationPosition {
         @Override
         public boolean contains(ReplicationPosition other) {
@@ -50,7 +50,7 @@ class PrimaryPositionHistoryTest {
         assertThat(completeUntil(10)).isEqualTo(100_000);
     }
 
-    /** A backup was restored, or the log was reset: what was learned before would prove what is not so. */
+    /** After a restored backup or a reset binlog, the old samples would make a lagging replica look caught up. */
     @Test
     void historyIsClearedWhenThePrimaryPositionMovesBackwards() {
         primaryIsAt(10, 100);
@@ -62,7 +62,8 @@ class PrimaryPositionHistoryTest {
     }
 
     /**
-     * After GTIDs had been switched off, what was known by them hid the newer positions: jobs were refused for minutes.
+     * Regression: after GTIDs were switched off, the old GTID samples hid the newer binlog coordinates, and jobs were
+     * refused for minutes.
      */
     @Test
     void historyIsClearedWhenThePositionFormatChanges() {

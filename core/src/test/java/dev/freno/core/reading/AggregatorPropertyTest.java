@@ -23,7 +23,10 @@ class AggregatorPropertyTest {
     private static final long FRESHNESS = 100;
     private static final int FRESHNESS_STEP = 12;
 
-    /** Ages in seconds that are not much longer than a reading is fresh, in nanoseconds. */
+    /**
+     * The unit of the generated lag values, in seconds. It is tiny, so that lags are comparable to {@code FRESHNESS},
+     * which is in nanoseconds.
+     */
     private static final double UNIT = 2e-8;
 
     private static final MetricSpec LAG = new MetricSpec("lag", 2 * UNIT, FRESHNESS, MetricUnitKind.AGE, false);
@@ -77,7 +80,7 @@ class AggregatorPropertyTest {
         return new Value(UNIT * random.nextInt(12) / 2, atNanos, random.nextInt(6) == 0, null);
     }
 
-    /** The contract's rule, written down a second time, step by step and without a care for cost. */
+    /** The reference implementation: a simple, unoptimized version of the aggregation rules. */
     private static MetricAggregate byTheBook(Case given) {
         List<HostReading> values = new ArrayList<>();
         List<HostReading> errors = new ArrayList<>();
@@ -123,7 +126,7 @@ class AggregatorPropertyTest {
         return host.reading() instanceof Value value ? value.value() : Double.NaN;
     }
 
-    /** An aggregate without its instants. */
+    /** Describes an aggregate without its timestamps, for comparison. */
     private static String essence(MetricAggregate aggregate) {
         return switch (aggregate) {
             case MetricAggregate.HighestValue collected -> collected.value() + " of " + collected.host();
@@ -153,7 +156,10 @@ class AggregatorPropertyTest {
         });
     }
 
-    /** A value that improves may fall below the ignore threshold and then count; but it is not above that threshold. */
+    /**
+     * A value that falls to the ignore threshold is no longer ignored, so the aggregate can rise, but only up to that
+     * threshold.
+     */
     @Test
     void improvedValueNeverRaisesTheAggregateBeyondTheIgnoreThreshold() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
@@ -220,7 +226,7 @@ class AggregatorPropertyTest {
         });
     }
 
-    /** Nobody can tell that it is there, but that somebody is awaited where no host counts. */
+    /** The only effect of a joining host: if no other host counts, the result is NOT_COLLECTED instead of NO_HOSTS. */
     @Test
     void joiningHostDoesNotAffectTheAggregateOfOtherHosts() {
         RandomizedCheck.runWithSeeds(10_000, random -> {
@@ -260,7 +266,7 @@ class AggregatorPropertyTest {
         });
     }
 
-    /** As a store goes on: time passes, readings replace each other, and now and then the hosts change. */
+    /** Simulates a running store: time passes, new readings arrive, and the hosts change occasionally. */
     @Test
     void incrementalUpdateMatchesFullRecomputation() {
         RandomizedCheck.runWithSeeds(3_000, random -> {
@@ -313,7 +319,9 @@ class AggregatorPropertyTest {
         return advanced == null ? given.at(now) : advanced;
     }
 
-    /** Never better: neither in how old a host's data may be, nor in where its lag goes. */
+    /**
+     * Whether the first aggregate is at least as pessimistic as the second, in both the oldest data and the lag trend.
+     */
     private static boolean isWorseOfAges(MetricAggregate.HighestValue one, MetricAggregate.HighestValue other) {
         return one.oldest() != null
                 && other.oldest() != null

@@ -67,7 +67,7 @@ class HostReadingTest {
         assertThat(high.status(FRESHNESS, 301)).isEqualTo(HostStatus.COUNTED);
     }
 
-    /** Reports said that it waits for an HTTP check, in stores that have none. */
+    /** Regression: reports showed the host as waiting for an HTTP check, even in stores without HTTP checks. */
     @Test
     void newHostIsExcludedFromAPrimaryMetricUntilThePrimaryIsIdentified() {
         MetricSpec load = new MetricSpec(
@@ -88,7 +88,7 @@ class HostReadingTest {
                 .isNull();
     }
 
-    /** An operator's word comes before the reasons that pass by themselves. */
+    /** A host that is skipped, ignored or failing its HTTP check is reported as such, even during its grace period. */
     @ParameterizedTest
     @EnumSource(names = {"SKIPPED", "IGNORED", "HTTP_CHECK_404"})
     void excludedStatusTakesPrecedenceOverJoining(HostStatus out) {

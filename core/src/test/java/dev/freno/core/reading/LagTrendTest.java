@@ -15,7 +15,10 @@ class LagTrendTest {
     private static final Offset<Double> NEARLY = within(0.02);
     private static final double THRESHOLD = 1;
 
-    /** What is read of a lag, given by the second, every 50 ms from one second to another. */
+    /**
+     * Adds a reading to the trend every 50 ms between the seconds {@code from} and {@code to}. The lag is a function of
+     * the time in seconds.
+     */
     private static LagTrend read(@Nullable LagTrend before, double from, double to, DoubleUnaryOperator lag) {
         LagTrend trend = before;
         for (long at = Math.round(from * 1000); at <= Math.round(to * 1000); at += 50) {
@@ -45,7 +48,6 @@ class LagTrendTest {
         assertThat(read(healthy, 0.05, 0.8, at -> at).growth()).isEqualTo(1, NEARLY);
     }
 
-    /** Nobody is held for a lag that is small, nor for a jitter. */
     @Test
     void smallLagAndJitterDoNotCountAsGrowth() {
         assertThat(read(null, 0, 0.3, at -> at).growth()).isZero();
@@ -60,7 +62,7 @@ class LagTrendTest {
         assertThat(read(grown, 0.85, 2, at -> 0.8).growth()).isZero();
     }
 
-    /** A heartbeat each half second looks like a host that stands still, again and again. */
+    /** With one heartbeat every 500 ms, the measured lag rises between heartbeats as if the replica had stalled. */
     @Test
     void sawtoothOfInfrequentHeartbeatsDoesNotCountAsGrowth() {
         DoubleUnaryOperator saw = at -> 0.2 + at % 0.5;
@@ -76,7 +78,7 @@ class LagTrendTest {
         assertThat(read(before, 3, 3, at -> 0.9).growth()).isZero();
     }
 
-    /** A value of some instant can be no higher later than the time since makes it. */
+    /** After a reading, the lag can grow by at most one second per second. */
     @Test
     void maximumPossibleLagGrowsWithElapsedTime() {
         LagTrend trend = read(null, 2, 2, at -> 0.25);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every sentence of the contract's "Aggregate of a cluster". */
+/** Tests how the readings of a cluster's hosts are combined into one value. */
 class MetricAggregatorTest {
     private static final long FRESHNESS = 1_000;
     private static final long NOW = 10_000;
@@ -97,7 +97,7 @@ class MetricAggregatorTest {
         assertThat(aggregate(HostIgnoreRules.NONE)).isEqualTo(MetricAggregate.NO_HOSTS);
     }
 
-    /** D29: a host that joins does not turn the store away. */
+    /** Adding a host must not make the store refuse checks. */
     @Test
     void newHostWithoutAReadingIsLeftOutWhileAnotherHostHasOne() {
         assertCollected(aggregate(HostIgnoreRules.NONE, joined("a", FRESHNESS), value("b", 1)), 1, "b");
@@ -118,7 +118,7 @@ class MetricAggregatorTest {
         return new HostReading(key(name), HostStatus.COUNTED, NOW - 5_000, reading, untilNanos, null);
     }
 
-    /** D29: within its grace a host disturbs nothing, whatever it reads. */
+    /** During its grace period, a host affects the aggregate with neither a high value nor a failed probe. */
     @ParameterizedTest
     @MethodSource("disturbances")
     void hostInItsGracePeriodIsLeftOut(@Nullable MetricReading reading) {
@@ -159,7 +159,7 @@ class MetricAggregatorTest {
                 .isEqualTo(NOW + 301);
     }
 
-    /** All hosts were exchanged at once, and none of the new ones has proved anything yet. */
+    /** This happens when all hosts are replaced at once, and none of the new hosts counts yet. */
     @Test
     void aggregateIsNotCollectedWhenOnlyJoiningHostsRemain() {
         HostReading unchecked = value("a", 1).withStatus(HostStatus.JOINING);
@@ -169,7 +169,10 @@ class MetricAggregatorTest {
                 .isEqualTo(MetricAggregate.NOT_COLLECTED);
     }
 
-    /** A node that stood still while the time of a new host ended went on without it, and allowed writes. */
+    /**
+     * Regression: a node that was paused while a new host's deadline passed kept leaving that host out, and allowed
+     * writes.
+     */
     @Test
     void aggregateThatLeavesOutANewHostExpiresWhenThatHostIsOverdue() {
         long second = 1_000_000_000;
@@ -182,7 +185,7 @@ class MetricAggregatorTest {
                                 .isBetween(aggregation.recomputeAtNanos(), NOW + 2 * second));
     }
 
-    /** D28: a host that never answers is an error, and can be excused like one. */
+    /** A host that never responds counts as failed, and IgnoreHostsCount applies to it as to any failed host. */
     @Test
     void newHostWithoutAReadingByItsDeadlineCountsAsATimeout() {
         HostReading silent = joined("a", FRESHNESS + 1);
@@ -191,7 +194,7 @@ class MetricAggregatorTest {
         assertFailed(aggregate(new HostIgnoreRules(0, 0, true), silent, value("b", 1)), "a", ProbeFailureKind.TIMEOUT);
     }
 
-    /** D1: the last good value of a host that hangs stops counting. */
+    /** The last good value of a hanging host must not keep checks passing. */
     @Test
     void valuePastItsFreshnessDeadlineIsStale() {
         HostReading last = host("a", new Value(1, NOW - FRESHNESS));
@@ -238,7 +241,7 @@ class MetricAggregatorTest {
         assertCollected(aggregate(ignoring(2), error, value("b", 9), value("c", 1)), 1, "c");
     }
 
-    /** The ignore threshold is for values; errors are excused without it. */
+    /** IgnoreHostsThreshold applies only to measured values. */
     @Test
     void errorsAreIgnoredRegardlessOfIgnoreHostsThreshold() {
         HostIgnoreRules ignore = new HostIgnoreRules(1, 100, false);
@@ -306,7 +309,10 @@ class MetricAggregatorTest {
                 .isEqualTo(Long.MAX_VALUE);
     }
 
-    /** Hosts far below their threshold are asked twice a second: after each answer all of them were looked at. */
+    /**
+     * Regression: hosts far below their threshold are probed twice a second, and each of their readings caused a scan
+     * of all hosts.
+     */
     @Test
     void incrementalUpdateRarelyScansAllHostsAtSlowProbeIntervals() {
         long freshness = 1_700;
@@ -331,7 +337,7 @@ class MetricAggregatorTest {
         assertThat(looks).isBetween(1, 50);
     }
 
-    /** While one of thousands of readings was late, each of the others took a look at all hosts. */
+    /** Regression: while one of thousands of readings was late, every other reading caused a scan of all hosts. */
     @Test
     void incrementalUpdateDefersTheFullScanWhileOneReadingIsAlmostStale() {
         HostReading late = host("late", new Value(2, NOW - FRESHNESS + 100));

@@ -15,14 +15,13 @@ class MetricReadingTest {
         assertThat(MetricReading.ofMeasurement(number, 7)).isEqualTo(new Value(number, 7));
     }
 
-    /** Clocks differ a little: small negatives are 0, and a plain one. */
+    /** Clock skew can make a lag slightly negative. The result must be 0.0, not -0.0. */
     @ParameterizedTest
     @ValueSource(doubles = {-0.0, -Double.MIN_VALUE, -0.5, -1})
     void slightlyNegativeMeasurementBecomesZero(double number) {
         assertThat(MetricReading.ofMeasurement(number, 7)).isEqualTo(new Value(0.0, 7));
     }
 
-    /** D4. */
     @ParameterizedTest
     @ValueSource(doubles = {-1.0000001, -1e9, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
     void invalidMeasurementBecomesAParseFailure(double number) {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Rules of alerts beside those of people. */
+/** Tests throttles that alerts create, and how they combine with the throttles of operators. */
 class AlertRulesTest {
     private static final long NOW = 1_000_000;
     private static final long LATER = NOW + 900_000;
@@ -85,7 +85,7 @@ class AlertRulesTest {
         assertThat(rules).isEqualTo(Rules.NONE);
     }
 
-    /** The first message of two comes once more, and last. */
+    /** The older of two notifications for the alert group is delivered last. */
     @Test
     void resolvingAnAlertGroupRemovesAllItsThrottles() {
         fires("a1", 500, "main1");
@@ -124,7 +124,7 @@ class AlertRulesTest {
                 .isTrue();
     }
 
-    /** What an older version has stored for a store is read as it was. */
+    /** A scope that an older version stored as a plain store name must still be read as that store. */
     @Test
     void ruleScopeRoundTripsThroughText() {
         for (RuleScope scope : new RuleScope[] {

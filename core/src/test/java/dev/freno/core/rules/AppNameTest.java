@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code Billing} and {@code billing } were other apps than {@code billing}, and slipped past its throttle. */
+/**
+ * Regression: {@code Billing}, and {@code billing} with a trailing space, counted as different apps than {@code
+ * billing}, and bypassed its throttle.
+ */
 class AppNameTest {
     @ParameterizedTest
     @ValueSource(

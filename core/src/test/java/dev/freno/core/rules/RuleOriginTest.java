@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RuleOriginTest {
     private static final String EMOJI = "\uD83E\uDDEF";
 
-    /** Ten thousand rules must not fill the memory with what was said about them. */
+    /** The limits bound the memory that the origins of 10,000 rules can use. */
     @Test
     void overlongReasonUserOrAddressIsRejected() {
         assertThat(new RuleOrigin(null, null, 0, EMOJI.repeat(RuleOrigin.MAX_REASON)).reason())

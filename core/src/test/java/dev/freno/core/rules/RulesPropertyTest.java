@@ -95,7 +95,7 @@ class RulesPropertyTest {
         });
     }
 
-    /** From the instant of dropping on, nobody can tell whether it happened, and neither can later commands. */
+    /** From the time of the drop onwards, lookups give the same results, also after a further command. */
     @Test
     void droppingExpiredRulesChangesNoLookup() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
@@ -129,7 +129,7 @@ class RulesPropertyTest {
         }
     }
 
-    /** The look-up and the commands, written down a second time over a plain map. */
+    /** The reference implementation applies the commands to a plain map. */
     @Test
     void throttleLookupMatchesTheReferenceImplementation() {
         RandomizedCheck.runWithSeeds(2_000, random -> {

@@ -40,7 +40,10 @@ class RulesTest {
         return rules.throttles().getFirst();
     }
 
-    /** The matrix of the contract; D17. A bare throttle names both, a ratio alone and a TTL alone keep the other. */
+    /**
+     * A command with only a ratio keeps the existing TTL, and a command with only a TTL keeps the existing ratio. A new
+     * rule gets the defaults: ratio 1, for 60 minutes.
+     */
     @ParameterizedTest
     @CsvSource({
         "true, true, 0.25, 10, 0.25, 10",
@@ -61,7 +64,7 @@ class RulesTest {
                         "a", null, keptRatio, Expiry.afterMinutes(NOW, keptTtl), RuleOrigin.ofTimestampOnly(NOW)));
     }
 
-    /** A permanent rule has to be explained a year later: by whoever touched it last. */
+    /** The origin shows whom to ask about a rule: the operator who changed it last. */
     @Test
     void updatedRuleRecordsTheOriginOfTheLatestCommand() {
         RuleOrigin first = new RuleOrigin("ann", "10.1.2.3", NOW, "index build");
@@ -116,7 +119,7 @@ class RulesTest {
                 .isNull();
     }
 
-    /** Replaying what an older freno granted must not refuse it. */
+    /** Replaying a log must not refuse a rule that an older version of freno accepted. */
     @Test
     void withoutReservedCapacityPartialThrottlesMayFillTheWholeLimit() {
         List<Throttle> before = new ArrayList<>();
@@ -198,7 +201,6 @@ class RulesTest {
                 .isEqualTo(ratio);
     }
 
-    /** Of one name, the rule for the store and the one for all stores count together. */
     @ParameterizedTest
     @CsvSource({"0.3, 0.7, s", "0.7, 0.3, ''", "0.5, 0.5, s"})
     void higherRatioWinsBetweenStoreThrottleAndGlobalThrottle(double everywhere, double here, String store) {
@@ -260,7 +262,7 @@ class RulesTest {
                 .isFalse();
     }
 
-    /** A host that was skipped as {@code DB1} went on counting as {@code db1}. */
+    /** Regression: a host that was skipped as {@code DB1} was still counted as {@code db1}. */
     @Test
     void skippedHostNamesAreCaseInsensitive() {
         Rules rules = run(Rules.NONE, new RuleCommand.SkipHost("DB1", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)));
@@ -334,7 +336,7 @@ class RulesTest {
                 .isNull();
     }
 
-    /** Rules for anything filled all places, and an operator could not stop a job any more. */
+    /** Regression: other throttles used up the whole limit, and an operator could no longer stop a job. */
     @Test
     void reservedCapacityAcceptsOnlyFullThrottles() {
         List<Throttle> many = new ArrayList<>();
@@ -354,7 +356,9 @@ class RulesTest {
         assertThat(brake.rules().throttles()).hasSize(many.size() + 1);
     }
 
-    /** {@code Billing} and {@code billing } slipped past a throttle of {@code billing}. */
+    /**
+     * Regression: {@code Billing}, and {@code billing} with a trailing space, bypassed a throttle of {@code billing}.
+     */
     @Test
     void throttleLookupIgnoresCaseAndWhitespaceInAppNames() {
         Rules rules = rules(throttle("Billing", null, 0.5, null), throttle("batch : Night", "s", 1.0, null));
@@ -387,7 +391,10 @@ class RulesTest {
                 .isTrue();
     }
 
-    /** As a node of an older version leaves them, or two commands at once: all count, and the next command makes them one. */
+    /**
+     * An older version or two concurrent commands can leave several rules for one app. All of them apply until the next
+     * command merges them.
+     */
     @Test
     void commandMergesRulesWhoseAppNamesDifferOnlyInCase() {
         Rules rules = rules(throttle("billing", null, 0.1, null), throttle("Billing", null, 0.5, null));
@@ -410,7 +417,10 @@ class RulesTest {
         return changed;
     }
 
-    /** A list by {@code app/store} took an app with a slash for another app's rule, and a snapshot lost one of them. */
+    /**
+     * Regression: rules were keyed by {@code app/store}, so the app {@code a/s} collided with the app {@code a} on the
+     * store {@code s}, and a snapshot lost one of the two rules.
+     */
     @Test
     void appNameWithASlashDoesNotCollideWithAStoreThrottle() {
         Rules rules = rules(throttle("a/s", null, 0.5, null), throttle("a", "s", 1.0, null));
@@ -418,7 +428,7 @@ class RulesTest {
         assertThat(Rules.of(rules.allRules())).isEqualTo(rules);
     }
 
-    /** Applying a command must never fail, so one that cannot be applied cannot be made. */
+    /** Applying a command must never throw, so invalid values are rejected when the command is created. */
     @ParameterizedTest
     @MethodSource("impossible")
     void invalidRulesAndCommandsAreRejectedByTheirConstructors(ThrowingCallable making) {
@@ -440,7 +450,7 @@ class RulesTest {
                 () -> Expiry.afterMinutes(NOW, -1));
     }
 
-    /** D18: neither negative nor so long that it wraps around. */
+    /** A duration that would overflow the expiry time is rejected. */
     @Test
     void expiryCountsMinutesFromNowAndZeroMeansNever() {
         assertThat(Expiry.afterMinutes(NOW, 0)).isEqualTo(Expiry.NEVER);

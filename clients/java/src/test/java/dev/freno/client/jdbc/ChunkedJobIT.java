@@ -29,10 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On MariaDB. */
+/** Runs {@link ChunkedJobContract} on MariaDB. */
 @Tag("slow")
 class ChunkedJobIT extends ChunkedJobContract {
-    /** From 0 to 9999, as {@code seq}. */
+    /** A query that returns the numbers from 0 to 9999 in the column {@code seq}. */
     private static final String NUMBERS =
             "SELECT a.d * 1000 + b.d * 100 + c.d * 10 + d.d AS seq FROM chunked.digits a, chunked.digits b, chunked.digits c, chunked.digits d";
 
@@ -63,7 +63,10 @@ class ChunkedJobIT extends ChunkedJobContract {
         return connection;
     }
 
-    /** A table with these key columns, filled by expressions over the numbers from 0, and {@code times}, which is 0. */
+    /**
+     * Creates the table {@code t} with the given key columns and a counter {@code times} of 0. The values are
+     * expressions over {@code seq}, which counts from 0.
+     */
     private void fill(String columns, String key, String values, int rows) throws SQLException {
         execute("CREATE TABLE chunked.t (" + columns + ", times INT NOT NULL DEFAULT 0, PRIMARY KEY (" + key
                 + ")) DEFAULT CHARSET=utf8mb4");
@@ -100,7 +103,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.db = 'chunked'");
     }
 
-    /** It left its copies there. */
+    /** Regression: MyISAM cannot roll back, so the trial run left its copied rows in the table. */
     @Test
     void trialRunRefusesToWriteToAMyIsamTable() throws Exception {
         fillTable(10);
@@ -115,7 +118,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .hasMessageContaining("old rows cannot be tried: its engine, MyISAM");
     }
 
-    /** The job went on with ever smaller chunks, and took the last bytes of the disk. */
+    /** Regression: the job retried with ever smaller chunks, and used up the last free bytes of the disk. */
     @Test
     void tableFullErrorStopsTheJobWithoutRetries() throws Exception {
         fillTable(5000);
@@ -140,7 +143,9 @@ class ChunkedJobIT extends ChunkedJobContract {
         execute("DROP TABLE chunked.small");
     }
 
-    /** Chunks shrank to single rows, because no chunk was as quick as the way there. */
+    /**
+     * Regression: chunks shrank to single rows, because the network round trip alone exceeded the target chunk time.
+     */
     @Test
     void networkLatencyDoesNotShrinkChunksToSingleRows() throws Exception {
         fillTable(5000);
@@ -203,7 +208,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         assertWorksOnQuotedTable(name, quoted);
     }
 
-    /** A strict server refuses such a date in a condition, although a row has it. */
+    /** In strict mode, the server rejects a zero date in a condition, even if a row contains that date. */
     @Test
     void eachRowIsChangedOnceWithZeroDatesInTheKey() throws Exception {
         try (Connection connection = connect();
@@ -224,7 +229,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         assertEachRowWasChangedOnce(500);
     }
 
-    /** A list of many keys did not fit into the table of positions. */
+    /** Regression: a statement with a long IN list did not fit into the checkpoint table. */
     @Test
     void veryLongStatementFitsIntoTheCheckpoint() throws Exception {
         fillTable(100);
@@ -235,7 +240,10 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .isEqualTo(2);
     }
 
-    /** Others may add rows to a chunk while its statement waits for a lock. These are no reason to stop. */
+    /**
+     * Other sessions may insert rows into a chunk's key range while its statement waits for a lock. The job must
+     * continue.
+     */
     @Test
     void eachRowIsChangedOnceWhenManyRowsAreInsertedIntoARunningChunk() throws Exception {
         fillTable(10);
@@ -255,7 +263,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         assertEachRowWasChangedOnce(5010);
     }
 
-    /** InnoDB's own table of transactions stays as it was for those who read it all the time. */
+    /** Polls the process list, because InnoDB does not refresh {@code innodb_trx} while it is read continuously. */
     private boolean isLocked() {
         try {
             return queryLong("SELECT COUNT(*) FROM information_schema.processlist"
@@ -266,7 +274,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         }
     }
 
-    /** A condition that the database does not answer from the index costs each chunk all rows before it. */
+    /** If the server cannot use the index for the chunk's key range, each chunk reads all preceding rows. */
     @Test
     void jobOnACompositeKeyReadsEachRowOnlyAFewTimes() throws Exception {
         fill("tenant INT, id INT", "tenant, id", "1, seq", 10_000);
@@ -290,7 +298,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         assertThat(reads.get(0)).isBetween(20_000L, 40_000L);
     }
 
-    /** A connection whose calls all go to a handler. */
+    /** Returns a proxy connection that passes every call to the handler. */
     private static Connection intercepted(InvocationHandler calls) {
         return (Connection)
                 Proxy.newProxyInstance(Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, calls);
@@ -352,7 +360,7 @@ class ChunkedJobIT extends ChunkedJobContract {
         }
     }
 
-    /** A trial changed the whole table, and rolled that back. */
+    /** Regression: the trial run changed the whole table before it rolled back. */
     @Test
     void trialRunRefusesPipesThatActAsOr() throws SQLException {
         fillTable(10);
@@ -361,7 +369,10 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .withMessageContaining("outside of the chunk");
     }
 
-    /** A pool gives the connection to others, whose time would stand still. */
+    /**
+     * If the job left the session's timestamp fixed, {@code NOW()} would be frozen for the next user of the pooled
+     * connection.
+     */
     @Test
     void jobResetsTheSessionTimestampOfAPooledConnection() throws Exception {
         fillTable(10);
@@ -391,7 +402,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .withMessageContaining("t");
     }
 
-    /** Rows with such a key could not be changed: they are not in the order in which their keys compare. */
+    /** Regression: jobs failed on ENUM and SET keys, which sort by their definition but compare as text. */
     @ParameterizedTest
     @ValueSource(strings = {"ENUM('b', 'a', 'c')", "SET('b', 'a')"})
     void eachRowIsChangedOnceWhenTheKeySortsDifferentlyThanItCompares(String type) throws Exception {

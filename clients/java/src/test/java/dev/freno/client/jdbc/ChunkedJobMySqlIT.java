@@ -2,6 +2,6 @@ package dev.freno.client.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-/** The same on a real MySQL. */
+/** Runs {@link ChunkedJobIT} on MySQL. */
 @Tag("mysql")
 class ChunkedJobMySqlIT extends ChunkedJobIT {}

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On PostgreSQL. */
+/** Runs {@link ChunkedJobContract} on PostgreSQL. */
 @Tag("slow")
 class ChunkedJobPostgresIT extends ChunkedJobContract {
     private PostgresCluster lab;
@@ -48,8 +48,8 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     /**
-     * A table with these key columns, filled by expressions over the numbers {@code n} from 0, and {@code times}, which
-     * is 0.
+     * Creates the table {@code t} with the given key columns and a counter {@code times} of 0. The values are
+     * expressions over {@code n}, which counts from 0.
      */
     private void fill(String columns, String key, String values, int rows) throws SQLException {
         execute("CREATE TABLE chunked.t (" + columns + ", times INT NOT NULL DEFAULT 0, PRIMARY KEY (" + key + "))");
@@ -87,7 +87,10 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                         + " AND backend_type = 'client backend'");
     }
 
-    /** Rows were changed twice: their keys were noted again after the search for them had failed halfway. */
+    /**
+     * Regression: when the query for the key list failed halfway, the retry listed the same keys again, and their rows
+     * were changed twice.
+     */
     @Test
     void eachRowIsChangedOnceWhenCollectingKeysFailsHalfway() throws Exception {
         fillTable(20_000);
@@ -101,7 +104,8 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
     }
 
     /**
-     * In one text, the second statement saw what apps had written since the first one: it deleted rows without a copy.
+     * Regression: with both statements in one string, the DELETE saw rows written after the INSERT, and deleted them
+     * without a copy.
      */
     @Test
     void twoStatementsInOneStringRunUnderRepeatableRead() throws Exception {
@@ -192,7 +196,10 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.t WHERE id % 2 = 1")).isEqualTo(1500);
     }
 
-    /** The job created its table, and the subscribers stopped because they did not have it. */
+    /**
+     * Regression: the job created freno_jobs, and logical replication stopped because the subscribers lacked that
+     * table.
+     */
     @Test
     void checkpointTableIsNotCreatedUnderAPublicationForAllTables() throws Exception {
         fillTable(10);
@@ -225,7 +232,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         }
     }
 
-    /** What an app writes while a chunk is between its two statements must not be deleted without a copy. */
+    /** A row that the application writes between the two statements of a chunk must not be deleted without a copy. */
     @Test
     void moveLosesNoRowWrittenBetweenItsCopyAndDelete() throws Exception {
         fillTable(300);
@@ -242,7 +249,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                     "DELETE FROM t WHERE {chunk}");
             Wait.until("a chunk between its statements", this::isPaused);
             execute("INSERT INTO chunked.t (id) VALUES (1)");
-            // Whoever updates a row that has been copied waits, and then finds that the row is gone.
+            // An UPDATE of a row that has been copied waits for the lock of the job.
             assertThatExceptionOfType(SQLException.class)
                     .isThrownBy(() -> execute("SET lock_timeout = 1; UPDATE chunked.t SET times = 7 WHERE id = 30"))
                     .withMessageContaining("lock timeout");
@@ -253,7 +260,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 .isEqualTo(301);
     }
 
-    /** A condition that the database does not answer from the index costs each chunk all rows before it. */
+    /** If the server cannot use the index for the chunk's key range, each chunk reads all preceding rows. */
     @Test
     void jobOnACompositeKeyReadsEachRowOnlyAFewTimes() throws Exception {
         fill("tenant INT, id INT", "tenant, id", "1, n", 10_000);
@@ -261,15 +268,15 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
         newJob().run(ONCE_MORE);
 
-        // A server process tells what it has read before it ends, and does so after the job.
+        // A backend reports its read statistics when it exits, which is after the job has returned.
         Wait.until("the end of the job's connection", this::isAlone);
         assertThat(queryLong("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 't'"))
                 .isBetween(10_000L, 50_000L);
     }
 
     /**
-     * By the first column alone, the database expected a third of the table in each chunk, and read all rows that match
-     * instead.
+     * Regression: PostgreSQL estimated a chunk at a third of the table from the first key column alone, and read all
+     * matching rows instead of the chunk's key range.
      */
     @ParameterizedTest
     @CsvSource(
@@ -292,7 +299,10 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 .isBetween(60_000L, 300_000L);
     }
 
-    /** An inherited table can have the same key again. The job gave up, and said that others had added rows. */
+    /**
+     * Regression: an inheriting table repeated a key, and the job failed with the false message that other sessions had
+     * added rows.
+     */
     @Test
     void eachRowIsChangedOnceWhenInheritedRowsShareAKey() throws Exception {
         fillTable(10);
@@ -303,7 +313,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         assertEachRowWasChangedOnce(3010);
     }
 
-    /** Such a table seemed to be empty. */
+    /** Regression: a table whose partitions are partitioned again was estimated to be empty. */
     @Test
     void rowEstimateIncludesSubpartitions() throws Exception {
         execute("CREATE TABLE chunked.t (a INT, b INT, PRIMARY KEY (a, b)) PARTITION BY LIST (a)");
@@ -314,7 +324,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         assertThat(newJob().run("DELETE FROM t WHERE {chunk}").about()).isEqualTo(1500);
     }
 
-    /** The driver wants a value for the operator. People had to write it twice, and still may. */
+    /** The JDBC driver reads {@code ?} as a parameter marker. Users once had to write {@code ??}, which still works. */
     @ParameterizedTest
     @ValueSource(strings = {"?", "??"})
     void jsonbQuestionMarkOperatorWorksEscapedOrNot(String operator) throws Exception {
@@ -324,7 +334,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                 .isEqualTo(10);
     }
 
-    /** Only its state tells a commit that the server has refused from one that it may have done. */
+    /** Only the SQLSTATE distinguishes a commit that the server rejected from a commit whose outcome is unknown. */
     @Test
     void deferredConstraintViolationAtCommitIsReported() throws Exception {
         fillTable(10);

@@ -6,6 +6,7 @@ import dev.freno.change.cost.Scope.Output;
 import dev.freno.change.cost.Scope.Reference;
 import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
+import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.TableSource.Derived;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -272,12 +274,27 @@ final class SubqueryLimiter {
     private void addLimit(
             Scope scope, Table table, Definition definition, String chunkAlias, List<TableLimit.Value> values)
             throws SQLException {
-        if (!values.isEmpty()) {
+        if (!values.isEmpty() && !mayNeedTableItself(scope, definition)) {
             Set<String> indexed = scope.tables.leadingIndexColumns(definition);
             boolean hasIndex = values.stream()
                     .anyMatch(value -> value.column() != null
                             && indexed.contains(value.column().quoted()));
             limits.add(new TableLimit.SameValues(scope.query, table, chunkAlias, values, hasIndex));
         }
+    }
+
+    /**
+     * Returns whether a query has a name that a derived table in place of the table would not provide: an invisible
+     * column, or a column with its schema. The server would silently take that column from an outer query instead.
+     */
+    private static boolean mayNeedTableItself(Scope scope, Definition definition) {
+        Set<String> hidden = definition.columns().stream()
+                .filter(column -> column.isSystem()
+                        && !(scope.tables.isPostgres && column.name().equals("ctid")))
+                .map(Column::name)
+                .collect(Collectors.toSet());
+        return scope.query.descendants(Expression.class).stream()
+                .flatMap(expression -> expression.names().stream())
+                .anyMatch(name -> name.parts().size() > 2 || hidden.contains(scope.tables.columnName(name.last())));
     }
 }

@@ -213,4 +213,13 @@ class EffectsIT extends EffectsContract {
                 .extracting(Routine::behavior)
                 .containsExactly(Behavior.UNKNOWN);
     }
+
+    @Test
+    void invisibleColumnInASubqueryWithGroupsIsNotTakenFromTheOuterTable() throws SQLException {
+        execute(
+                "CREATE TABLE items (order_id INT NOT NULL, total INT INVISIBLE, KEY (order_id))",
+                "INSERT INTO items (order_id, total) SELECT id, id % 2 FROM orders");
+        run("DELETE FROM orders WHERE id IN (SELECT order_id FROM items WHERE total = 1 GROUP BY order_id)");
+        assertThat(countRows("orders")).isEqualTo(50);
+    }
 }

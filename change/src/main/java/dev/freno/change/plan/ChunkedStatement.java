@@ -65,7 +65,13 @@ final class ChunkedStatement {
         this.catalog = catalog;
         this.chunkedTable = chunkedTable;
         this.scopes = new Scopes(catalog, sql);
-        this.equalities = Equalities.find(catalog, scopes);
+        this.equalities = new ArrayList<>();
+        for (Equality equality : Equalities.find(catalog, scopes)) {
+            if (hasDistinctNames(equality.limited().factor())
+                    && hasDistinctNames(equality.other().factor())) {
+                equalities.add(equality);
+            }
+        }
         for (int placeholder : sql.chunkPlaceholderIndexes()) {
             for (Factor factor : findFactorsOfPlaceholder(placeholder)) {
                 if (factor instanceof Table table && chunkedTable.id().equals(scopes.tableOf(table))) {
@@ -82,6 +88,12 @@ final class ChunkedStatement {
                 addPath(equality.limited().factor(), equality.other().factor());
             }
         }
+    }
+
+    /** Whether a lower-case name identifies one column of an item. */
+    private boolean hasDistinctNames(Factor factor) throws SQLException {
+        TableId table = scopes.tableOf(factor);
+        return table == null || !catalog.hasColumnsThatDifferOnlyInCase(table);
     }
 
     /** Returns the {@code FROM} items to which a {@code {chunk}} can apply: the one that it names, or those of its query. */
@@ -162,7 +174,8 @@ final class ChunkedStatement {
         return source != null
                 && Scopes.isSame(source.factor(), target.table())
                 && columnsOf(assignment).equals(List.of(source.name()))
-                && assignment.subscripts().isEmpty();
+                && assignment.subscripts().isEmpty()
+                && hasDistinctNames(target.table());
     }
 
     /** Whether an expression has the same value for all rows. */

@@ -5,12 +5,14 @@ import dev.freno.change.cost.ReversedJoin;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.plan.NotInRewriter;
+import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.ParsedQuery;
 import dev.freno.change.syntax.ParsedQuery.FromItem;
@@ -183,11 +185,13 @@ final class ChunkedStatementRewriter {
         ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
         boolean isUpdateWithJoin = query.sources.size() > 1 && query.startsWithKeyword("UPDATE");
         if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin(single))) {
-            ParsedQuery simple = single.sql.containsKeyword(Set.of("SELECT"))
+            ParsedQuery flattened = single.sql.containsKeyword(Set.of("SELECT"))
                     ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
                     : single;
+            ParsedQuery simple = flattened.equals(single) || isIdentifiedByKeyName(targets.get(0)) ? flattened : single;
             tasks.add(SingleTableRewriter.toChangeTask(simple)
-                    .withCheckpointOf(SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(simple))));
+                    .withCheckpointOf(
+                            SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(flattened))));
         }
         if (query.sources.size() > 1) {
             // Release 1.3.0 ran a MySQL UPDATE with several assignments only as a join. That form stays the first
@@ -242,6 +246,13 @@ final class ChunkedStatementRewriter {
             return query.sql.tokens.stream().map(token -> token.text()).toList();
         }
         return dates;
+    }
+
+    /** Returns whether the name of a table's key, in any case, means a column that is unique among all its rows. */
+    private boolean isIdentifiedByKeyName(FromItem source) throws SQLException {
+        Catalog catalog = Catalog.of(connection, dialect);
+        TableId table = catalog.resolveExisting(source.table());
+        return !catalog.hasHeirs(table) && !catalog.hasColumnsThatDifferOnlyInCase(table);
     }
 
     private Set<String> rowIdentifierColumns(FromItem table) throws SQLException {

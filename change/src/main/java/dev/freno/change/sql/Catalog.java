@@ -121,6 +121,16 @@ public interface Catalog {
         return List.of();
     }
 
+    /** Whether other PostgreSQL tables inherit from a table. Unlike partitions, they can repeat its keys. */
+    default boolean hasHeirs(TableId table) throws SQLException {
+        return false;
+    }
+
+    /** Whether a table has columns such as {@code id} and {@code "ID"}, which freno's analysis cannot distinguish. */
+    default boolean hasColumnsThatDifferOnlyInCase(TableId table) throws SQLException {
+        return false;
+    }
+
     default List<DeferrableConstraint> deferrableConstraints(TableId table) throws SQLException {
         return List.of();
     }

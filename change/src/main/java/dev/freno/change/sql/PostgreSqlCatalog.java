@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -207,5 +208,21 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public String viewDefinition(TableId view) throws SQLException {
         return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", view.name());
+    }
+
+    @Override
+    public boolean hasHeirs(TableId table) throws SQLException {
+        String select = "SELECT 1 FROM pg_class WHERE oid = to_regclass(?) AND relkind <> 'p'";
+        return table.storage().size() > 1 && !queries.rows(select, table.name()).isEmpty();
+    }
+
+    @Override
+    public boolean hasColumnsThatDifferOnlyInCase(TableId table) throws SQLException {
+        List<ColumnDefinition> columns = columns(table);
+        return columns.stream()
+                        .map(column -> column.name().toLowerCase(Locale.ROOT))
+                        .distinct()
+                        .count()
+                < columns.size();
     }
 }

@@ -212,4 +212,20 @@ class EffectsPostgresIT extends EffectsContract {
             }
         }
     }
+
+    @Test
+    void keyThatAnInheritingTableRepeatsSelectsBothRows() throws SQLException {
+        execute(
+                "CREATE TABLE rush_orders () INHERITS (orders)",
+                "INSERT INTO rush_orders SELECT id, 1000, note FROM orders WHERE id % 10 = 0");
+        run("DELETE FROM orders WHERE id IN (SELECT id FROM orders WHERE total <= 50)");
+        assertThat(countRows("orders")).isEqualTo(55);
+    }
+
+    @Test
+    void columnThatDiffersFromTheKeyOnlyInCaseIsNotTheKey() throws SQLException {
+        execute("ALTER TABLE orders ADD \"ID\" INT", "UPDATE orders SET \"ID\" = id % 2");
+        run("DELETE FROM orders WHERE \"ID\" IN (SELECT \"ID\" FROM orders WHERE total = 1)");
+        assertThat(countRows("orders")).isEqualTo(50);
+    }
 }

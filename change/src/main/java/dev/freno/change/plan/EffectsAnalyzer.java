@@ -106,6 +106,14 @@ final class EffectsAnalyzer {
                 writes.addFunction(function);
             }
         }
+        List<Read> allReads = new ArrayList<>(reads);
+        terms.forEach(term -> allReads.addAll(term.otherReads()));
+        for (Read read : allReads) {
+            TableId table = read.table();
+            if (table != null && read.rows() == Rows.ANY && !table.equals(chunkedTable.id())) {
+                writes.addHiddenCascadeInto(table);
+            }
+        }
         return new JobEffects(
                 chunkedTable.id(),
                 List.copyOf(terms),

@@ -75,6 +75,15 @@ final class WriteFinder {
         addChange(table, TriggerEvent.UPDATE, assigned, kept, Cause.statement(statementEvent));
     }
 
+    /** Adds what a delete may do to a table that the job reads, through foreign keys that the account cannot see. */
+    void addHiddenCascadeInto(TableId table) throws SQLException {
+        boolean deletes = writes.stream().anyMatch(write -> write.event() == TriggerEvent.DELETE);
+        if (deletes && visited.add(List.of(table)) && catalog.mayHaveHiddenCascade(table)) {
+            Cause cause = new Cause(Origin.FOREIGN_KEY, "that the account may not see", TriggerEvent.DELETE, List.of());
+            writes.add(new Write(table, TriggerEvent.UPDATE, null, cause));
+        }
+    }
+
     /** Adds the changes of a function that a statement calls. */
     void addFunction(Routine function) throws SQLException {
         addRoutine(function, new Cause(Origin.FUNCTION, function.name(), TriggerEvent.UPDATE, List.of()));

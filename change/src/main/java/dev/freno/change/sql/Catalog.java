@@ -143,6 +143,14 @@ public interface Catalog {
     /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
     @Nullable String viewDefinition(TableId view) throws SQLException;
 
+    /**
+     * Whether a foreign key that the account cannot see may change a table: one of the table itself, or one of a table
+     * from which its visible foreign keys cascade.
+     */
+    default boolean mayHaveHiddenCascade(TableId table) throws SQLException {
+        return false;
+    }
+
     /** Returns the {@code GRANT} that the account needs to see all foreign keys to a table; empty if no grant is missing. */
     default String missingGrantSql(String table) throws SQLException {
         return "";

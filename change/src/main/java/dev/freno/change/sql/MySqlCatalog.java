@@ -53,6 +53,10 @@ final class MySqlCatalog implements Catalog {
     /** Only the body of a stored aggregate function of MariaDB has {@code FETCH GROUP NEXT ROW}. */
     private static final Pattern FETCH_GROUP = Pattern.compile("(?is)\\bFETCH\\b.*\\bGROUP\\b.*\\bNEXT\\b");
 
+    /** A foreign key with an action in {@code SHOW CREATE TABLE}; the first group is the referenced table. */
+    private static final Pattern CASCADE_FROM =
+            Pattern.compile("\\) REFERENCES (.+?) \\(.* ON (DELETE|UPDATE) (CASCADE|SET )");
+
     private static final int NO_SUCH_TABLE = 1146;
 
     private final Connection connection;
@@ -371,5 +375,39 @@ final class MySqlCatalog implements Catalog {
             return "GRANT SELECT ON " + MySqlDialect.quoteIdentifier(schemaOf(table)) + ".* TO "
                     + new MySqlDialect().currentAccount(connection);
         }
+    }
+
+    @Override
+    public boolean mayHaveHiddenCascade(TableId table) throws SQLException {
+        return table.kind() == TableId.Kind.TABLE
+                && !missingGrantSql(table.name()).isEmpty()
+                && hasHiddenAncestor(table.name(), new HashSet<>());
+    }
+
+    /** {@code SHOW CREATE TABLE} fails for an account that has rights only on some columns, or none. */
+    private boolean hasHiddenAncestor(String table, Set<String> visited) throws SQLException {
+        if (!visited.add(table)) {
+            return false;
+        }
+        String definition;
+        try {
+            definition = queries.rows("SHOW CREATE TABLE " + table).get(0).getOrDefault("create table", "");
+        } catch (SQLException refused) {
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            return true;
+        }
+        for (Matcher key = CASCADE_FROM.matcher(definition); key.find(); ) {
+            List<String> parent = SqlTemplate.of(connection, key.group(1)).qualifiedNameAt(0);
+            if (parent.isEmpty()
+                    || hasHiddenAncestor(
+                            fullName(
+                                    parent.size() > 1 ? parent.get(0) : schemaOf(table), parent.get(parent.size() - 1)),
+                            visited)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -222,4 +222,26 @@ class EffectsIT extends EffectsContract {
         run("DELETE FROM orders WHERE id IN (SELECT order_id FROM items WHERE total = 1 GROUP BY order_id)");
         assertThat(countRows("orders")).isEqualTo(50);
     }
+
+    @Test
+    void cascadeIntoATableOfWhichTheAccountMayReadOnlySomeColumnsNeedsAKeyList() throws SQLException {
+        execute(
+                "CREATE TABLE items (id INT PRIMARY KEY, order_id INT,"
+                        + " FOREIGN KEY (order_id) REFERENCES orders (id) ON DELETE CASCADE)",
+                "CREATE USER IF NOT EXISTS purging IDENTIFIED BY 'secret'",
+                "GRANT SELECT, DELETE ON shop.orders TO purging",
+                "GRANT SELECT (id) ON shop.items TO purging",
+                "GRANT SELECT ON shop.old_orders TO purging");
+        try (Connection purging = standalone
+                .server()
+                .connect(new DatabaseAccount("purging", "secret"), "&allowPublicKeyRetrieval=true")) {
+            purging.setCatalog("shop");
+            ChangeTask hidden = new ChangeTask.Delete("orders", "total < (SELECT COUNT(id) FROM items)", null);
+            ChangeTask visible = new ChangeTask.Delete("orders", "total < (SELECT COUNT(id) FROM old_orders)", null);
+            assertThat(ChangePlan.of(purging, Dialect.of(purging), hidden).reasonToCollectKeysFirst())
+                    .contains("items");
+            assertThat(ChangePlan.of(purging, Dialect.of(purging), visible).reasonToCollectKeysFirst())
+                    .isEmpty();
+        }
+    }
 }

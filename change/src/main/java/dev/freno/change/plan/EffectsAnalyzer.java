@@ -106,6 +106,7 @@ final class EffectsAnalyzer {
                 writes.addFunction(function);
             }
         }
+        writes.addDynamicChangesOf(chunkedTable.id());
         List<Read> allReads = new ArrayList<>(reads);
         terms.forEach(term -> allReads.addAll(term.otherReads()));
         for (Read read : allReads) {

@@ -65,8 +65,9 @@ record JobEffects(
             // condition may be tested in a statement of its own.
             return isPostgres || read.purpose() == Purpose.CONDITION;
         }
-        // A trigger with dynamic SQL usually writes an audit log or routes rows to a partition. Assume that it changes
-        // the rows of later chunks only where a key list helps, or where the original rows would be lost.
+        // Dynamic SQL that can update or delete rows of the chunked table is a write of its own. What remains only
+        // inserts, or is a trigger without a source, such as one in C. Assume that such a trigger changes the rows of
+        // later chunks only where a key list helps, or where the original rows would be lost.
         return isPostgres
                 && (read.purpose() == Purpose.CONDITION
                         || (read.purpose() == Purpose.COPY && write.cause().statementEvent() == TriggerEvent.DELETE));

@@ -36,6 +36,8 @@ final class WriteFinder {
     /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
     private final Set<List<?>> visited = new HashSet<>();
 
+    private final List<Cause> causesOfDynamicChanges = new ArrayList<>();
+
     private boolean firesTriggers;
 
     WriteFinder(Catalog catalog, SqlTokenizer syntax, boolean deletesChildren) {
@@ -203,16 +205,43 @@ final class WriteFinder {
             }
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
             if (body != null) {
-                for (SqlCode.Change change : body.changes()) {
-                    for (TableId table :
-                            ExpressionEffects.findTables(catalog, Set.of(change.table()), body, routine.schema())) {
-                        addChange(table, change.event(), change.columns(), cause);
-                    }
-                }
+                addWrittenChanges(routine, body, cause);
             } else if (routine.behavior() == Routine.Behavior.UNKNOWN
                     || routine.behavior() == Routine.Behavior.AS_IN_SOURCE) {
                 writes.add(new Write(null, TriggerEvent.UPDATE, null, cause));
+                addDynamicChanges(routine, cause);
             }
         }
+    }
+
+    private void addWrittenChanges(Routine routine, SqlCode body, Cause cause) throws SQLException {
+        for (SqlCode.Change change : body.changes()) {
+            for (TableId table :
+                    ExpressionEffects.findTables(catalog, Set.of(change.table()), body, routine.schema())) {
+                addChange(table, change.event(), change.columns(), cause);
+            }
+        }
+    }
+
+    /** Adds what the source of a routine with {@code EXECUTE} shows: its ordinary statements, and those in its strings. */
+    private void addDynamicChanges(Routine routine, Cause cause) throws SQLException {
+        SqlCode body = SqlCode.ofSource(syntax, routine.source());
+        if (body == null) {
+            return;
+        }
+        addWrittenChanges(routine, body, cause);
+        DynamicSql dynamic = DynamicSql.of(body);
+        for (TableId table : ExpressionEffects.findTables(catalog, dynamic.tables(), body, routine.schema())) {
+            addChange(table, TriggerEvent.UPDATE, null, cause);
+            addChange(table, TriggerEvent.DELETE, null, cause);
+        }
+        if (dynamic.mayChangeAnyTable()) {
+            causesOfDynamicChanges.add(cause);
+        }
+    }
+
+    /** Counts a table as changed by each routine that computes the name of the table which it updates or deletes from. */
+    void addDynamicChangesOf(TableId table) {
+        causesOfDynamicChanges.forEach(cause -> writes.add(new Write(table, TriggerEvent.UPDATE, null, cause)));
     }
 }

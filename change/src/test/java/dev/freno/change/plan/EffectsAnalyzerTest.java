@@ -248,4 +248,24 @@ class EffectsAnalyzerTest {
                 "notes", TriggerEvent.DELETE, Routine.Kind.OTHER_TRIGGER, "BEGIN UPDATE ONLY shops SET quota = 0; END");
         assertThat(deleteSeesOwnWrites("total < (SELECT quota FROM shops)")).isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '#',
+            quoteCharacter = '^',
+            value = {
+                "EXECUTE format('INSERT INTO %I SELECT ($1).*', 'archive') USING OLD # accepted",
+                "IF TG_OP = 'UPDATE' THEN EXECUTE 'INSERT INTO ' || log || ' VALUES (1)'; END IF # accepted",
+                "EXECUTE 'UPDATE shops SET quota = 0' # accepted",
+                "EXECUTE 'UPDATE orders SET total = 0' # READS_OWN_WRITES",
+                "EXECUTE format('UPDATE %I SET total = 0', TG_TABLE_NAME) # READS_OWN_WRITES",
+                "EXECUTE 'DELETE FROM ' || TG_TABLE_NAME # READS_OWN_WRITES",
+                "EXECUTE TG_ARGV[0] # READS_OWN_WRITES",
+                "EXECUTE 'SELECT 1'; UPDATE orders SET total = 0 # READS_OWN_WRITES",
+            })
+    void triggerWithDynamicSqlIsHarmlessOnlyIfItLeavesTheRowsOfLaterChunksAlone(String body, String expected)
+            throws SQLException {
+        catalog.trigger("orders", TriggerEvent.UPDATE, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; END");
+        assertThat(judge("UPDATE orders SET state = total WHERE {chunk}")).isEqualTo(expected);
+    }
 }

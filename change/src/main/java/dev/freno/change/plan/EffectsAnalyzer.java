@@ -106,6 +106,7 @@ final class EffectsAnalyzer {
                 writes.addFunction(function);
             }
         }
+        addSnapshotReads(writes.firedTriggers());
         writes.addDynamicChangesOf(chunkedTable.id());
         List<Read> allReads = new ArrayList<>(reads);
         terms.forEach(term -> allReads.addAll(term.otherReads()));
@@ -121,7 +122,7 @@ final class EffectsAnalyzer {
                 List.copyOf(reads),
                 List.copyOf(indirect),
                 writes.writes(),
-                writes.firesTriggers(),
+                !writes.firedTriggers().isEmpty(),
                 syntax.isPostgres);
     }
 
@@ -156,12 +157,43 @@ final class EffectsAnalyzer {
             TableId table = catalog.resolveExisting(insert.target().name().text());
             SqlStatement.Upsert upsert = insert.upsert();
             writes.addStatement(table, TriggerEvent.INSERT, TriggerEvent.INSERT);
+            addDefaults(insert, table);
             if (insert.isReplace()) {
                 writes.addStatement(table, TriggerEvent.DELETE, TriggerEvent.INSERT);
             } else if (upsert != null && !upsert.assignments().isEmpty()) {
                 Set<String> assigned = new TreeSet<>();
                 upsert.assignments().forEach(assignment -> assigned.addAll(statement.columnsOf(assignment)));
                 writes.addUpdate(table, assigned, Set.of(), TriggerEvent.INSERT);
+            }
+        }
+    }
+
+    /** Adds what the defaults of the columns read that an {@code INSERT} may leave out. */
+    private void addDefaults(Insert insert, TableId table) throws SQLException {
+        if (!syntax.isPostgres) {
+            return;
+        }
+        List<String> listed = insert.columns().stream()
+                .map(name -> Names.normalize(name.last()))
+                .toList();
+        for (Catalog.ColumnDefinition column : catalog.columns(table)) {
+            if (!column.defaultValue().isEmpty() && !listed.contains(Names.normalize(column.name()))) {
+                addSnapshotReads(catalog.routines(new SqlCode(new SqlTemplate(syntax, column.defaultValue())).calls()));
+            }
+        }
+    }
+
+    /**
+     * Adds the reads of {@code STABLE} triggers and defaults. They would see the earlier chunks, but do not see the
+     * earlier rows of the plain statement. A volatile function sees both.
+     */
+    private void addSnapshotReads(List<Routine> routines) throws SQLException {
+        for (Routine routine : routines) {
+            if (routine.readsSnapshot()) {
+                for (ExpressionEffects.IndirectRead read :
+                        ExpressionEffects.ofRoutine(catalog, syntax, routine).reads()) {
+                    reads.add(Read.of(read.table(), read.columns(), Purpose.VALUE, Rows.ANY));
+                }
             }
         }
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,7 +39,7 @@ final class WriteFinder {
 
     private final List<Cause> causesOfDynamicChanges = new ArrayList<>();
 
-    private boolean firesTriggers;
+    private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
     WriteFinder(Catalog catalog, SqlTokenizer syntax, boolean deletesChildren) {
         this.catalog = catalog;
@@ -57,9 +58,9 @@ final class WriteFinder {
         return List.copyOf(writes);
     }
 
-    /** Whether any trigger runs, even one that changes no table. */
-    boolean firesTriggers() {
-        return firesTriggers;
+    /** Returns all triggers that run, even those that change no table. */
+    List<Routine> firedTriggers() {
+        return List.copyOf(firedTriggers);
     }
 
     /** Adds an insert or a delete, and its consequences. With {@code REPLACE}, the statement's event differs from it. */
@@ -116,7 +117,7 @@ final class WriteFinder {
             }
         }
         for (Routine trigger : triggers) {
-            firesTriggers = true;
+            firedTriggers.add(trigger);
             addRoutine(
                     trigger,
                     cause.origin() == Origin.STATEMENT

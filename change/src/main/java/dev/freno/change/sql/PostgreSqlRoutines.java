@@ -176,7 +176,8 @@ final class PostgreSqlRoutines {
                     row.getOrDefault("nspname", ""),
                     "t".equals(row.get("is_before_row")) ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
                     source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
-                    source.isEmpty() ? null : source));
+                    source.isEmpty() ? null : source,
+                    !"v".equals(row.get("provolatile"))));
         }
         for (Map<String, String> row : queries.rows(RULES, table, ruleType)) {
             triggers.add(new Routine(
@@ -197,7 +198,8 @@ final class PostgreSqlRoutines {
                 row.getOrDefault("nspname", ""),
                 isAggregate ? Routine.Kind.AGGREGATE : Routine.Kind.FUNCTION,
                 source.isEmpty() ? behaviorByDeclaration(row) : Behavior.AS_IN_SOURCE,
-                source.isEmpty() ? null : source);
+                source.isEmpty() ? null : source,
+                !"v".equals(row.get("provolatile")));
     }
 
     private static Behavior behaviorByDeclaration(Map<String, String> row) {

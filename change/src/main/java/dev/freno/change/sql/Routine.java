@@ -9,13 +9,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param schema the schema in which the unqualified table names of the source are looked up
  * @param source the body if the behavior is {@link Behavior#AS_IN_SOURCE}; otherwise null
+ * @param readsSnapshot whether the routine sees the tables as they were when the statement began, as a {@code STABLE}
+ *     function of PostgreSQL does
  */
 public record Routine(
         String name,
         String schema,
         Kind kind,
         Behavior behavior,
-        @Nullable String source) {
+        @Nullable String source,
+        boolean readsSnapshot) {
+    /** Describes a routine that sees the changes of the statement which calls it. */
+    public Routine(String name, String schema, Kind kind, Behavior behavior, @Nullable String source) {
+        this(name, schema, kind, behavior, source, false);
+    }
 
     /** How a routine is called. */
     public enum Kind {

@@ -1,6 +1,7 @@
 package dev.freno.change.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
@@ -227,5 +228,26 @@ class EffectsPostgresIT extends EffectsContract {
         execute("ALTER TABLE orders ADD \"ID\" INT", "UPDATE orders SET \"ID\" = id % 2");
         run("DELETE FROM orders WHERE \"ID\" IN (SELECT \"ID\" FROM orders WHERE total = 1)");
         assertThat(countRows("orders")).isEqualTo(50);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ALTER TABLE old_orders ALTER total SET DEFAULT archived() | INSERT INTO old_orders (id) SELECT id FROM orders",
+                "CREATE DOMAIN top AS INT DEFAULT highest(); ALTER TABLE orders ALTER total TYPE top"
+                        + " | UPDATE orders SET total = DEFAULT WHERE true",
+                "CREATE TRIGGER stamp BEFORE UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION stamp()"
+                        + " | UPDATE orders SET total = total + 100 WHERE true",
+            })
+    void stableDefaultOrTriggerThatReadsWhatTheJobWritesIsRefused(String definition, String statement)
+            throws SQLException {
+        createFunction("archived", "SELECT count(*)::int FROM old_orders");
+        createFunction("highest", "SELECT max(total) + 1 FROM orders");
+        execute(
+                "CREATE FUNCTION stamp() RETURNS trigger STABLE LANGUAGE plpgsql AS 'BEGIN NEW.note := highest(); RETURN NEW; END'",
+                definition);
+        assertThatThrownBy(() -> validate(statement))
+                .hasMessageMatching("(?s).*(order of the rows|into which it inserts).*");
     }
 }

@@ -1,6 +1,8 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer.Token;
@@ -106,6 +108,10 @@ final class AdditiveUpsertCheck {
         Objects.requireNonNull(insert.upsert())
                 .assignments()
                 .forEach(assignment -> added.add(assignment.columns().get(0).last()));
+        String trigger = findTriggerOnColumns(table, added);
+        if (!trigger.isEmpty()) {
+            return "the trigger " + trigger + " would see the partial sums of each chunk";
+        }
         Set<String> grouped = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (int i = 0; i < select.items().size(); i++) {
             Expression value = select.items().get(i).value();
@@ -129,6 +135,22 @@ final class AdditiveUpsertCheck {
                 ? ""
                 : insert.target().name().text() + " has no unique key on the grouped columns that is NOT NULL, so each"
                         + " chunk could insert its own row for a group";
+    }
+
+    /** Names a trigger that may use one of the columns; empty if there is none. */
+    private String findTriggerOnColumns(String table, Set<String> columns) throws SQLException {
+        Catalog catalog = Catalog.of(connection, dialect);
+        for (Catalog.TriggerEvent event : List.of(Catalog.TriggerEvent.INSERT, Catalog.TriggerEvent.UPDATE)) {
+            for (Routine trigger : catalog.triggers(table, event)) {
+                SqlCode body = SqlCode.ofBody(sql.syntax, trigger.source());
+                if (body == null
+                        || body.assignedColumnsOfRow() == null
+                        || body.words().stream().anyMatch(columns::contains)) {
+                    return trigger.name();
+                }
+            }
+        }
+        return "";
     }
 
     private boolean isSameForWholeGroup(Expression value) {

@@ -250,4 +250,16 @@ class EffectsPostgresIT extends EffectsContract {
         assertThatThrownBy(() -> validate(statement))
                 .hasMessageMatching("(?s).*(order of the rows|into which it inserts).*");
     }
+
+    @Test
+    void upsertOfSumsIsRefusedIfATriggerUsesTheSum() throws SQLException {
+        execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT, changed DATE)");
+        String upsert = "INSERT INTO prices (id, cents) SELECT id % 3, count(*) FROM orders GROUP BY id % 3"
+                + " ON CONFLICT (id) DO UPDATE SET cents = prices.cents + EXCLUDED.cents";
+        createTriggerOnPrices("changed", "now()");
+        assertThat(validate(upsert).jobs()).hasSize(1);
+        execute("DROP FUNCTION touch CASCADE");
+        createTriggerOnPrices("cents", "least(NEW.cents, 20)");
+        assertThatThrownBy(() -> validate(upsert)).hasMessageContaining("partial sums");
+    }
 }

@@ -50,38 +50,6 @@ final class SessionSettings {
      */
     private static final Set<String> STOP_REPLICATION = Set.of("sql_log_bin", "wsrep_on", "skip_replication");
 
-    /**
-     * Settings that cannot be applied to each chunk, because they affect a single statement, the whole server, or the
-     * JDBC driver's protocol.
-     */
-    private static final Set<String> UNSUPPORTED = Set.of(
-            "global",
-            "persist",
-            "persist_only",
-            "password",
-            "statement",
-            "default",
-            "all",
-            "character",
-            "charset",
-            "character_set_client",
-            "character_set_results",
-            "autocommit",
-            "completion_type",
-            "timestamp",
-            "insert_id",
-            "last_insert_id",
-            "identity",
-            "rand_seed1",
-            "rand_seed2",
-            "gtid_next",
-            "sql_select_limit",
-            "transaction",
-            "characteristics",
-            "transaction_read_only",
-            "default_transaction_read_only",
-            "tx_read_only");
-
     private final List<Setting> settings;
     private final boolean isPostgres;
 
@@ -133,7 +101,10 @@ final class SessionSettings {
             }
             boolean isOtherEncoding = name.equals("names")
                     && !setting.textOfTokenRange(item.start() + 1, item.end()).matches("(?i)'?utf-?8.*");
-            if (UNSUPPORTED.contains(name) || isOtherEncoding) {
+            if (!UserVariables.variableAtToken(setting, item.start()).isEmpty()) {
+                continue;
+            }
+            if (!HarmlessSettings.contains(name, setting.isPostgres()) || isOtherEncoding) {
                 return new RefusalReason("freno cannot apply this setting to each chunk of a job", null);
             }
         }

@@ -85,4 +85,27 @@ class ScriptTextTest {
                         .size())
                 .isOne();
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            pg | SET LOCAL work_mem = '1GB'                          | true
+            pg | SET TIME ZONE 'UTC'                                 | true
+            pg | SET SESSION AUTHORIZATION jobs                      | true
+            pg | SET CONSTRAINTS ALL DEFERRED                        | true
+            pg | SET app.tenant = 5                                  | true
+            pg | RESET search_path                                   | true
+            pg | SET seed = 0.5                                      | false
+            pg | SET gin_fuzzy_search_limit = 10                     | false
+            my | SET @old = @@sql_mode, @@session.sql_mode = ''      | true
+            my | SET NAMES utf8mb4, FOREIGN_KEY_CHECKS = 0           | true
+            my | SET system_versioning_asof = '2020-01-01'           | false
+            my | SET @a = 1, max_error_count = 0                     | false
+            my | SET GLOBAL sql_mode = ''                            | false
+            """)
+    void onlyKnownSettingsAreAccepted(String server, String statement, boolean isAccepted) {
+        assertThat(SessionSettings.checkSetting(
+                                parse(server, statement).statements().get(0))
+                        == null)
+                .isEqualTo(isAccepted);
+    }
 }

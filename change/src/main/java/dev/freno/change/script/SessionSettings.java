@@ -3,6 +3,7 @@ package dev.freno.change.script;
 import dev.freno.change.script.StatementSafetyChecks.RefusalReason;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.ParsedQuery.TokenRange;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,8 @@ final class SessionSettings {
      * and replication would break when a later job changes that row of {@code freno_jobs}.
      */
     private static final Set<String> STOP_REPLICATION = Set.of("sql_log_bin", "wsrep_on", "skip_replication");
+
+    private static final String READ_ONLY_TRANSACTION = "25006";
 
     private final List<Setting> settings;
     private final boolean isPostgres;
@@ -107,8 +111,22 @@ final class SessionSettings {
             if (!HarmlessSettings.contains(name, setting.isPostgres()) || isOtherEncoding) {
                 return new RefusalReason("freno cannot apply this setting to each chunk of a job", null);
             }
+            if (!setting.isPostgres() && hasChangingValue(setting, item)) {
+                return new RefusalReason(
+                        "freno repeats this assignment on each connection, where it could get another value. Compute the"
+                                + " value in an earlier SET @variable, and assign that variable",
+                        null);
+            }
         }
         return StatementSafetyChecks.checkSessionState(setting);
+    }
+
+    /** Returns whether an assignment reads a table, or a user variable that the same statement assigns. */
+    private static boolean hasChangingValue(SqlTemplate setting, TokenRange item) {
+        List<String> assigned = assignedUserVariables(setting);
+        return IntStream.range(item.start(), item.end())
+                .anyMatch(i -> setting.tokenEquals(i, "FROM")
+                        || assigned.stream().anyMatch(UserVariables.variableAtToken(setting, i)::equalsIgnoreCase));
     }
 
     private static String removeAssignmentFromSet(SqlTemplate setting, TokenRange item) {
@@ -210,7 +228,7 @@ final class SessionSettings {
                     continue;
                 }
                 if (savedValues == null) {
-                    execute(connection, statement.toString());
+                    executeWithoutWrites(connection, statement);
                 }
                 for (String variable : assignedUserVariables(statement)) {
                     String value = savedValues == null
@@ -223,6 +241,26 @@ final class SessionSettings {
             }
         }
         return new EvaluationResult(new SessionSettings(all, false), values);
+    }
+
+    /** A setting is evaluated when the script is checked, also with {@code --dry-run}, and again when the script runs. */
+    private static void executeWithoutWrites(Connection connection, SqlTemplate setting) throws SQLException {
+        execute(connection, "SET SESSION TRANSACTION READ ONLY");
+        try {
+            execute(connection, setting.toString());
+        } catch (SQLException failure) {
+            if (!READ_ONLY_TRANSACTION.equals(failure.getSQLState())) {
+                throw failure;
+            }
+            throw new RefusedException(
+                    RefusedException.Reason.UNKNOWN_EFFECTS,
+                    "freno can evaluate a SET more than once, but this one changes a table or a sequence, or locks rows."
+                            + " Run it with mysql, and write its value into the script:\n  "
+                            + ScriptText.abbreviate(setting.toString()),
+                    failure);
+        } finally {
+            execute(connection, "SET SESSION TRANSACTION READ WRITE");
+        }
     }
 
     private static List<String> systemVariableStatements(SqlTemplate statement) {

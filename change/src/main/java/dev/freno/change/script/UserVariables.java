@@ -44,7 +44,9 @@ final class UserVariables {
                 return "NULL";
             }
             return switch (row.getMetaData().getColumnType(1)) {
-                case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.DECIMAL -> row.getString(1);
+                case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> row.getString(1);
+                // Without a decimal point, the literal would be an integer, whose quotients have fewer digits.
+                case Types.DECIMAL -> row.getString(1).contains(".") ? row.getString(1) : row.getString(1) + ".";
                 case Types.DOUBLE, Types.FLOAT, Types.REAL ->
                     row.getString(1).matches(".*[eE].*") ? row.getString(1) : row.getString(1) + "e0";
                 default ->

@@ -244,4 +244,14 @@ class EffectsIT extends EffectsContract {
                     .isEmpty();
         }
     }
+
+    @Test
+    void checkingAScriptDoesNotRunAFunctionThatWrites() throws SQLException {
+        execute("CREATE FUNCTION next_batch() RETURNS INT BEGIN INSERT INTO old_orders (id) VALUES (1); RETURN 1; END");
+        RefusedException refusal = catchThrowableOfType(
+                RefusedException.class,
+                () -> validate("SET @batch = next_batch()", "UPDATE orders SET total = @batch WHERE true"));
+        assertThat(refusal).hasMessageContaining("changes a table");
+        assertThat(countRows("old_orders")).isZero();
+    }
 }

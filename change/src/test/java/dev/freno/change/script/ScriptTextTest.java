@@ -108,4 +108,18 @@ class ScriptTextTest {
                         == null)
                 .isEqualTo(isAccepted);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            SET time_zone = @zone                                    | true
+            SET sql_mode = (SELECT REPLACE(@@sql_mode, 'ANSI', ''))  | true
+            SET @zone = '+01:00', time_zone = @zone                  | false
+            SET time_zone = (SELECT zone FROM shops)                 | false
+            """)
+    void settingMustHaveTheSameValueOnEachConnection(String statement, boolean isAccepted) {
+        assertThat(SessionSettings.checkSetting(
+                                parse("my", statement).statements().get(0))
+                        == null)
+                .isEqualTo(isAccepted);
+    }
 }

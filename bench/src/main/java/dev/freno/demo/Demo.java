@@ -80,6 +80,8 @@ final class Demo {
             if (keep) {
                 printCommandsToTry(url, scenario, node);
                 generateTrafficForever(scenario, freno);
+            } else {
+                printNextSteps();
             }
         }
     }
@@ -102,6 +104,16 @@ final class Demo {
                         false,
                         ChangeRun.OutputSettings.toTerminal(terminal))
                 .run();
+    }
+
+    private void printNextSteps() {
+        String freno = System.getProperty("freno.command", "freno");
+        printTitle("Next, try a purge on your own database. A dry run rolls its changes back:");
+        terminal.printLine(
+                "  " + freno + " change --dry-run --database mysql://USER@HOST/DATABASE \"DELETE FROM ...\"");
+        terminal.printLine(
+                "For PostgreSQL, write postgresql://. docs/change.md has the steps, and docs/start.md those");
+        terminal.printLine("for a service. To try the web page and the commands first: " + freno + " demo --keep");
     }
 
     private static boolean isPortFree(int port) {

@@ -40,5 +40,6 @@ class DemoIT {
         assertThat(asking.worstLag()).isLessThan(without.worstLag());
         assertThat(asking.heldPercent()).isPositive();
         assertThat(without.heldPercent()).isZero();
+        assertThat(out).contains("Next, try a purge on your own database.");
     }
 }

@@ -49,15 +49,15 @@ class DocumentedOutputTest {
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same
-            "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // CheckContractTest
-            "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // the same
+            "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT
+            "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",
             "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
             "start.md: freno: archiver must wait on shop: held by the rule for archiver (first trial)",
             "alerts.md: http://freno.example.com:9777/alert/archiver?store=main1&for=15m",
             "architecture.md: config ─► sources ─► stores ─────────────► check ─► http ─► client",
             "migrating.md: backend freno",
-            "postgresql.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
+            "rights.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
 
     @TempDir
     private Path directory;
@@ -339,7 +339,7 @@ class DocumentedOutputTest {
     }
 
     private String group() {
-        PeerInfo about = new PeerInfo("1.1.0", Duration.ZERO, false);
+        PeerInfo about = new PeerInfo("1.4.0", Duration.ZERO, false);
         return printed(new RaftGroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("leader"), node(2), member("follower"), node(3), member("follower")),
@@ -353,7 +353,7 @@ class DocumentedOutputTest {
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("follower"), node(2), silent, node(3), silent),
                 null,
-                Map.of(node(1), new PeerInfo("1.1.0", Duration.ZERO, false))));
+                Map.of(node(1), new PeerInfo("1.4.0", Duration.ZERO, false))));
     }
 
     private String backend() {

@@ -91,6 +91,23 @@ class ServeDatabaseIT {
         awaitAnswer("/check/job/" + store, "{\"StatusCode\":200,");
     }
 
+    /** Waits until a check gets the answer that the README shows, apart from the names and the measured values. */
+    private void awaitAnswerOfTheReadme() throws IOException {
+        String shown = Files.readAllLines(FrenoProcess.PROJECT.resolve("README.md")).stream()
+                .filter(line -> line.startsWith("{\"StatusCode\""))
+                .findFirst()
+                .orElseThrow();
+        var _ = eventually(
+                "an answer like " + shown,
+                Eventually.DEFAULT_TIMEOUT,
+                () -> get("/check/archiver/mysql/shop"),
+                body -> removeVaryingValues(body).equals(removeVaryingValues(shown)));
+    }
+
+    private static String removeVaryingValues(String answer) {
+        return answer.strip().replaceAll("\"(Value|Threshold|MetricName|Host|AgeMillis|Load)\":[^,}]+", "$1");
+    }
+
     private void awaitRefusal(String store, String host) {
         awaitAnswer("/check/job/" + store, "\"BlockingMetricName\"", "\"Host\":\"" + host);
     }
@@ -121,6 +138,7 @@ class ServeDatabaseIT {
             lab.primary().execute(statementAfter(node.out(), "lacks the privilege to list replicas"));
             awaitOutput(node, "Watching replica " + first.address() + ", limit 2 s of lag");
             awaitAllowed("mysql/shop");
+            awaitAnswerOfTheReadme();
 
             // A new replica refuses the account, and then accepts it.
             second.execute("set sql_log_bin = 0", "alter user watcher@'%' identified by 'another'", "start slave");

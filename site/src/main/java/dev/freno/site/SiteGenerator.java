@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -18,6 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Generates the manual's website from a checkout into a folder, and lists the files in {@code files.txt}. */
 public final class SiteGenerator {
+    /** Matches text that the site leaves out: the reader of a running node's manual need not build freno. */
+    private static final Pattern CHECKOUT_ONLY =
+            Pattern.compile("(?s)<!-- begin: only in a checkout -->.*?<!-- end: only in a checkout -->");
+
     private final Path checkout;
     private final Path target;
 
@@ -38,7 +43,9 @@ public final class SiteGenerator {
             for (Path path : listFolder(folder)) {
                 if (path.toString().endsWith(".md")) {
                     String file = checkout.relativize(path).toString();
-                    documents.put(file, MarkdownDocument.parse(file, Files.readString(path)));
+                    String markdown =
+                            CHECKOUT_ONLY.matcher(Files.readString(path)).replaceAll("");
+                    documents.put(file, MarkdownDocument.parse(file, markdown));
                 }
             }
         }
@@ -48,6 +55,7 @@ public final class SiteGenerator {
         documents.put(
                 ManualPage.ROUTES,
                 MarkdownDocument.parse(ManualPage.ROUTES, new HttpApiReferencePage(routes).toMarkdown()));
+        MovedSections.addForwardingLinks(checkout, documents);
         rewriteAndCheckLinks(documents);
 
         Files.createDirectories(target.resolve("above"));
@@ -72,7 +80,7 @@ public final class SiteGenerator {
         for (String file : documents.keySet()) {
             if (file.startsWith("docs/")
                     && ManualPage.ALL.stream().noneMatch(page -> page.file().equals(file))) {
-                problems.add(file + " is on no page: it is missing in Page");
+                problems.add(file + " is on no page: it is missing in ManualPage");
             }
         }
         if (!problems.isEmpty()) {

@@ -605,6 +605,9 @@ class PageIT {
             browser.awaitText("h1", "Three nodes");
             assertThat(browser.evalJavaScript("location.hash").asString()).isEqualTo("#in-an-emergency");
             inspect("docs-groups", "article", "emergency");
+            // An old link to a section that is now a page of its own.
+            open(node, "docs/change#each-night");
+            browser.awaitText("h1", "Purge each night");
             browser.click("header a", "Stores of this node");
             browser.awaitText("h1", "stores");
             assertThat(browser.consoleMessages()).isEmpty();

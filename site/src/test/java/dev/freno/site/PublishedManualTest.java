@@ -1,0 +1,66 @@
+package dev.freno.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the site that is generated from the project's real manual. */
+class PublishedManualTest {
+    private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+
+    /** Each line has the name of a page that a release has published, followed by the anchors of its sections. */
+    private static final Path PUBLISHED_ANCHORS = Path.of("src/test/resources/published-anchors.txt");
+
+    @TempDir
+    private static Path pages;
+
+    @BeforeAll
+    static void generateSite() throws IOException {
+        new SiteGenerator(PROJECT, pages).write();
+    }
+
+    @Test
+    void linksToSectionsOfEarlierReleasesStillWork() throws IOException {
+        List<String> lines = Files.readAllLines(PUBLISHED_ANCHORS);
+        List<String> missing = new ArrayList<>();
+        for (String line : lines) {
+            List<String> words = List.of(line.split(" "));
+            String html = Files.readString(pages.resolve(words.getFirst() + ".html"));
+            words.stream()
+                    .skip(1)
+                    .filter(anchor -> !html.contains(" id=\"" + anchor + "\""))
+                    .forEach(anchor -> missing.add(words.getFirst() + ".md#" + anchor));
+        }
+
+        assertThat(lines).hasSizeGreaterThan(25);
+        assertThat(missing).as("add these sections to " + MovedSections.LIST).isEmpty();
+    }
+
+    @Test
+    void movedSectionLinksToItsNewPage() throws IOException {
+        assertThat(Files.readString(pages.resolve("change.html")))
+                .contains("<div class=\"moved\" id=\"each-night\">\n<p><a href=\"../docs/nightly-purge\">");
+    }
+
+    @Test
+    void startPageOfANodeHasNoBuildInstructions() throws IOException {
+        assertThat(Files.readString(pages.resolve("index.html")))
+                .contains("freno change --database")
+                .doesNotContain("./mvnw", "./freno", "JDK");
+    }
+
+    @Test
+    void firstCodeBlockOfTheReadmeOnlyRunsAndTestsFreno() throws IOException {
+        String firstBlock = Files.readString(PROJECT.resolve("README.md")).split("```")[1];
+
+        assertThat(firstBlock.lines().skip(1).map(line -> line.replaceAll(" +#.*", "")))
+                .containsExactly("./freno demo", "./mvnw verify");
+    }
+}

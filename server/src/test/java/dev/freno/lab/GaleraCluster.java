@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Two MariaDB servers in a Galera cluster, where both accept writes. They begin with the same data, so that neither has to get them from the
- * other. Galera's own library has to be installed.
+ * Two MariaDB servers in a Galera cluster, both of which accept writes. They start with the same data, so that neither
+ * needs a state transfer. The Galera library must be installed.
  */
 public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
     private static final List<Path> PLACES =
@@ -24,7 +24,7 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         }
     }
 
-    /** Whether Galera is; where it is not, the log tells how to get it. */
+    /** Returns whether Galera is installed, and logs how to install it if not. */
     public static boolean isInstalled() {
         return library().isPresent() || ChildProcess.isInstalled("libgalera_smm.so", "galera-4");
     }
@@ -52,11 +52,11 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         return cluster;
     }
 
-    /** One of its servers. */
+    /** One MariaDB server of the cluster. */
     public final class Node extends DatabaseServer {
         private final Path data;
         private final List<String> options;
-        /** On which it talks with the other one. */
+        /** The port for Galera's group communication with the other node. */
         private volatile int groupPort;
 
         private Node(int id, MariaDbInstallation mariaDb, Path library) {
@@ -99,13 +99,13 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
             return MariaDbInstallation.jdbcUrl(address(), connectLimit);
         }
 
-        /** What a status variable says, without the {@code wsrep_} before its name. */
+        /** Returns the value of a status variable, given its name without the prefix {@code wsrep_}. */
         private String status(String name) {
             return queryText("select variable_value from information_schema.global_status where variable_name = 'wsrep_"
                     + name + "'");
         }
 
-        /** Starts it with so many of the cluster's transactions, and waits until it takes part. */
+        /** Starts the node at the given Galera sequence number, and waits until it has joined the cluster. */
         private void join(String transactions) {
             try {
                 Files.writeString(data.resolve("grastate.dat"), """

@@ -40,7 +40,7 @@ public final class HaProxy implements AutoCloseable {
         this.certificates = config.tls() ? Optional.of(LabCertificates.create(directory.path())) : Optional.empty();
     }
 
-    /** Whether it can be started on this machine; the log says so where it cannot. */
+    /** Returns whether HAProxy is installed, and logs a message if not. */
     public static boolean isInstalled() {
         return ChildProcess.isInstalled(NAME);
     }
@@ -68,7 +68,7 @@ public final class HaProxy implements AutoCloseable {
         }
     }
 
-    /** The address of the statistics page, with the account that it demands. */
+    /** Returns the URL of the statistics page, including the credentials if the page requires a login. */
     public synchronized String address() {
         DatabaseAccount account = config.account();
         return (config.tls() ? "https://" : "http://")
@@ -91,7 +91,7 @@ public final class HaProxy implements AutoCloseable {
         command("set server " + pool + "/" + server + " state ready");
     }
 
-    /** Lets a server finish what it has: its status is DRAIN. */
+    /** Puts a server into the state DRAIN, in which it gets no new connections. */
     public void drain(String pool, String server) {
         command("set server " + pool + "/" + server + " state drain");
     }
@@ -117,7 +117,9 @@ public final class HaProxy implements AutoCloseable {
         }
     }
 
-    /** Reloads it with other pools, as {@code systemctl reload} does: connections to the old worker are served to their end. */
+    /**
+     * Reloads HAProxy with other pools, like {@code systemctl reload}. The old worker finishes its open connections.
+     */
     public synchronized void reload(HaProxyConfig latest) {
         String before = workerPid();
         config = new HaProxyConfig(latest.pools(), config.account(), config.tls());
@@ -147,7 +149,7 @@ public final class HaProxy implements AutoCloseable {
         Eventually.eventually("the end of HAProxy", LIMIT, () -> workerPid().isEmpty());
     }
 
-    /** Starts it again on its ports, after {@link #kill}. */
+    /** Starts HAProxy again on the same ports, after {@link #kill}. */
     public synchronized void restart() {
         Path executable =
                 ChildProcess.findExecutable(NAME).orElseThrow(() -> new LabException(NAME + " is not installed"));
@@ -157,7 +159,7 @@ public final class HaProxy implements AutoCloseable {
         await("an answer", () -> !workerPid().isEmpty());
     }
 
-    /** The end of what it has written. */
+    /** Returns the end of HAProxy's log. */
     public synchronized String log() {
         return program == null ? "" : program.logTail();
     }

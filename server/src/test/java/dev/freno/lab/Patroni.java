@@ -18,13 +18,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL servers that Patroni makes a cluster of: one leads, the others replicate from it, and one of these takes over when the
- * leader dies. Everybody on this machine may log in. The members keep their ports. None outlives this JVM by more than a minute.
- *
- * <p>One thread at a time; the methods block until what they do is done.
+ * A PostgreSQL cluster managed by Patroni, with one primary and standbys that Patroni promotes if the primary dies.
+ * Every local user may log in. The members keep their ports across restarts, and outlive this JVM by at most a minute.
+ * <p>Not thread-safe. Each method blocks until its operation has finished.
  */
 public final class Patroni implements AutoCloseable {
-    /** For how long a leader that has died keeps its lock. */
+    /** How long the leader lock of a dead primary stays valid. */
     public static final Duration TTL = Duration.ofSeconds(20);
 
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
@@ -90,7 +89,10 @@ public final class Patroni implements AutoCloseable {
                 && (binaries().isPresent() || ChildProcess.isInstalled("postgres", "postgresql"));
     }
 
-    /** Where Debian has the newest version. That of the lab's jars lacks what Patroni needs to copy a server. */
+    /**
+     * Returns the directory of Debian's newest PostgreSQL. The binaries in the lab's jars lack the programs that
+     * Patroni needs to clone a server.
+     */
     private static Optional<Path> binaries() {
         try (Stream<Path> versions = Files.list(VERSIONS)) {
             return versions.map(version -> version.resolve("bin"))
@@ -165,7 +167,7 @@ public final class Patroni implements AutoCloseable {
                 member -> member >= 0);
     }
 
-    /** Has another member lead, as for maintenance; returns when Patroni says that this is done. */
+    /** Runs a planned switchover to another member, and returns when Patroni reports that it has finished. */
     public void switchover() {
         int leader = leader();
         HttpResponse<String> answer = send(HttpRequest.newBuilder(uri(leader, "/switchover"))
@@ -188,17 +190,20 @@ public final class Patroni implements AutoCloseable {
         }
     }
 
-    /** Stops a member's Patroni from doing anything, while its PostgreSQL goes on: as a leader that is cut off from etcd, but not from clients. */
+    /**
+     * Suspends a member's Patroni while its PostgreSQL keeps running, like a primary that is cut off from etcd but not
+     * from clients.
+     */
     public void freeze(int member) {
         programs.get(member + 1).sendSignal("STOP");
     }
 
-    /** Lets a frozen Patroni go on. */
+    /** Resumes a Patroni that {@link #freeze} has suspended. */
     public void thaw(int member) {
         programs.get(member + 1).sendSignal("CONT");
     }
 
-    /** Starts a killed member again, which then follows whoever leads. */
+    /** Starts a killed member again. It rejoins as a standby of the current primary. */
     public void restart(int member) {
         programs.set(member + 1, run("patroni", config(members.get(member)).toString()));
         awaitRunning(member);
@@ -231,7 +236,7 @@ public final class Patroni implements AutoCloseable {
         }
     }
 
-    /** The end of what Patroni has written. */
+    /** Returns the end of Patroni's log. */
     public String log() {
         return programs.isEmpty() ? "" : programs.getLast().logTail();
     }

@@ -34,13 +34,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * What the architecture page promises of the server. Packages that are not there yet keep every promise; one that the
- * map below does not know breaks a test, so that its place is thought about.
+ * Enforces the dependency rules of the architecture page. A package that is missing from the map below fails a test, so
+ * that its author has to decide what it may import.
  */
 class ArchitectureTest {
     private static final String ROOT = "dev.freno.server";
 
-    /** Each area of the core, and the areas to its left, which are all that it may import. */
+    /** Each top-level package, and the packages that it may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             entry("config", Set.of()),
             entry("net", Set.of("config")),
@@ -68,7 +68,7 @@ class ArchitectureTest {
 
     static final List<String> AREAS = MAY_IMPORT.keySet().stream().sorted().toList();
 
-    /** The rooms of {@code http}, and those that each may import. The package above them knows them all. */
+    /** Each subpackage of {@code http}, and the subpackages that it may import. {@code http} itself may import all. */
     private static final Map<String, Set<String>> HTTP_MAY_IMPORT = Map.of(
             "wire",
             Set.of(),
@@ -125,7 +125,7 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** So a feature is gone when its package is, and its line in {@code Features}. */
+    /** A feature can therefore be removed by deleting its package and its line in {@code Features}. */
     @Test
     void corePackagesDoNotDependOnFeatures() {
         noClasses()
@@ -159,8 +159,8 @@ class ArchitectureTest {
     }
 
     /**
-     * Two virtual threads that loaded gRPC's classes stopped all virtual threads of a node with two processors, for
-     * ever.
+     * Regression: two virtual threads that loaded gRPC's classes deadlocked all virtual threads of a node with two
+     * processors.
      */
     @Test
     void raftPackagesStartNoVirtualThreads() {
@@ -172,7 +172,9 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** An engineer who changes how freno uses Ratis, or what it stores, need read nothing else. */
+    /**
+     * An engineer who changes how freno uses Ratis, or what it stores there, then needs to read only these packages.
+     */
     @Test
     void ratisAndRaftSubpackagesAreUsedOnlyWithinTheRaftPackage() {
         String raft = ROOT + ".group.raft";
@@ -200,7 +202,7 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** What they share belongs to the package above them, which knows none of them: only the wiring does. */
+    /** Code that MySQL and PostgreSQL share belongs in the package {@code stores}, which imports neither of the two. */
     @Test
     void onlyTheRootPackageImportsTheMySqlAndPostgresStorePackages() {
         String stores = ROOT + ".stores";
@@ -282,7 +284,7 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** What a verdict means to a client of HTTP is decided in one area. Features answer requests of their own. */
+    /** One package maps verdicts to HTTP status codes. Features are exempt, because they serve routes of their own. */
     @Test
     void onlyHttpAndFeaturePackagesUseHttpServerClasses() {
         noClasses()

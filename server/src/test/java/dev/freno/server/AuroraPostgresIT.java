@@ -9,7 +9,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Servers that refuse and offer the functions that Amazon Aurora PostgreSQL refuses and offers, according to its documentation. */
+/**
+ * PostgreSQL servers that imitate the functions which Amazon Aurora PostgreSQL offers and rejects, according to its
+ * documentation.
+ */
 class AuroraPostgresIT {
     private static final String NOT_SUPPORTED = "create function aurora.%s() returns pg_lsn language plpgsql as"
             + " $$ begin raise feature_not_supported using message = 'currently not supported for Aurora'; end $$";
@@ -58,7 +61,10 @@ class AuroraPostgresIT {
         lab.close();
     }
 
-    /** All writes were refused indefinitely, because readers do not say what they have received, and each question wrote an error into their log. */
+    /**
+     * Regression: Aurora readers do not report their received LSN, so freno refused all writes, and each probe logged
+     * an error on the reader.
+     */
     @Test
     void checkUsesTheLagThatAuroraReadersReport() {
         node.awaitStatus("/check/app/postgresql/orders", 200);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateExpiryMonitorTest {
-    /** The certificate of a node expired unnoticed: jobs waited, and freno status said that all stores accept writes. */
+    /**
+     * Regression: a node's certificate expired unnoticed. Jobs waited, while {@code freno status} reported that all
+     * stores accept writes.
+     */
     @Test
     void warningNamesFileAndDateFromTwoWeeksBeforeExpiry(@TempDir Path directory) throws Exception {
         Path certificate = LabCertificates.create(directory).serverCertificate();

@@ -12,7 +12,7 @@ class CloseIT {
     private static final String SLOW =
             "\"MetricQuery\": \"select sleep(0.3)\", \"ProbeIntervalMillis\": 1, " + LocalNode.LONG_TIMEOUT_KEYS;
 
-    /** D44: the log tells of hosts that are down, and these are not. */
+    /** Probes that the shutdown interrupts must not be logged as failures of healthy hosts (D44). */
     @Test
     void shutdownDuringProbesLogsNoHostAsDown() {
         MariaDbCluster lab = SharedTestCluster.reset();

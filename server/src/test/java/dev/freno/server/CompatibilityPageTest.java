@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every difference from the original, and every defect of it, has a test that is there. */
+/**
+ * Checks that every documented difference from the original freno, and every defect of the original, names an existing
+ * test.
+ */
 @Tag("all-features")
 class CompatibilityPageTest {
     private static final Path PROJECT = Path.of("..");
@@ -36,7 +39,7 @@ class CompatibilityPageTest {
                 .toList();
     }
 
-    /** The tests that show it, by the difference or the defect. */
+    /** Returns the test references of each difference and each defect. */
     private static Map<String, String> shownBy() throws IOException {
         return rows(LIST, "shown by").stream().collect(Collectors.toMap(List::getFirst, List::getLast));
     }

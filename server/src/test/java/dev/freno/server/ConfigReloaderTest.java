@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a configuration is read anew, and what is said of it. */
+/** Tests when the configuration is reloaded, and what is logged and reported about a reload. */
 class ConfigReloaderTest {
     private static final Event.ConfigurationReloaded CHANGES =
             new Event.ConfigurationReloaded(List.of(), List.of(new StoreKey("mysql", "a")), List.of(), 0);
@@ -88,7 +88,7 @@ class ConfigReloaderTest {
             """.formatted(keys, threshold);
     }
 
-    /** Twice: a file that has just changed may still be written. */
+    /** Polls twice, because the reloader waits one poll in case a changed file is still being written. */
     private void pollFiles() {
         reload.pollFiles();
         reload.pollFiles();
@@ -111,7 +111,7 @@ class ConfigReloaderTest {
         assertThat(reload.status().errors()).singleElement().asString().contains("Stores.Percona", "ignored");
     }
 
-    /** A file that was moved away to be edited took all stores and logins with it. */
+    /** Regression: moving the file away to edit it removed all stores and logins. */
     @Test
     void missingFileKeepsTheCurrentConfiguration() throws IOException {
         Path away = Files.move(file, directory.resolve("away"));
@@ -124,7 +124,7 @@ class ConfigReloaderTest {
         assertThat(reload.status().errors()).isEmpty();
     }
 
-    /** So does Kubernetes with a ConfigMap: the link that is swapped is a directory's. */
+    /** Kubernetes updates a mounted ConfigMap in this way. */
     @Test
     void swappedDirectorySymlinkAppliesTheNewFile() throws IOException {
         Path second = Files.createDirectory(directory.resolve("second"));
@@ -156,7 +156,7 @@ class ConfigReloaderTest {
         assertThat(applied).hasSize(1);
     }
 
-    /** Four of five places looked fine while the node had refused its file. */
+    /** Regression: most status outputs looked healthy although the node had refused its configuration file. */
     @Tag("all-features")
     @Test
     void statusReportsSinceWhenAndWhyTheFileIsRefused() throws IOException {
@@ -200,7 +200,10 @@ class ConfigReloaderTest {
         assertThat(log.lines()).noneMatch(line -> line.contains("when the node is started again"));
     }
 
-    /** "The node has refused its configuration at" named the time at which a key began to wait for a restart, perhaps days before. */
+    /**
+     * Regression: the reported time of the refusal was the time since which a key had been waiting for a restart,
+     * perhaps days earlier.
+     */
     @Test
     void statusReportsTheTimeOfTheRefusalNotOfAnEarlierPendingRestart() throws IOException {
         Files.writeString(file, config(", \"ListenPort\": 1234", 2));
@@ -212,7 +215,10 @@ class ConfigReloaderTest {
         assertThat(reload.status().sinceMillis()).isGreaterThan(waits);
     }
 
-    /** A file that is named before it is there was not read until the configuration itself changed again. */
+    /**
+     * Regression: a file that was created after the configuration had referenced it was not read until the
+     * configuration changed again.
+     */
     @Test
     void configurationIsAppliedOnceAMissingReferencedFileAppears() throws IOException {
         Files.writeString(file, config(", \"AccessFile\": \"" + directory.resolve("access.json") + "\"", 2));

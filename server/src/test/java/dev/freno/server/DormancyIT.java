@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A whole node before real replication, and a store that nobody asks about: its hosts are left in peace, and the first check
- * after that is answered by what is true then.
+ * Tests a store that no client checks, with a complete node and real replication. The store's hosts are rarely probed,
+ * and the next check is answered from fresh readings.
  */
 @Tag("slow")
 class DormancyIT {
     private static final String STORE = "quiet";
     private static final int FRESHNESS_MILLIS = 3_000;
     private static final int THRESHOLD = 3;
-    /** What the hosts are asked in a second while the store is awake, and more. */
+    /** More probes than the hosts get in one second while the store is awake. */
     private static final int FULL_RATE = 2 * 24;
 
     private MariaDbCluster lab;
@@ -65,7 +65,7 @@ class DormancyIT {
         return probes();
     }
 
-    /** Nobody asks until the newest reading is too old to prove anything. */
+    /** Sends no checks until the store is dormant and its readings are stale. */
     private void sleep() {
         Eventually.eventually(
                 "dormant",

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes before real replication, and a store that is dormant on all of them. */
+/** Tests a store that is dormant on all three nodes of a group, with real replication. */
 @Tag("slow")
 class DormantGroupIT {
     private static final String STORE = "quiet";
 
-    /** A check waits for so long for a store that wakes, or a little longer. */
+    /** Slightly less than the time for which a check waits for a dormant store to wake up. */
     private static final long WAIT_NANOS = Duration.ofMillis(2_900).toNanos();
 
     private MariaDbCluster lab;
@@ -86,7 +86,7 @@ class DormantGroupIT {
         });
     }
 
-    /** The new leader knows only old readings; nobody is refused for that, nor told 200 by them. */
+    /** The new leader has only stale readings, which must neither refuse nor allow a check. */
     @Test
     void newLeaderWaitsForFreshReadingsOfADormantStore() {
         List<CheckPoller> watches = followers.stream()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Somebody who can write to the backend names a leader of their own, which says 200 to everything. */
+/** An attacker with write access to the MySQL backend registers a fake leader, which returns 200 for every check. */
 final class FalseLeaderIT {
     private static final String OK =
             "{\"StatusCode\":200,\"Value\":0,\"Threshold\":9,\"Message\":\"\",\"Reason\":\"OK\"}";
@@ -55,7 +55,7 @@ final class FalseLeaderIT {
         liar.start();
     }
 
-    /** As often as a leader does, or the nodes would lead themselves. */
+    /** Renews the fake leader's lease as often as a real leader does. Otherwise a real node would become the leader. */
     private void renew() {
         backend.execute("replace into " + schema + ".service_election (domain, share_domain, service_id,"
                 + " last_seen_active) values ('d', '', '" + name + "', now())");

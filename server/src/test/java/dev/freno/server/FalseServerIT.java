@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node whose MySQL servers are all false: the host of a store, the ProxySQL that names hosts, the group's backend. */
+/**
+ * Tests a node whose MySQL servers are all impostors: the store's host, the ProxySQL for host discovery, and the
+ * group's backend.
+ */
 class FalseServerIT {
     private static final String VERSION = "8.0.40";
 
@@ -47,7 +50,10 @@ class FalseServerIT {
                 .start();
     }
 
-    /** The defect: a false ProxySQL answered a query with LOCAL INFILE, and was sent a file of the node's. */
+    /**
+     * Regression: a fake ProxySQL answered a query with a LOCAL INFILE request, and received a file from the node's
+     * machine.
+     */
     @Test
     void serverRequestingLocalInfileReceivesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("key.pem"), "what nobody else may read");

@@ -10,7 +10,7 @@ import dev.freno.server.LocalNode.JsonResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The one node that is left of three, told to lead. */
+/** Tests the only remaining node of a group of three, with forced leadership. */
 class ForcedLeadershipWarningIT {
     private static final String STORE = "main";
     private static final int MANY = 100;

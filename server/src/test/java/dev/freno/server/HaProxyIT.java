@@ -34,7 +34,7 @@ class HaProxyIT {
     private static final String POOL = "main_ro";
     private static final List<String> HOSTS = List.of("127.0.0.2", "127.0.0.3", "127.0.0.4");
 
-    /** freno asks for the hosts every ten seconds or so. */
+    /** Slightly longer than the interval of host discovery, which is about ten seconds. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);
 
     private static final MovableMoments clock = new MovableMoments();
@@ -143,7 +143,7 @@ class HaProxyIT {
         }
     }
 
-    /** D32, D33: a dead or stalled address of several kept all stores from getting hosts. */
+    /** In the original freno, one dead or stalled HAProxy address blocked host discovery for all stores (D32, D33). */
     @Test
     void deadOrStalledHaProxyAddressDoesNotBlockDiscoveryThroughAnother() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());

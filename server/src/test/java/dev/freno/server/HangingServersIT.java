@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Servers that take connections, and then do not answer: freno neither waits forever nor fills them with its sessions. */
+/**
+ * Tests servers that accept connections and then hang. freno must neither wait forever nor exhaust their connections.
+ */
 @Tag("slow")
 class HangingServersIT {
     /**
@@ -30,14 +32,14 @@ class HangingServersIT {
      */
     private static final long MOST_SESSIONS = 3;
 
-    /** A question is given up, and the next one asked, after less than the usual second. */
+    /** Shortens the probe timeout from its default of one second. */
     private static final String IMPATIENT = "\"ProbeDeadlineMillis\": 300";
 
     private static final int MANY = 40;
 
     private static PostgresCluster postgres;
 
-    /** A kind of servers, and what is particular to it. */
+    /** One type of database, with the settings and statements that are specific to it. */
     record Kind(
             String name,
             String section,
@@ -59,7 +61,7 @@ class HangingServersIT {
             return server.queryLong("select count(*) from " + sessions);
         }
 
-        /** The question that hangs at present, as a number that is another one for the next; 0 if there is none. */
+        /** Returns a number that identifies the slow query that is running now, or 0 if none is running. */
         long slowQuestion() {
             return server.queryLong("select coalesce(max(" + slow + "), 0) from " + sessions);
         }
@@ -104,7 +106,10 @@ class HangingServersIT {
         SharedTestCluster.reset();
     }
 
-    /** The defect: PostgreSQL's driver ignored that an answer was late, and the store refused writes until freno was started again. */
+    /**
+     * Regression: the PostgreSQL driver ignored the probe timeout, so the store refused writes until freno was
+     * restarted.
+     */
     @ParameterizedTest
     @MethodSource("kinds")
     void checksRecoverOnANewConnectionAfterTheOldOneHangs(Kind kind) {
@@ -120,7 +125,7 @@ class HangingServersIT {
         }
     }
 
-    /** The defect: the same where the first login got no answer. */
+    /** Regression: after the first login had hung, the store refused writes until freno was restarted. */
     @ParameterizedTest
     @MethodSource("kinds")
     void checksRecoverAfterTheFirstLoginsHang(Kind kind) {
@@ -133,7 +138,10 @@ class HangingServersIT {
         }
     }
 
-    /** The defect: the server went on with each question that was given up, and got the next one a second later, until it was full. */
+    /**
+     * Regression: the server kept running each timed-out query, and got another one every second until it ran out of
+     * connections.
+     */
     @ParameterizedTest
     @MethodSource("kinds")
     void slowMetricQueryDoesNotPileUpSessions(Kind kind) {
@@ -144,7 +152,10 @@ class HangingServersIT {
         }
     }
 
-    /** The defect: while a metric of one's own waited for a table, PostgreSQL was asked nothing else, not even for its position. */
+    /**
+     * Regression: while a custom metric query waited for a table lock, freno sent PostgreSQL no other query, not even
+     * for its LSN.
+     */
     @Test
     void metricQueryBlockedByATableLockKeepsItsConnection() throws SQLException {
         Kind kind = kinds().getLast();
@@ -196,7 +207,7 @@ class HangingServersIT {
         }
     }
 
-    /** The most sessions at a time, until several questions have hung. */
+    /** Returns the highest number of concurrent sessions, observed until several queries have timed out. */
     private static long mostSessions(Kind kind, LocalNode node) {
         AtomicLong most = new AtomicLong();
         Set<Long> questions = new HashSet<>();

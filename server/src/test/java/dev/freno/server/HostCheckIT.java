@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * A whole node whose hosts answer HTTP checks on addresses of their own. A living host is a real replica on 127.0.0.1; on
- * the others there is no database, so that they turn their store away whenever they count.
+ * Tests HTTP checks of hosts with a complete node. The only working database is a replica on 127.0.0.1. The other
+ * addresses have no database, so the store refuses writes whenever one of them counts.
  */
 class HostCheckIT {
     private static final String OUT = "127.0.0.11";
@@ -90,7 +90,7 @@ class HostCheckIT {
         assertThat(node.fatalErrors()).isEmpty();
     }
 
-    /** D47: a host that answers 404 counted for the first five seconds. */
+    /** In the original freno, a host whose HTTP check returned 404 still counted for the first five seconds (D47). */
     @Test
     void hostIsExcludedWhileItsHttpCheckReturns404() {
         awaitWhy("checked", DEAD, "HTTP_CHECK_404");
@@ -125,7 +125,10 @@ class HostCheckIT {
                 .asString("");
     }
 
-    /** The host is left out for the second that its first check may take, and nothing is known of the store so long. */
+    /**
+     * The host is excluded during the one-second timeout of its first HTTP check, and the store has no value until
+     * then.
+     */
     @Test
     void hostWithAHangingHttpCheckCountsAfterTheTimeout() {
         RecordedResponse first = silentWatch.awaitStatus(200, 0);
@@ -156,7 +159,7 @@ class HostCheckIT {
         assertThat(ignored.requestedPaths()).isEmpty();
     }
 
-    /** D42: the check of an IPv6 host had an invalid URL, and so the host always counted. */
+    /** In the original freno, the HTTP check of an IPv6 host had an invalid URL, so the host always counted (D42). */
     @Test
     void ipv6HostIsExcludedWhileItsHttpCheckReturns404() {
         node.awaitCheckStatus("ipv6", 200);
@@ -171,7 +174,7 @@ class HostCheckIT {
         assertThat(node.text("/metrics")).contains("freno_host_checks_total{result=\"404\"}");
     }
 
-    /** A result that did not come yet has no counter. */
+    /** Returns the counter of an HTTP check result, which is absent until the result has occurred once. */
     private static long counted(String result) {
         return node.get("/debug/vars").body().path("httpcheck." + result).asLong(0);
     }

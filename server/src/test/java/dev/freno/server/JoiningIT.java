@@ -25,10 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Hosts that join while their store is served, before real replication. */
+/** Tests hosts that are added to a running store, with real replication. */
 @Tag("slow")
 class JoiningIT {
-    /** More than a replica that is fine lags behind on a busy machine. */
+    /** Higher than the lag of a healthy replica on a busy machine. */
     private static final double THRESHOLD = 3;
 
     private static final Duration FRESHNESS = Duration.ofSeconds(5);
@@ -82,7 +82,7 @@ class JoiningIT {
         lab.delayReplica(1, Duration.ofMinutes(10));
     }
 
-    /** What checks of the store found until this was so, asked without pause. */
+    /** Checks the store continuously until the condition holds, and returns all reasons that occurred. */
     private Set<CheckReason> foundUntil(String store, BooleanSupplier isSo) {
         Set<CheckReason> found = EnumSet.noneOf(CheckReason.class);
         Eventually.eventually("end of the watch of " + store, LocalNode.AWAIT_TIMEOUT, () -> {
@@ -93,7 +93,7 @@ class JoiningIT {
         return found;
     }
 
-    /** D29: any host that joined caused a moment of 500, and one that was behind turned its store away. */
+    /** In the original freno, every new host briefly caused a 500, and a lagging new host throttled its store (D29). */
     @Test
     void laggingNewReplicaThrottlesOnlyTheStoreWithoutAJoinGracePeriod() {
         beginHealthy("plain", "graceful");
@@ -121,7 +121,9 @@ class JoiningIT {
                         FRESHNESS.toNanos(), StoresWithManualHosts.MOMENTS.now().nanos());
     }
 
-    /** D28: a new host that accepts and never answers blocked its store for ever. */
+    /**
+     * In the original freno, a new host that accepted connections but never responded blocked its store forever (D28).
+     */
     @Test
     void hangingNewHostFailsOnlyTheStoreWithoutAJoinGracePeriod() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
@@ -138,7 +140,7 @@ class JoiningIT {
         }
     }
 
-    /** D30: a recovered host counted for a moment with the value from before it was skipped. */
+    /** In the original freno, a recovered host briefly counted with its value from before it was skipped (D30). */
     @Test
     void recoveredHostCountsWithItsCurrentLag() {
         beginHealthy("plain");
@@ -153,7 +155,7 @@ class JoiningIT {
         assertThat(stores.currentMetricResult("plain").reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    /** At the start of a node, all hosts wait for their first check, and nothing is known. */
+    /** When a node starts, every host is waiting for its first HTTP check. */
     @Test
     void storeHasNoValueUntilTheFirstHttpCheckEnds() {
         try (FakeHealthEndpoint silent =
@@ -168,7 +170,10 @@ class JoiningIT {
         }
     }
 
-    /** D47, for a host that joins a store that is served: it counted until its first check, five seconds later. */
+    /**
+     * In the original freno, a host that was added to a running store counted until its first HTTP check, five seconds
+     * later (D47).
+     */
     @Test
     void newHostWhoseHttpCheckReturns404NeverAffectsChecks() {
         stores.extendHttpCheckTimeout();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Replicas that follow the address of a service, which leads to another server after a switchover. */
+/** Tests replicas that replicate from a service address, which leads to another server after a switchover. */
 class MovedAddressIT {
     private static final int MANY = 100;
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
@@ -22,7 +22,7 @@ class MovedAddressIT {
         SharedTestCluster.reset();
     }
 
-    /** Freno's connection stayed with the old primary, whose silence passed for a replica that is up to date. */
+    /** Regression: freno stayed connected to the idle old primary, so a lagging replica appeared to be up to date. */
     @Test
     void lagIsMeasuredAgainstTheNewPrimaryAfterTheSourceAddressMoves() {
         MariaDbCluster lab = SharedTestCluster.reset();

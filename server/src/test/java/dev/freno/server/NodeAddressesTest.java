@@ -20,7 +20,7 @@ final class NodeAddressesTest {
     @TempDir
     private Path directory = Path.of("");
 
-    /** Two nodes of one name would take each other's lease for their own. */
+    /** Two nodes with the same service id would each mistake the other's leader lease for their own. */
     @Test
     void mySqlBackendRefusesANodeWithoutAUniqueServiceId() throws Exception {
         assertThatThrownBy(() -> NodeAddresses.identityInMySqlBackend(backend("\"ListenPort\": 0")))

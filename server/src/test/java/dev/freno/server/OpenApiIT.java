@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Every route of a node that has something to tell answers as it is described. */
+/** Validates the response of every reporting route of a running node against the OpenAPI document. */
 class OpenApiIT {
     private static final Map<String, String> EXAMPLES = Map.of(
             "app", "archiver", "storeType", "mysql", "storeName", "behind", "threshold", "1", "lastMinutes", "5");

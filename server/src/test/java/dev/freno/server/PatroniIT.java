@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another server takes over while a job writes. {@code -Dfailovers=10} does each kind so often, and the log has the
- * times.
+ * Tests switchovers and failovers by Patroni while a job writes. {@code -Dfailovers=10} repeats each scenario ten
+ * times, and the log shows the timings.
  */
 @Tag("slow")
 @EnabledIf("dev.freno.lab.Patroni#isInstalled")
@@ -46,10 +46,10 @@ class PatroniIT {
     private static final int MEMBERS = 3;
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** How old what a 200 stands for may be: the threshold, and what it takes to see it from here. */
+    /** The highest true lag that is acceptable with a 200: the threshold plus this test's measurement delay. */
     private static final long ALLOWED_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /** On a busy machine it takes minutes if servers have to be made anew. */
+    /** The timeout for the cluster to recover. Recloning a server takes minutes on a busy machine. */
     private static final Duration TOGETHER_AGAIN = Duration.ofMinutes(5);
 
     private static final double NANOS = 1e9;
@@ -66,10 +66,13 @@ class PatroniIT {
      */
     private record Seen(int member, long beganNanos, long doneNanos, boolean wrote, long newest) {}
 
-    /** Looks at all servers by itself, all the time: which accept writes, and what the others have of them. */
+    /**
+     * Polls all servers independently of freno, and records which of them accept writes and which writes the others
+     * have replayed.
+     */
     private static final class Witness implements AutoCloseable {
         final Queue<Seen> seen = new ConcurrentLinkedQueue<>();
-        /** When servers were first found to accept writes no more. */
+        /** The time at which each server was first seen to reject writes. */
         private final Map<Integer, Long> gone = new ConcurrentHashMap<>();
 
         private final List<Thread> threads;
@@ -114,7 +117,7 @@ class PatroniIT {
             seen.add(new Seen(member, began, System.nanoTime(), leads, newest));
         }
 
-        /** The first write that another server than this one has taken since. */
+        /** Waits for the first write after {@code sinceNanos} on a server other than {@code notBy}. */
         Seen awaitWrite(int notBy, long sinceNanos) {
             return Eventually.eventually(
                             "a new primary",
@@ -143,13 +146,13 @@ class PatroniIT {
                     .orElseThrow();
         }
 
-        /** From then on it surely took none. */
+        /** Returns the time from which the member certainly accepted no more writes. */
         long goneNanos(int member) {
             return Eventually.eventually(
                     "the end of the old primary", Eventually.DEFAULT_TIMEOUT, () -> gone.get(member), Objects::nonNull);
         }
 
-        /** When each of these servers had what was written then. */
+        /** Returns the time by which all the given standbys had replayed the write. */
         long followedNanos(Seen write, int... followers) {
             return IntStream.of(followers)
                     .mapToLong(member -> seen.stream()
@@ -161,7 +164,7 @@ class PatroniIT {
                     .orElseThrow();
         }
 
-        /** Waits until all of these have been looked at once more. */
+        /** Waits until each of the members has been polled once more. */
         void awaitLooks(int... members) {
             long fromNanos = System.nanoTime();
             Eventually.eventually(
@@ -172,8 +175,8 @@ class PatroniIT {
         }
 
         /**
-         * Whether a server still lacked after a check what this primary had written long before it, or could not be
-         * asked.
+         * Returns whether a member was unreachable after a check, or still lacked a write that the primary had made
+         * long before the check.
          */
         boolean wasBehind(int member, int primary, CheckPoller.RecordedResponse check) {
             long written = seen.stream()
@@ -195,9 +198,9 @@ class PatroniIT {
         }
     }
 
-    /** Asks before each chunk, and writes to whoever says that it is the primary. */
+    /** A job that checks freno before each chunk, and writes to any server that reports being the primary. */
     private static final class Job implements AutoCloseable {
-        /** Where and when chunks were written, by when they were allowed. */
+        /** The server and the time of each chunk. A chunk begins when freno allows it. */
         final Queue<Seen> chunks = new ConcurrentLinkedQueue<>();
 
         private final Thread thread = Thread.ofPlatform().daemon().name("job").start(this::run);
@@ -324,7 +327,8 @@ class PatroniIT {
     }
 
     /**
-     * Why a check should not have been allowed; empty if that was right at some instant between question and answer.
+     * Returns why a check should have been refused, or an empty string if allowing it was correct at some instant
+     * between request and response.
      */
     private static String whyWrong(CheckPoller.RecordedResponse check, long goneNanos, Seen first, int... followers) {
         if (check.sentNanos() > goneNanos + ALLOWED_NANOS && check.answeredNanos() < witness.lastStandbyNanos(first)) {
@@ -337,7 +341,7 @@ class PatroniIT {
                 .collect(Collectors.joining(", "));
     }
 
-    /** When all has come together again. */
+    /** Waits until the cluster has recovered and freno allows writes. */
     private static void awaitAllowed() {
         Eventually.eventually(
                 "a permission",
@@ -381,7 +385,7 @@ class PatroniIT {
         });
     }
 
-    /** The old one goes on until its Patroni can end that, and what is written there then is lost. */
+    /** The old primary accepts writes until its Patroni demotes it, and these writes are lost. */
     @Test
     @Order(3)
     void splitBrainRefusesWrites() {

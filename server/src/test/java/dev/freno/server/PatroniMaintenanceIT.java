@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers, and a Patroni that names some of them. */
+/** Tests real PostgreSQL servers with a fake Patroni API that lists only some of them. */
 @Tag("slow")
 class PatroniMaintenanceIT {
-    /** freno asks for the hosts every ten seconds or so. */
+    /** Slightly longer than the interval of host discovery, which is about ten seconds. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);
 
     private final MovableMoments clock = new MovableMoments();
@@ -38,8 +38,8 @@ class PatroniMaintenanceIT {
     }
 
     /**
-     * Patroni was stopped on a standby's machine, and the standby restarted there. freno forgot it, and jobs wrote
-     * while it fell behind.
+     * Regression: a standby restarted while its Patroni was stopped. freno dropped the standby, and jobs wrote while it
+     * fell behind.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -33,21 +33,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What happens to a PostgreSQL cluster, and what freno says then. The version is that of the lab, or the one of {@code -Dpostgresql=14}.
+ * Tests freno's answers during incidents in a real PostgreSQL cluster. {@code -Dpostgresql=14} selects another version
+ * than the lab's default.
  */
 @EnabledIf("isPoolerInstalled")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresIT {
     /**
-     * All servers; the primary alone, also behind PgBouncer; only standbys, or one of them, whose primary has to be found; all by TLS, and by an
-     * account without {@code pg_monitor}; and all with the primary of another cluster beside them, as before an upgrade.
+     * The stores under test list: all servers; only the primary, also behind PgBouncer; only the standbys, or one of
+     * them, so that freno has to find the primary; all servers over TLS, and with an account without {@code
+     * pg_monitor}; and all servers plus the primary of another cluster, as before an upgrade.
      */
     private static final List<String> STORES =
             List.of("all", "alone", "standbys", "last", "pooled", "encrypted", "forgiving", "plain", "upgrading");
 
     private static PostgresCluster lab;
     private static PostgresCluster next;
-    /** Between the primary and its last standby. */
+    /** The proxy on the replication link between the primary and the last standby. */
     private static FaultProxy link;
 
     private static LocalNode node;
@@ -194,7 +196,10 @@ class PostgresIT {
         }
     }
 
-    /** Because of the last standby, or of its primary at the address by which only that one knows it. */
+    /**
+     * Waits until the stores refuse writes because of the last standby, or because of the primary at the proxy address
+     * that only this standby uses.
+     */
     private static void awaitRefusedForTheLast(String... stores) {
         List<String> hosts = List.of(lab.standby(1).address(), "127.0.0.1:" + link.port());
         for (String store : stores) {
@@ -206,7 +211,7 @@ class PostgresIT {
         }
     }
 
-    /** What is known of a host or follower for a metric of the store of all servers. */
+    /** Returns the report of one host, standby or slot for a metric of the store that lists all servers. */
     private static JsonNode host(String metric, String host) {
         return node.get("/stores/postgresql/all")
                 .body()
@@ -242,7 +247,7 @@ class PostgresIT {
         awaitAllowed(STORES);
     }
 
-    /** What keeps the last standby from following, and what ends that. */
+    /** A fault that breaks the replication of the last standby, and its repair. */
     record Trouble(String name, Runnable begin, Runnable end) {
         @Override
         public String toString() {
@@ -277,7 +282,7 @@ class PostgresIT {
         awaitAllowed(STORES);
     }
 
-    /** The standby may not remove rows that the query sees. */
+    /** WAL replay on the standby must wait before it removes rows that the query can still see. */
     @Test
     @Order(1)
     void recoveryConflictOnAStandbyRefusesWritesUntilTheQueryEnds() throws Exception {
@@ -301,7 +306,10 @@ class PostgresIT {
         lab.primary().execute("drop table old");
     }
 
-    /** Its receiver starts again and again, and each time looks as if it had just heard of the primary. */
+    /**
+     * The standby's WAL receiver restarts continuously, and each time appears to have just received a message from the
+     * primary.
+     */
     @Test
     @Order(1)
     void removedWalSegmentRefusesWritesUntilTheStandbyRestoresItFromTheArchive() {
@@ -344,7 +352,10 @@ class PostgresIT {
         awaitAllowed(STORES);
     }
 
-    /** Writes were refused for up to 15 seconds: the end of the log is within a record, which no standby can replay. */
+    /**
+     * Regression: writes were refused for up to 15 seconds, because the flushed WAL ended within a record, which no
+     * standby can replay.
+     */
     @Test
     @Order(1)
     void longTransactionWithoutCommitsDoesNotRefuseWrites() throws Exception {
@@ -400,7 +411,7 @@ class PostgresIT {
                 "no slot", LocalNode.AWAIT_TIMEOUT, () -> host("slots", "slot.orders"), JsonNode::isMissingNode);
     }
 
-    /** Its consumer has to begin anew in any case: nobody is held up for it. */
+    /** The consumer of a lost slot must resynchronize anyway, so throttling cannot help it. */
     @Test
     @Order(1)
     void lostReplicationSlotDoesNotRefuseWrites() {
@@ -428,7 +439,6 @@ class PostgresIT {
         awaitAllowed(STORES);
     }
 
-    /** It is told of, and holds nobody. */
     @Test
     @Order(1)
     void idleInTransactionSessionIsReportedWithoutRefusingWrites() throws Exception {
@@ -468,7 +478,7 @@ class PostgresIT {
         awaitAllowed(STORES);
     }
 
-    /** The old primary still says that it leads when it comes back: nobody may write there, and it holds the store. */
+    /** The old primary comes back as a second primary. The store that lists it must refuse writes. */
     @Test
     @Order(2)
     void failoverAllowsWritesOnceAllHostsReplicateFromTheNewPrimary() {

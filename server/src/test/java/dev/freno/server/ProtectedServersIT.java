@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node whose ProxySQL and whose backend let nobody in without TLS. One server stands for both. */
+/** Tests a node whose ProxySQL and MySQL backend both require TLS. One server plays both roles. */
 @Tag("slow")
 class ProtectedServersIT {
     private static MariaDbCluster lab;

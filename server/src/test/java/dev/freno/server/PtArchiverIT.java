@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The plugins of {@code packaging/pt-archiver} in the real tools, before a real node. */
+/** Tests the plugins in {@code packaging/pt-archiver} with the real Percona tools and a real node. */
 @EnabledIf("isInstalled")
 @Tag("slow")
 class PtArchiverIT {
@@ -29,7 +29,10 @@ class PtArchiverIT {
     private static final Path PLUGINS =
             Path.of("..", "packaging", "pt-archiver").toAbsolutePath();
 
-    /** Above the threshold as soon as the first rows are gone, while there is a brake. */
+    /**
+     * A metric that exceeds the threshold once the first rows are deleted, as long as the table {@code brake} has a
+     * row.
+     */
     private static final String METRIC =
             "select 9 * (select count(*) from archived.brake) * (select count(*) < " + ROWS + " from archived.old)";
 
@@ -81,8 +84,8 @@ class PtArchiverIT {
     }
 
     /**
-     * Rows that an app had changed during a wait were deleted, and an ALTER of the table hung until the wait was over: the rows of a
-     * chunk were read before it, in a transaction.
+     * Regression: pt-archiver read a chunk in a transaction and then waited. It deleted rows that an application had
+     * changed during the wait, and blocked an ALTER TABLE until the wait ended.
      */
     @ParameterizedTest
     @ValueSource(
@@ -124,7 +127,7 @@ class PtArchiverIT {
         assertThat(tool.isAlive()).as(tool.logTail()).isTrue();
     }
 
-    /** Without a known replica, the tool never asks how far the replicas are behind. */
+    /** pt-online-schema-change never calls its replica lag hook unless it has found a replica. */
     @Test
     void ptOnlineSchemaChangeWaitsForTheStoreBetweenChunks(@TempDir Path directory) {
         execute("analyze table archived.old");
@@ -150,7 +153,10 @@ class PtArchiverIT {
         execute("alter table archived.old drop column more");
     }
 
-    /** A chunk each second: the node has looked at the store in between, or says no because it could not. */
+    /**
+     * Starts pt-archiver at one chunk per second, so that between two chunks freno has either probed the store or
+     * refuses because of a stale value.
+     */
     private static ChildProcess archive(String work, Path log) {
         String source = "h=%s,P=%d,u=%s,p=%s,D=archived,t=old" + (work.contains("m=Freno") ? " " : ",m=Freno ");
         return start(

@@ -57,7 +57,7 @@ class ReloadIT {
         assertThat(node.fatalErrors()).isEmpty();
     }
 
-    /** Rewrites the file, and returns when the node has read it. */
+    /** Replaces text in the configuration file, and waits until the node has read the file. */
     private void change(String from, String to, String result) {
         try {
             String text = Files.readString(node.configFile());
@@ -115,7 +115,7 @@ class ReloadIT {
         node.awaitCheckStatus("leaving", 200);
     }
 
-    /** What is configured counts, also where it cannot be read. */
+    /** The new host list is applied even though one of its hosts cannot be probed. */
     @Test
     void reloadThatAddsAnUnreachableHostRefusesTheStoresChecks() {
         change(

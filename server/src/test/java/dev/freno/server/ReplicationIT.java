@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A whole node before real replication that breaks in every way. What counts is what a client sees: each store is asked
- * without pause, and what was asked after a deadline must not have been answered with 200.
+ * Breaks real replication in various ways under a complete node. Each store is checked continuously, and no check that
+ * is sent after a deadline may return 200.
  */
 class ReplicationIT {
     private static final int MANY = 100;
@@ -30,7 +30,7 @@ class ReplicationIT {
 
     private static final MovableMoments clock = new MovableMoments();
     private static MariaDbCluster lab;
-    /** A host that is far below the threshold is asked each half second, which its value may be older for. */
+    /** A host far below the threshold is probed only every half second, so its lag value may be that much older. */
     private static final long FRESHNESS_OF_AGES_NANOS =
             FRESHNESS_NANOS + Duration.ofMillis(500).toNanos();
 
@@ -155,7 +155,7 @@ class ReplicationIT {
         awaitLagOf(lab.replica(1), "with-primary");
     }
 
-    /** The primary has no lag, and none that could stand in for that of the only replica. */
+    /** The primary's lag of zero must not replace the lag of the only replica. */
     @Test
     void ignoreHostsCountDoesNotIgnoreTheOnlyReplicaBesideThePrimary() {
         node.awaitCheckStatus("with-primary-one-ignored", 200);
@@ -165,7 +165,10 @@ class ReplicationIT {
         node.awaitCheckStatus("with-primary-one-ignored", 500);
     }
 
-    /** A quiet night: what comes after it, in a new binary log, is not as old as what was before. */
+    /**
+     * After an idle night, the first transaction in a new binary log must not be dated back to the last one before the
+     * night.
+     */
     @Test
     void firstWriteAfterALongIdlePeriodIsNotMistakenForLag() {
         try (CheckPoller calm = CheckPoller.start(node, "calm")) {
@@ -182,7 +185,10 @@ class ReplicationIT {
         }
     }
 
-    /** Where only replicas are listed, each was said to be behind, and nobody that the writer had stopped. */
+    /**
+     * Regression: with only replicas listed, each replica was reported as lagging, with no hint that the heartbeat
+     * writer had stopped.
+     */
     @Test
     void explainSuspectsTheHeartbeatWriterWhenNoHostHasANewHeartbeat() {
         node.awaitCheckStatus("silent", 429);
@@ -242,7 +248,7 @@ class ReplicationIT {
                 reply -> reply.status() == 429 && reply.stringField("Host").equals(replica.address()));
     }
 
-    /** No check is allowed from the refusal or the deadline on, whichever is earlier, until many more were sent. */
+    /** Asserts that many checks are all refused, starting at the refusal or the deadline, whichever is earlier. */
     private static void neverAllowed(CheckPoller watch, long refusedNanos, long deadlineNanos) {
         watch.awaitResponseCount(MANY, deadlineNanos);
         assertThat(watch.responsesBetween(Math.min(refusedNanos, deadlineNanos), System.nanoTime()))

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What a node tells about itself, with live data behind it. */
+/** Tests the reporting routes of a node that probes real servers. */
 class ReportsIT {
     private static LocalNode node;
 
@@ -111,7 +111,10 @@ class ReportsIT {
                 () -> node.get("/debug/vars").body().get("probes.total").asLong() > probes + 10);
     }
 
-    /** In the original, reports asked for at the same time panicked, and odd names made them invalid for good. */
+    /**
+     * In the original freno, concurrent requests for this report caused a panic, and unusual app names made its JSON
+     * invalid permanently.
+     */
     @Test
     void debugVarsStayValidUnderConcurrentRequestsAndNewApps() {
         List<CompletableFuture<Void>> clients = new ArrayList<>();
@@ -147,7 +150,7 @@ class ReportsIT {
                         .contains("jvm_memory_used_bytes"));
     }
 
-    /** Of two names it said that they break the rules of Prometheus. */
+    /** Regression: promtool reported two metric names that violated the Prometheus naming rules. */
     @Test
     void prometheusMetricsPassPromtool(@TempDir Path directory) throws Exception {
         Optional<Path> promtool = ChildProcess.findExecutable("promtool");

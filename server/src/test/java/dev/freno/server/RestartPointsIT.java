@@ -9,7 +9,7 @@ import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Jobs were held for half a minute, because the log was kept for a reader that had read it. */
+/** Regression: jobs waited for half a minute, because a slot retained WAL that its consumer had already read. */
 class RestartPointsIT {
     private static final int VERSION = 18;
 

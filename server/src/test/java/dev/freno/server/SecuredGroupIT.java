@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three whole nodes with all that protects a group: a secret, TLS, and logins for all but checks. */
+/** Tests a group of three complete nodes with a group secret, TLS, and required logins for everything except checks. */
 @Tag("slow")
 final class SecuredGroupIT {
     private static final String TOKEN = Credentials.newToken(new Random(1));
     private static final String CHECK = "/check/app/mysql/main";
 
-    /** Three nodes in one process need their time to elect one where the machine is busy. */
+    /** The timeout for an election, which is slow with three nodes in one process on a busy machine. */
     private static final Duration ELECTED = Duration.ofMinutes(1);
 
     @TempDir
@@ -106,7 +106,10 @@ final class SecuredGroupIT {
         }
     }
 
-    /** Nodes on one machine have different ports, which each of them must tell the others. */
+    /**
+     * Waits until every node has the HTTP address of all others. Nodes on one machine have different ports, which they
+     * must advertise.
+     */
     private void awaitMembers() {
         for (LocalNode asked : nodes) {
             for (LocalNode told : nodes) {

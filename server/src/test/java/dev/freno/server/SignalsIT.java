@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Metrics that no database tells: a real Prometheus scrapes a page, which is also read as JSON. */
+/** Tests metrics from outside the database. A real Prometheus scrapes a page, which freno also reads as JSON. */
 class SignalsIT {
     @TempDir
     private static Path directory;
@@ -90,7 +90,7 @@ class SignalsIT {
         return eventually(what, LocalNode.AWAIT_TIMEOUT, () -> node.sendCheck(store), wanted);
     }
 
-    /** The lag of the replicas counts as ever. */
+    /** The replication lag still counts beside the Prometheus metric. */
     @Test
     void prometheusMetricUsesTheWorstSeriesAndFailsOnAMissingOne() {
         set("load{worker=\"a\"} 1\nload{worker=\"b\"} 2\n");

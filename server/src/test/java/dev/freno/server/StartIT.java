@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A node from its first moment on, with hosts that answer, that refuse, that never say a word, and with settings of
- * several kinds. Clients ask before it listens.
+ * Tests a node during startup, with healthy hosts, hosts that refuse connections and hosts that hang. Clients send
+ * checks even before the node listens.
  */
 class StartIT {
     private static final String CACHED = "\"MetricQuery\": \"select 0.25\", \"CacheMillis\": 60000";
@@ -73,7 +73,7 @@ class StartIT {
         assertThat(node.fatalErrors()).isEmpty();
     }
 
-    /** In the original, such questions were answered with 200 while nothing was known of a store. */
+    /** In the original freno, such checks returned 200 while a store had no value. */
     @Test
     void checkIfExistsNeverReturns200ForAConfiguredStoreWithoutData() {
         good.awaitStatus(200, 0);
@@ -88,7 +88,10 @@ class StartIT {
         }
     }
 
-    /** In the original, a host that accepted connections and never answered kept the whole store unknown for ever. */
+    /**
+     * In the original freno, a host that accepted connections but never responded left the whole store without a value
+     * forever.
+     */
     @Test
     void hangingHostIsAProbeFailureThatCanBeIgnored() {
         JsonResponse error = Eventually.eventually(

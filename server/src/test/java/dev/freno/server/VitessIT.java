@@ -20,9 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A whole node whose store is real replicas that vtctld lists. */
+/** Tests a complete node that discovers real replicas through vtctld. */
 class VitessIT {
-    /** freno asks for the hosts every ten seconds or so. */
+    /** Slightly longer than the interval of host discovery, which is about ten seconds. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);
 
     private final AtomicInteger answered = new AtomicInteger();
@@ -77,7 +77,7 @@ class VitessIT {
         }
     }
 
-    /** The newest Vitess has nothing else. */
+    /** Current Vitess versions offer only the gRPC API. */
     @Test
     void storeUsesTheReplicasListedByVtctldOverGrpc() {
         MariaDbCluster lab = SharedTestCluster.reset();

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Three whole nodes before real replication: what those do that do not lead, and what becomes of answers when that changes. */
+/**
+ * Tests how followers probe, and how checks are answered across a change of leader, with three complete nodes and real
+ * replication.
+ */
 @EnabledIf("dev.freno.lab.Memcached#isInstalled")
 @Tag("slow")
 class WarmFollowersIT {
@@ -45,7 +48,7 @@ class WarmFollowersIT {
         followers.forEach(follower -> awaitReport(follower, STORE, false));
     }
 
-    /** Waits until whoever leads answers this: a group may elect anew at any time where the machine is busy. */
+    /** Waits until the current leader returns this status. On a busy machine, the leader may change at any time. */
     private void awaitLeader(String store, int status) {
         Eventually.eventually("a leader that says " + status + " for " + store, LocalNode.AWAIT_TIMEOUT, () -> {
             leader = group.awaitLeader();
@@ -72,7 +75,7 @@ class WarmFollowersIT {
         SharedTestCluster.reset();
     }
 
-    /** Waits until the node reports a value, or an error, of what it reads itself. */
+    /** Waits until the node reports a value, or an error, from its own probes. */
     private static void awaitReport(LocalNode node, String store, boolean error) {
         Eventually.eventually(
                 "report of " + store,
@@ -119,7 +122,7 @@ class WarmFollowersIT {
         });
     }
 
-    /** Begins anew where another node leads meanwhile. */
+    /** Counts each follower's probes while the leader makes many. Starts again if the leader changes meanwhile. */
     private Map<LocalNode, Long> probesOfFollowersWhileTheLeaderMakesMany() {
         while (true) {
             long changes = leadershipChanges();
@@ -140,8 +143,8 @@ class WarmFollowersIT {
     }
 
     /**
-     * D35: a new leader of the original answered nothing for six to eleven seconds. Nor may it answer by what it read
-     * before: the replica has stood still since then.
+     * In the original freno, a new leader had no values for six to eleven seconds (D35). A new leader must not use its
+     * old readings either, because the replica has frozen since.
      */
     @Test
     void newLeaderAllowsHealthyStoresButNeverOneWithAFrozenReplica() {

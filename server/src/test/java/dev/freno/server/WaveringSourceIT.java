@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Places that know the hosts of a store, and what they make of one that is behind, or takes the writes. */
+/** Tests host discovery whose list changes because a replica lags, or because a server has become the primary. */
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
 @Tag("slow")
 class WaveringSourceIT {
     private static final List<String> STORES = List.of("haproxy", "proxysql", "vitess");
     private static final int HOSTGROUP = 20;
 
-    /** freno asks for the hosts every ten seconds or so. */
+    /** Slightly longer than the interval of host discovery, which is about ten seconds. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);
 
     private final MovableMoments clock = new MovableMoments();
@@ -59,7 +59,7 @@ class WaveringSourceIT {
         return vtctld;
     }
 
-    /** Says whether all is well, each time by the number of the question. */
+    /** Starts a health check endpoint whose result depends on the sequence number of the request. */
     private static ServerSocket health(IntPredicate isWell) throws IOException {
         ServerSocket health = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().name("health").start(() -> {
@@ -82,7 +82,7 @@ class WaveringSourceIT {
                 "check port " + health.getLocalPort() + " inter 200ms fall " + fall + " rise 2");
     }
 
-    /** The last one of them is checked. */
+    /** Returns a pool whose TCP health checks expect the response "well". */
     private static HaProxyConfig pool(Server... servers) {
         Server last = servers[servers.length - 1];
         servers[servers.length - 1] = new Server(
@@ -111,7 +111,10 @@ class WaveringSourceIT {
         return "\"%s\": {\"ThrottleThreshold\": 1, %s}".formatted(name, source);
     }
 
-    /** So far that it is no moment in which somebody was asked late, and after which the store is rightly allowed again. */
+    /**
+     * Waits until the lag is too high to be caused by a late probe, after which writes would correctly be allowed
+     * again.
+     */
     private static void awaitFarBehind(LocalNode node, String store) {
         var _ = Eventually.eventually(
                 store + " is far behind",
@@ -132,8 +135,8 @@ class WaveringSourceIT {
     }
 
     /**
-     * F1: a replica that stands still left the verdict as soon as its proxy noticed that something was wrong with it, and checks said yes
-     * while it was minutes behind.
+     * Regression: a stalled replica stopped counting as soon as its proxy took it out of the pool, so checks returned
+     * 200 while it was minutes behind.
      */
     @Test
     void stalledReplicaNeverAllowsWritesWhileItFlapsInHostDiscovery() throws IOException {
@@ -194,7 +197,10 @@ class WaveringSourceIT {
         }
     }
 
-    /** F5: it is no replica, and the store was refused for ever. Its proxy may call it DOWN, since it takes no reads. */
+    /**
+     * Regression: the primary failed as "not a replica", so the store refused writes forever. Its proxy may list it as
+     * DOWN, because it serves no reads.
+     */
     @Test
     void primaryInTheReaderPoolLeavesTheVerdictToReplicasAcrossAFailover() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
@@ -219,7 +225,7 @@ class WaveringSourceIT {
         }
     }
 
-    /** Yes while all is well, and no while one stands still. */
+    /** Expects that writes are allowed while the replicas are healthy, and refused while one is stalled. */
     private static void awaitVerdictOfReplica(MariaDbCluster lab, LocalNode node) {
         List<String> stores = List.of("haproxy", "proxysql");
         stores.forEach(store -> node.awaitCheckStatus(store, 200));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what, as it is configured. */
+/** Tests the configuration of users, tokens, certificates and access levels. */
 class AccessConfigTest {
     private static final String HASH = "$2y$10$qRTBuFoULoYNA7AQ/F3ck.trZBPyjV64.oA4ZsSBCIWvXuvQlQTuu";
     private static final String SHA256 = "0123456789abcdef".repeat(4);
@@ -120,7 +120,10 @@ class AccessConfigTest {
                 .anyMatch(problem -> problem.contains("tokens.e: is the same token"));
     }
 
-    /** With a warning alone, such a token spoke for every app, and everybody could throttle. */
+    /**
+     * Regression: a misspelled key caused only a warning, so a token was valid for every app, or anonymous clients
+     * could throttle.
+     */
     @Test
     void misspelledSecurityKeysAreRejected() {
         assertThat(problems("\"tokens\": {\"job\": {\"sha256\": \"" + SHA256 + "\", \"app\": [\"archiver\"]}}"))
@@ -159,7 +162,7 @@ class AccessConfigTest {
                 .contains("access.json:1: Anonymous: has no place in an access file");
     }
 
-    /** It was an exception, and no problem. */
+    /** Regression: the file caused an exception instead of a configuration error. */
     @Test
     void truncatedAccessFileIsRejected() {
         fixture.writeFile("access.json", "{\n  \"tokens\": {}\n");

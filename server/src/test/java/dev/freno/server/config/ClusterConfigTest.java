@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Inheritance, sources of hosts, metrics and TLS of a cluster. */
+/** Tests a cluster's inheritance, host discovery, metrics and TLS settings. */
 class ClusterConfigTest {
     private static final String GLOBAL = "{\"User\":\"u\",\"Password\":\"p\",\"MetricQuery\":\"select 1\","
             + "\"CacheMillis\":10,\"ThrottleThreshold\":2,\"Port\":3307,\"IgnoreDialTcpErrors\":true,"
@@ -116,7 +116,10 @@ class ClusterConfigTest {
                         + " ProbeIntervalMillis, so values turn stale before the next probe");
     }
 
-    /** Thresholds below 0.1 s were kept by the replicas' own word without a warning, which can be 0 at 0.9 s behind. */
+    /**
+     * Regression: thresholds below 0.1 s silently used Seconds_Behind_Source, which can be 0 when a replica is 0.9 s
+     * behind.
+     */
     @Test
     void thresholdBelow20MillisecondsFallsBackToSecondsBehindSourceWithAWarning() {
         assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"ThrottleThreshold\":0.02")))
@@ -134,7 +137,7 @@ class ClusterConfigTest {
                 .isEmpty();
     }
 
-    /** Nearly every check was refused, and nothing said why. */
+    /** Regression: nearly every check was refused, without a warning that explained why. */
     @ParameterizedTest
     @CsvSource({"0.01, too low for a lag", "0.05, too low for a lag"})
     void thresholdTooLowForPositionBasedLagWarns(String threshold, String expected) {
@@ -173,7 +176,10 @@ class ClusterConfigTest {
                 .contains("Ask: 'somebody'");
     }
 
-    /** The primary is never behind, so writes were allowed however far its replicas were. */
+    /**
+     * Regression: the lag was read from the primary, which never lags, so writes were allowed however far behind the
+     * replicas were.
+     */
     @Test
     void inheritedAskPrimaryDoesNotApplyToLagMetrics() {
         String sessions = "\"Metrics\":{\"sessions\":{\"MetricQuery\":\"select 1\",\"ThrottleThreshold\":40}";
@@ -215,7 +221,7 @@ class ClusterConfigTest {
         }
     }
 
-    /** A cluster with another metric lost the lag without a warning. */
+    /** Regression: configuring another metric replaced the lag metric without a warning. */
     @Test
     void clusterWithLoadMetricsButNoLagMetricWarns() {
         String load = "\"load\":{\"MetricQuery\":\"threads-running\",\"ThrottleThreshold\":40}";
@@ -234,7 +240,7 @@ class ClusterConfigTest {
                 .isEmpty();
     }
 
-    /** It was the lag, with a threshold of 40 s. */
+    /** Regression: a metric named {@code threads-running} measured the lag, with a threshold of 40 s. */
     @Test
     void metricNamedAfterABuiltInLoadQueryUsesThatQuery() {
         StoreConfig store =
@@ -249,7 +255,7 @@ class ClusterConfigTest {
                 .containsOnly(MetricQuery.BuiltInQuery.USUAL_LAG);
     }
 
-    /** Without a port it had 3306, whatever the other servers of the store have. */
+    /** Regression: {@code Primary} without a port got 3306, even if the cluster's other servers had another port. */
     @Test
     void primaryWithoutAPortUsesTheClustersPort() {
         assertThat(kindOf(fixture.loadSingleStore(configWithCluster("\"Primary\":\"db1\",\"Port\":3310")))
@@ -257,7 +263,7 @@ class ClusterConfigTest {
                 .isEqualTo(new InstanceKey("db1", 3310));
     }
 
-    /** How many busy sessions are too many depends on the server. */
+    /** There is no default threshold, because the tolerable number of busy sessions depends on the server. */
     @Test
     void busyMetricWithoutAThresholdIsWatchOnly() {
         String busy = "\"busy\":{\"MetricQuery\":\"busy\"";
@@ -269,7 +275,9 @@ class ClusterConfigTest {
                 .containsExactly(ProbeTarget.REPLICAS, ProbeTarget.PRIMARY, ProbeTarget.PRIMARY);
     }
 
-    /** Listed first, it refused writes above 1 session: the threshold of the lag. */
+    /**
+     * Regression: as the first metric, {@code busy} inherited the lag threshold, and refused writes above one session.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "Metrics":{"busy":{"MetricQuery":"busy"},"lag":{}}                                           | 40 | true
@@ -293,7 +301,7 @@ class ClusterConfigTest {
         assertThat(metric("\"Metrics\":{}").name()).isEqualTo("default");
     }
 
-    /** D49: a leading blank and {@code with} are fine. */
+    /** A leading space and a {@code with} clause are accepted (D49). */
     @ParameterizedTest
     @MethodSource("queries")
     void supportedKindsOfMetricQueryAreAccepted(String configured, String expected) {
@@ -313,7 +321,7 @@ class ClusterConfigTest {
                 Arguments.of("show global status like 'threads_running'", "show global status like 'threads_running'"));
     }
 
-    /** D42. */
+    /** Covers defect D42 of the original freno. */
     @Test
     void ipv6HostsAreAccepted() {
         HostDiscoverySettings source = fixture.loadSingleStore(configWithBareCluster(
@@ -345,7 +353,10 @@ class ClusterConfigTest {
                         + " VitessSettings comes first");
     }
 
-    /** Its address was cut out of the text as it was given, which failed and named the whole text, password included. */
+    /**
+     * Regression: the address was cut out of the untrimmed URL. That failed with an error that showed the whole URL,
+     * including the password.
+     */
     @Test
     void vitessApiUrlMayHaveALeadingSpaceOrAHostNamedHttp() {
         for (String address : List.of("https://u:hunter2@v", "http://http")) {
@@ -374,7 +385,7 @@ class ClusterConfigTest {
                         + " have ports of their own");
     }
 
-    /** What the original's own encoder writes: every section is there, and empty. */
+    /** The original freno's JSON encoder writes every section, even if it is empty. */
     @Test
     void emptyDiscoverySectionsAreIgnored() {
         assertThat(source(
@@ -386,7 +397,7 @@ class ClusterConfigTest {
                 .isInstanceOf(HostDiscoverySettings.StaticList.class);
     }
 
-    /** ProxySQL's own default was refused as missing. */
+    /** Regression: 0, which is ProxySQL's default hostgroup, was rejected as a missing value. */
     @Test
     void proxySqlHostgroupZeroIsAccepted() {
         assertThat(source("\"ProxySQLSettings\":{\"Addresses\":[\"a\"],\"User\":\"u\",\"HostgroupID\":0}"))
@@ -395,7 +406,7 @@ class ClusterConfigTest {
                         settings -> assertThat(settings.hostgroup()).isZero());
     }
 
-    /** It was treated as an empty section if the cluster inherits all else. */
+    /** Regression: a section with only {@code HostgroupID: 0} was treated as empty. */
     @Test
     void proxySqlHostgroupZeroIsAcceptedWhenAllOtherKeysAreInherited() {
         assertThat(source(

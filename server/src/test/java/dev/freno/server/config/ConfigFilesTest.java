@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files: which are read, how one overrides another, variables, and what is no configuration at all. */
+/**
+ * Tests which files are read, how they override each other, environment variables, and files that are not valid JSON.
+ */
 class ConfigFilesTest {
     @TempDir
     Path directory;
@@ -45,7 +47,7 @@ class ConfigFilesTest {
         assertThat(ConfigSources.DEFAULT.mustExist()).isFalse();
     }
 
-    /** D36. */
+    /** Covers defect D36 of the original freno. */
     @Test
     void missingExplicitFileIsAnError() {
         assertThat(fixture.problemMessages(load(ConfigSources.singleFile(directory.resolve("none.json")))))
@@ -126,7 +128,7 @@ class ConfigFilesTest {
                 .isEqualTo(3);
     }
 
-    /** D49: variables are replaced wherever they stand in a text, not only where they are the whole of it. */
+    /** A variable is also replaced when it is only part of a string (D49). */
     @Test
     void environmentVariablesAreSubstitutedAnywhereButNotRecursively() {
         ConfigResult result = fixture.load(
@@ -143,7 +145,7 @@ class ConfigFilesTest {
     }
 
     /**
-     * The password was right everywhere, and the server refused it: {@code echo secret | base64} keeps the line end.
+     * {@code echo secret | base64} encodes the trailing newline, so the server refuses a password that looks correct.
      */
     @Test
     void environmentVariableWithATrailingNewlineWarns() {
@@ -202,8 +204,8 @@ class ConfigFilesTest {
     }
 
     /**
-     * The search for a comma in the last line, which has nothing in it, failed: a node that was to reload it said that
-     * it had.
+     * Regression: searching the empty last line for a comma threw an exception, and the node reported the reload as
+     * successful.
      */
     @Test
     void truncatedFileIsRejected() {
@@ -213,7 +215,7 @@ class ConfigFilesTest {
                 .contains("the file ends too early");
     }
 
-    /** As editors on Windows save it. */
+    /** Editors on Windows save files in this way. */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void fileWithAByteOrderMarkLoads(String charset) throws IOException {
@@ -224,7 +226,7 @@ class ConfigFilesTest {
         assertThat(config.identity().domain()).isEqualTo("ä");
     }
 
-    /** Any mistake in such a file was taken for a comma too many. */
+    /** Regression: every syntax error in a UTF-16 file was reported as an extra comma. */
     @Test
     void missingCommaInAUtf16FileIsReportedWithItsPosition() throws IOException {
         Path file = directory.resolve("wide.json");
@@ -235,7 +237,7 @@ class ConfigFilesTest {
                 .doesNotContain("too many");
     }
 
-    /** The parser missed a quotation mark, and nobody knew what was meant. */
+    /** Regression: the error complained about a missing quotation mark, which did not help. */
     @Test
     void decimalCommaIsReportedWithTheCorrectSpelling() {
         assertThat(fixture.problemMessages("{\n  \"ThrottleThreshold\": 1,5,\n  \"Domain\": \"d\"\n}"))
@@ -264,7 +266,7 @@ class ConfigFilesTest {
                 .contains("not valid JSON");
     }
 
-    /** The shapes of the original's sample files: a MySQL backend, and the smallest one. */
+    /** The files resemble the original freno's samples: one with a MySQL backend, and a minimal one. */
     @Tag("all-features")
     @ParameterizedTest
     @ValueSource(strings = {"mysql-backend.json", "smallest.json"})
@@ -272,7 +274,7 @@ class ConfigFilesTest {
         assertLoads(ConfigFixture.readResource("/config/original/" + name));
     }
 
-    /** A difference: whoever reaches the raft port of the original's group controls it. */
+    /** This differs from the original freno, in which anybody who can reach the raft port controls the group. */
     @Tag("all-features")
     @Test
     void originalThreeNodeRaftConfigurationNeedsAGroupSecret() {

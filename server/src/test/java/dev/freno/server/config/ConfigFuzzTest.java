@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever stands in a file, reading it gives a configuration or problems, and never an exception. */
+/** Loading any file must yield a configuration or a list of errors, and never throw an exception. */
 @Tag("slow")
 class ConfigFuzzTest {
     private static final Pattern VALUE = Pattern.compile("(: |\\[)(\"[^\"]*\"|-?[0-9.]+|true|false)");

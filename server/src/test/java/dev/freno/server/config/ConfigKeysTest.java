@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the table of keys says is what the configuration is read by. */
+/** Checks that the documented table of keys matches what the configuration loader accepts. */
 class ConfigKeysTest {
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "freno", "server");
@@ -34,7 +34,7 @@ class ConfigKeysTest {
     private static final Pattern BOUNDS = Pattern.compile("integer(?:, (-?\\d+)–(\\d+)| from (\\d+))");
     private static final String CLUSTER = "Stores.MySQL.Clusters.c";
 
-    /** One cluster with every source of hosts. */
+    /** One cluster with every kind of host discovery. */
     private static final String BASE = """
         {"RaftDataDir": "/d", "Stores": {"MySQL": {"ThrottleThreshold": 1, "ProxySQLAddresses": ["p"], "Clusters": {"c": {
           "HAProxySettings": {"Addresses": "p", "PoolName": "x"},
@@ -49,7 +49,7 @@ class ConfigKeysTest {
 
     private ConfigFixture fixture;
 
-    /** A key and where it stands in a file. */
+    /** A key and its path in the configuration file. */
     record Placed(String path, ConfigKeys.KeyDescription key) {
         static Placed of(ConfigKeys.KeyTable table, ConfigKeys.KeyDescription key) {
             int dot = key.name().lastIndexOf('.');
@@ -86,7 +86,10 @@ class ConfigKeysTest {
         return (ObjectNode) JsonMapper.shared().readTree(BASE);
     }
 
-    /** The object at a path, with all that has to be there around it; of several sources only the one that is meant. */
+    /**
+     * Returns the object at a path, with its required surroundings. Keeps only the kind of host discovery that the path
+     * names.
+     */
     private static ObjectNode at(ObjectNode root, String path) {
         if (path.startsWith(CLUSTER + ".") && path.endsWith("Settings")) {
             at(root, CLUSTER).retain(path.substring(CLUSTER.length() + 1));
@@ -181,7 +184,10 @@ class ConfigKeysTest {
         }
     }
 
-    /** Whatever a reader could ask for is tried everywhere; nulls are told apart from keys that nobody knows. */
+    /**
+     * Tries every candidate name at every path. A null value gets another warning for a valid key than for an unknown
+     * one.
+     */
     @Test
     void documentedKeysAreExactlyTheAcceptedKeys() throws IOException {
         Set<String> names = keys().stream().map(Placed::path).collect(Collectors.toCollection(TreeSet::new));
@@ -277,7 +283,7 @@ class ConfigKeysTest {
                         .collect(Collectors.joining());
     }
 
-    /** The default, which shows the type, and what else is possible. */
+    /** Returns the key's default value, which shows its type, and its other permitted values. */
     private static String value(ConfigKeys.KeyDescription key) {
         String byDefault = "`" + key.defaultValue() + "`";
         if (key.defaultValue().isEmpty()) {

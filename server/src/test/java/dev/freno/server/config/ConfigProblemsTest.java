@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Everything that is wrong is found, at once, where it stands, without showing a password. */
+/** Checks that all configuration errors are reported at once, with their positions, and without passwords. */
 class ConfigProblemsTest {
     private static final String CLUSTER = "freno.json:1: Stores.MySQL.Clusters.c";
 
@@ -226,14 +226,16 @@ class ConfigProblemsTest {
                         ".DnsSettings.Port: 65536 is not within 0 to 65535"));
     }
 
-    /** D14. */
+    /** Covers defect D14 of the original freno. */
     @Test
     void nullClusterIsRejected() {
         assertThat(fixture.problemMessages(configWithMySql("{\"Clusters\":{\"a\":null}}")))
                 .containsExactly("freno.json:1: Stores.MySQL.Clusters.a: expected an object, found null");
     }
 
-    /** U+009B and line separators were taken, though terminals and programs that read logs obey them. */
+    /**
+     * Regression: U+009B and Unicode line separators were accepted, although terminals and log parsers interpret them.
+     */
     @Test
     void invalidClusterNameIsRejected() {
         for (String name : List.of("", "a/b", "a\\u0007", "a\\u009b", "a\\u2028", "m ", " m", "n".repeat(129))) {
@@ -245,7 +247,7 @@ class ConfigProblemsTest {
         }
     }
 
-    /** It was an exception, and no problem. */
+    /** Regression: the file caused an exception instead of a configuration error. */
     @Test
     void requiredClusterWithAnEmptyNameIsRejected() {
         String hosts = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
@@ -295,7 +297,10 @@ class ConfigProblemsTest {
                 "{\"RaftDataDir\":\"/d\",\"Stores\":{\"PostgreSQL\":{\"Clusters\":{\"c\":{" + keys + "}}}}}"));
     }
 
-    /** The configuration was fine in the directory of the operator, and another one for the service. */
+    /**
+     * Regression: a relative path was valid in the operator's working directory, but meant another path for the
+     * service.
+     */
     @Test
     void relativePathWarnsWithTheResolvedAbsolutePath() {
         assertThat(fixture.warningMessages(fixture.load("{\"RaftDataDir\":\"data\"}")))
@@ -307,7 +312,10 @@ class ConfigProblemsTest {
         assertThat(fixture.warningMessages(fixture.load("{}", flags, Map.of()))).isEmpty();
     }
 
-    /** Writes were refused while more than one job waited, since the lag may be a second. */
+    /**
+     * Regression: a queue metric inherited the lag threshold of 1, so writes were refused whenever two jobs were
+     * queued.
+     */
     @Test
     void externalMetricWithoutAThresholdWarnsThatItInheritsTheLagThreshold() {
         String queue = "\"Metrics\":{\"queue\":{\"Json\":{\"URL\":\"http://q\",\"Value\":\"/n\"}%s}}";
@@ -321,14 +329,14 @@ class ConfigProblemsTest {
                 .isEmpty();
     }
 
-    /** Four metrics that nobody had named had a warning each. */
+    /** Regression: four metrics that the file did not even name each caused a warning. */
     @Test
     void foresightOnPostgresCausesNoWarningsAboutImplicitMetrics() {
         assertThat(warningsOfPostgres("\"Foresight\":true,\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"))
                 .isEmpty();
     }
 
-    /** It refused writes forever, without a word. */
+    /** Regression: such a cluster refused writes forever, without a warning. */
     @Test
     void mySqlOnlyDiscoveryInAPostgresClusterWarns() {
         assertThat(warningsOfPostgres("\"VitessSettings\":{\"API\":\"http://v\",\"Keyspace\":\"k\"}"))
@@ -337,7 +345,7 @@ class ConfigProblemsTest {
                 .contains("c.VitessSettings: lists only MySQL servers");
     }
 
-    /** It was the lag, with a threshold of 40 s, though somebody had meant a queue. */
+    /** Regression: the intended queue metric measured the lag instead, with a threshold of 40 s. */
     @Test
     void misspelledPrometheusKeyIsRejected() {
         assertThat(fixture.problemMessages(

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What operators copy from the README and the pages in {@code docs} into a configuration loads without a warning. */
+/** Checks that the configuration samples in the README and in {@code docs} load without a warning. */
 @Tag("all-features")
 class ConfigurationSamplesTest {
     private static final Path PROJECT = Path.of("..");
     private static final Pattern JSON = Pattern.compile("(?ms)^ *```json$\\n(.*?)^ *```$");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
-    /** What freno sends and writes, which is JSON, too. */
+    /** Markers of JSON blocks that are freno's output and not configuration samples. */
     private static final List<String> ANSWERS = List.of("{\"text\":", "{\"Reason\":", "{\"at\":");
 
     private static final List<String> HOSTS = List.of("StaticHostsSettings", "PatroniSettings", "DnsSettings");
@@ -42,7 +42,7 @@ class ConfigurationSamplesTest {
     private static Path directory;
 
     record Sample(String page, String text) {
-        /** As a whole configuration: a page may show a part of one. */
+        /** Returns the sample as a complete configuration, because a page may show only a fragment. */
         String whole() {
             if (text.startsWith("{")) {
                 return text;
@@ -79,7 +79,7 @@ class ConfigurationSamplesTest {
         return samples;
     }
 
-    /** The pages have these files made first. */
+    /** Creates the files that the pages tell the reader to create first. */
     @BeforeAll
     static void makeFiles() throws IOException {
         LabCertificates.create(directory);

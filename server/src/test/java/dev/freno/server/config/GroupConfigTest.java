@@ -37,7 +37,7 @@ class GroupConfigTest {
         return new NodeGroupSettings.Raft(bind, List.of(nodes), Path.of("/d"), false, null, List.of(), true);
     }
 
-    /** D36: a list of only this node is a group of one. */
+    /** Covers defect D36 of the original freno. */
     @Test
     void raftNodesThatIsEmptyOrOnlyThisNodeFormsASingleNodeGroup() {
         NodeGroupSettings one = raft("h:1", "h:1");
@@ -111,7 +111,7 @@ class GroupConfigTest {
                         "db", 3307, "s", "u", new Secret("p"), "utf8mb4_bin", TlsSettings.DISABLED, false, List.of()));
     }
 
-    /** Without a word, operators believed that certificates protected the nodes. */
+    /** Without a warning, operators would assume that the certificates protect the connections between nodes. */
     @Test
     void raftTlsWithAMySqlBackendWarnsThatItHasNoEffect() {
         String backend = "{\"BackendMySQLHost\":\"db\",\"BackendMySQLSchema\":\"s\",";
@@ -121,7 +121,7 @@ class GroupConfigTest {
                                 + " with GroupSecret");
     }
 
-    /** D23. */
+    /** Covers defect D23 of the original freno. */
     @Test
     void domainOver32CharactersIsRejectedOnlyWithAMySqlBackend() {
         String domain = "\"Domain\":\"" + "ü".repeat(33) + "\"";
@@ -156,7 +156,7 @@ class GroupConfigTest {
                 .containsExactly("freno.json:1: BackendMySQLHost: environment variable ${H} is not set");
     }
 
-    /** Who began without a {@code RaftDataDir} got an error. */
+    /** Regression: a configuration without {@code RaftDataDir} was an error. */
     @Test
     void raftDataDirDefaultsToTheStateDirectory() {
         Path state = Path.of("/state/freno");
@@ -181,7 +181,7 @@ class GroupConfigTest {
                 .isEqualTo(new NodeConfig.NodeIdentity("dc", "e", "dc:e", ""));
     }
 
-    /** The command of a service is fixed, so that the flag could not be given to it. */
+    /** The command line of a packaged service is fixed, so operators cannot pass the flag to it. */
     @Test
     void forceLeadershipKeyAppliesToRaftAndTheMySqlBackend() {
         for (String group :
@@ -194,7 +194,7 @@ class GroupConfigTest {
         }
     }
 
-    /** D36: a flag can supply what the files lack, since it counts before validation. */
+    /** A flag can therefore supply a value that the files lack (D36). */
     @Test
     void flagsOverrideTheFileBeforeValidation() {
         FlagOverrides flags = new FlagOverrides(7, "/f", "f:1", " f:1, g:2 ,", true);
@@ -224,7 +224,7 @@ class GroupConfigTest {
                         "--raft-bind: RaftBind: 'nope' has no port, and DefaultRaftPort is not set");
     }
 
-    /** A group that was meant to be encrypted would talk in the clear. */
+    /** Otherwise a group that was meant to be encrypted would communicate in cleartext. */
     @Test
     void raftTlsWithoutCertificateKeyAndCaIsRejected() {
         for (String tls : List.of("{}", "{\"Mutual\":true}", "{\"Certificate\":\"\",\"Key\":\"\",\"CA\":\"\"}")) {
@@ -235,7 +235,7 @@ class GroupConfigTest {
                 .isEqualTo(raft("h:1", "h:1"));
     }
 
-    /** Whoever reached the raft port of a group had full control of it. */
+    /** Without protection, anybody who can reach the raft port has full control of the group. */
     @Test
     void nonLoopbackRaftGroupRequiresASecretTlsOrRaftInsecure() {
         String group = "\"RaftDataDir\":\"/d\",\"RaftBind\":\"a:1\",\"RaftNodes\":[\"a:1\",\"b:1\",\"c:1\"]";
@@ -265,7 +265,7 @@ class GroupConfigTest {
                 .formatted(certificate, key, authority, more);
     }
 
-    /** The configuration was fine, and the node did not start. */
+    /** Regression: the configuration passed validation, but the node then failed to start. */
     @Test
     void unusablePemFilesOfTheGroupAreRejected() {
         LabCertificates made = LabCertificates.create(directory);

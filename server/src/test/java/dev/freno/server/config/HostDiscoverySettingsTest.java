@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys of sources that the original got in 2026. */
+/** Tests the host discovery keys that the original freno added in 2026. */
 class HostDiscoverySettingsTest {
     private static final String PLACE = "freno.json:1: Stores.MySQL.Clusters.c.";
 
@@ -43,7 +43,7 @@ class HostDiscoverySettingsTest {
         assertThat(source(vitess(grpc + ",\"API\":\"http://v\""))).isEqualTo(wanted);
     }
 
-    /** It was an error of each refresh in the original, seen in its log alone. */
+    /** In the original freno, this mistake failed every refresh, and showed only in the log. */
     @ParameterizedTest
     @ValueSource(strings = {"", ",\"GRPCInsecure\":false"})
     void vitessGrpcAddressRequiresGrpcInsecure(String insecure) {

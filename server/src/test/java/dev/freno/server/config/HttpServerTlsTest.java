@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS for clients, as it is configured. */
+/** Tests the TLS configuration of freno's HTTP server. */
 class HttpServerTlsTest {
     private static final String FILES = "\"cert_file\": \"server.pem\", \"key_file\": \"server-key.pem\"";
 

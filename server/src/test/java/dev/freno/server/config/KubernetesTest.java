@@ -38,7 +38,7 @@ class KubernetesTest {
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    /** That of the library does the same for each of its thousand classes. */
+    /** The library's own JSON mapper registers the same adapter, but for each of its thousand model classes. */
     private static final Gson SCHEMAS = new GsonBuilder()
             .registerTypeAdapterFactory(new V1ConfigMap.CustomTypeAdapterFactory())
             .registerTypeAdapterFactory(new V1Service.CustomTypeAdapterFactory())
@@ -66,7 +66,10 @@ class KubernetesTest {
         }
     }
 
-    /** What is left of it when Kubernetes has read it. It refuses unknown fields, and reads a word as a number or no at all. */
+    /**
+     * Returns a manifest after a round trip through the Kubernetes model, which rejects unknown fields and converts
+     * values of the wrong type.
+     */
     private static JsonNode understood(JsonNode object) {
         Class<?> type = KINDS.get(
                 object.path("apiVersion").asString() + " " + object.path("kind").asString());
@@ -78,7 +81,7 @@ class KubernetesTest {
         return read;
     }
 
-    /** The classes have an empty list for each that is not given. */
+    /** Removes the empty lists that the model classes add for each omitted list. */
     private static void removeEmpty(JsonNode node) {
         node.forEach(KubernetesTest::removeEmpty);
         if (node instanceof ObjectNode object) {
@@ -109,7 +112,7 @@ class KubernetesTest {
                 .allSatisfy(object -> assertThat(understood(object)).isEqualTo(object));
     }
 
-    /** The check above would not fail otherwise. */
+    /** Proves that the schema check above can fail. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                 replicas: 3                        | replicaz: 3
@@ -154,7 +157,7 @@ class KubernetesTest {
         assertThat(set.findValuesAsString("mountPath")).containsExactly("/etc/freno", "/var/lib/freno");
     }
 
-    /** Just the variables that the manifest sets. */
+    /** Returns only the environment variables that the manifest sets. */
     private static Map<String, String> environment(JsonNode set, int pod) {
         return set.at("/spec/template/spec/containers/0/env")
                 .valueStream()
@@ -180,7 +183,10 @@ class KubernetesTest {
                 .containsOnly(labels);
     }
 
-    /** The heap alone could grow beyond the limit of the container, and then the kernel killed the node without a word in its log. */
+    /**
+     * Regression: the heap alone could exceed the container's limit, and the kernel then killed the node without a log
+     * message.
+     */
     @Test
     void memoryLimitExceedsOneAndAHalfTimesTheHeap() throws IOException {
         String options = Files.readString(Path.of("..", "packaging", "tree", "lib", "node.options"));
@@ -191,7 +197,7 @@ class KubernetesTest {
         assertThat(limit.getNumber().longValue() >> 20).isGreaterThan(heap * 3 / 2);
     }
 
-    /** Without a dot at its end the name is first looked up below each search domain, and any of these can break that. */
+    /** Without a trailing dot, the name is first looked up in each search domain, and any of these lookups can fail. */
     @Test
     void dnsNameIsFullyQualified() {
         assertThat(object("ConfigMap", "freno").at("/data/freno.conf.json").asString())

@@ -38,7 +38,7 @@ class MigrationNotesTest {
         return MigrationNotes.of(sources, Features.PLUGINS);
     }
 
-    /** What the original ignores, such as Debug, does not matter. */
+    /** Keys that the original freno ignores, such as {@code Debug}, get no note. */
     @Test
     void originalConfigurationGetsANoteForEachKeyWhoseMeaningChanged() throws IOException {
         assertThat(notes(RAFT.formatted("\"RaftInsecure\": true,")))
@@ -83,7 +83,7 @@ class MigrationNotesTest {
                         {"RaftDataDir": "/var/lib/freno", "Stores": {"MySQL": {"MetricQuery": "heartbeat:meta.heartbeat"}}}""")).isEmpty();
     }
 
-    /** What was told when the files were loaded was told again as a note. */
+    /** Regression: a warning from loading the files was repeated as a migration note. */
     @Test
     void nullKeyWarningIsNotRepeatedAsANote() throws IOException {
         assertThat(notes("""

@@ -96,7 +96,7 @@ class NodeConfigTest {
                 .isEqualTo(Path.of("/data"));
     }
 
-    /** Keys that no cluster needs at present were called unknown. */
+    /** Regression: keys that no cluster currently used were reported as unknown. */
     @Test
     void validButUnusedKeysAreNotReportedAsUnknown() {
         ConfigResult result =
@@ -140,7 +140,7 @@ class NodeConfigTest {
         assertThat(fixture.warningMessages(result)).isEmpty();
     }
 
-    /** The second file is the first one as it was in 1.0; a key that comes later has a test of its own. */
+    /** The second file is the first file as it was in version 1.0. Keys that were added later have their own tests. */
     @Tag("all-features")
     @ParameterizedTest
     @ValueSource(strings = {"/config/full.json", "/golden/config-1.0.json"})

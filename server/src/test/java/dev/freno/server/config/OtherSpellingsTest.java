@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people write who know psql, mysql and shells, but not freno's manual. */
+/** Tests the spellings of users who know psql, mysql and shells, but have not read freno's manual. */
 class OtherSpellingsTest {
     private static final String ONE_CLUSTER = "\"Clusters\": {\"c\": {\"StaticHostsSettings\": {\"Hosts\": [\"h\"]}}}";
 
@@ -74,7 +74,7 @@ class OtherSpellingsTest {
                 configWithCluster("\"TLS\": {\"CA\": \"/ca.pem\"}"));
     }
 
-    /** Such files were called fine. They must still load, because they did in earlier versions. */
+    /** Regression: such files were reported as fine. They must still load, because earlier versions loaded them. */
     @ParameterizedTest
     @MethodSource("filesWithAnIgnoredSetting")
     void ineffectiveStoreOrTlsSettingLoadsButIsReportedAsIgnored(String file) {

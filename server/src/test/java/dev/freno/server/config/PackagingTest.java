@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** What operators copy from {@code packaging} loads. */
+/** Checks that the sample configurations in {@code packaging} load. */
 class PackagingTest {
     private static final Path PROJECT = Path.of("..");
     private static final Path COMPOSE = PROJECT.resolve("packaging/compose");
@@ -51,7 +51,7 @@ class PackagingTest {
                 .contains("    server " + service + " " + host + ":" + config.listenPort() + "\n");
     }
 
-    /** The image was built with one version, and the file for Compose asked for another. */
+    /** Regression: the image was built with one version tag, and the Compose file referenced another. */
     @ParameterizedTest
     @ValueSource(strings = {"Dockerfile", "compose/compose.yaml", "kubernetes/freno.yaml"})
     void imageTagInEachFileMatchesTheProjectVersion(String file) throws IOException {

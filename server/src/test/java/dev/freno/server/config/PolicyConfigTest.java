@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The keys by which a cluster refuses more than its metrics do, and what happens to one that is not understood. */
+/** Tests the keys that make a cluster refuse more writes than its metrics require, and misspellings of these keys. */
 class PolicyConfigTest {
     private static final String HOSTS = "\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}";
 
@@ -38,7 +38,7 @@ class PolicyConfigTest {
         fixture = new ConfigFixture(directory);
     }
 
-    /** Clusters with these keys, each with a host. */
+    /** Returns a configuration with these clusters and their keys. Each cluster gets one host. */
     private static String clusters(String all, Map<String, String> clusters) {
         return configWithMySql("{\"ThrottleThreshold\":5," + all + "\"Clusters\":{"
                 + clusters.entrySet().stream()
@@ -62,7 +62,6 @@ class PolicyConfigTest {
                 .policy();
     }
 
-    /** The keys of the original, as its users write them. */
     @Test
     void safetyKeysOfTheOriginalFrenoAreAllApplied() {
         String file = clusters(
@@ -130,7 +129,10 @@ class PolicyConfigTest {
         assertThat(warnings).allSatisfy(text -> assertThat(text).contains(warning));
     }
 
-    /** In the original a negative one never opens, and one above the threshold is accepted while there is no duration. */
+    /**
+     * In the original freno, a cluster with a negative value never recovers, and a value above the threshold is
+     * accepted if there is no duration.
+     */
     @ParameterizedTest
     @CsvSource({"-1, less than 0", "5.1, above ThrottleThreshold"})
     void recoveryThresholdOutOfRangeIsRejected(double threshold, String problem) {
@@ -147,7 +149,7 @@ class PolicyConfigTest {
                         + " cluster without usable hosts always refuses writes");
     }
 
-    /** Whoever wrote it takes the cluster for guarded. */
+    /** With only a warning, the operator would believe that the setting protects the cluster. */
     @ParameterizedTest
     @CsvSource({
         "ThrottleTreshold, did you mean ThrottleThreshold?",
@@ -186,7 +188,10 @@ class PolicyConfigTest {
                                 + " cluster");
     }
 
-    /** It was in the original for a while; there the cluster would ask ProxySQL for its replication lag. */
+    /**
+     * The original freno had this key for a while. Ignoring it would make the cluster query ProxySQL for its
+     * replication lag.
+     */
     @Test
     void proxySqlCapacitySettingsAreRejectedWithAnAlternative() {
         assertThat(fixture.problemMessages(
@@ -196,7 +201,7 @@ class PolicyConfigTest {
                 .contains("threads-running", "RequiredClusters");
     }
 
-    /** As in a sample of the original. */
+    /** A sample file of the original freno has this mistake. */
     @Test
     void invalidDefaultRaftPortCausesNoFollowUpErrors() {
         assertThat(fixture.problemMessages(

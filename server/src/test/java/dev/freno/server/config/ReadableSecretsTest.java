@@ -22,7 +22,7 @@ class ReadableSecretsTest {
     private Path directory;
     private Path file;
 
-    /** Not where tests have their files, since nobody else may get there. */
+    /** Does not use the usual test directory, because other users may have no access to it. */
     @BeforeEach
     void create() throws IOException {
         directory = Files.createTempDirectory(Path.of("/tmp"), "freno-test-");

@@ -7,7 +7,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextSanitizerTest {
-    /** U+009B, which many terminals obey like ESC [, and marks that reverse the text after them went into logs and onto terminals. */
+    /**
+     * Regression: U+009B, which many terminals treat like ESC [, and bidirectional override characters reached logs and
+     * terminals.
+     */
     @ParameterizedTest
     @ValueSource(
             ints = {

@@ -19,7 +19,6 @@ class BackgroundWorkerTest {
         worker.close(Duration.ZERO);
     }
 
-    /** A step that fails, in whatever way, does not end those that follow. */
     @Test
     void periodicTaskKeepsRunningAfterExceptionsAndErrors() {
         AtomicInteger made = new AtomicInteger();
@@ -33,7 +32,7 @@ class BackgroundWorkerTest {
         eventually("steps go on", () -> made.get() > 5);
     }
 
-    /** Else whoever waits for a result would wait forever. */
+    /** Otherwise a caller that waits for the task's result would wait forever. */
     @Test
     void closeRunsQueuedTasksAndLaterTasksRunOnTheCallersThread() {
         List<Thread> threads = new ArrayList<>();

@@ -15,7 +15,7 @@ class FailedStatementBackoffTest {
     private final FailedStatementBackoff refused = new FailedStatementBackoff();
     private long now;
 
-    /** How often a statement is sent that is wanted every 50 ms, and always refused. */
+    /** Returns how often a statement is actually sent that is requested every 50 ms and always fails. */
     private int sent(String sql, String state, Duration time) {
         int sent = 0;
         for (long end = now + time.toNanos(); now < end; now += 50 * MILLI) {
@@ -53,7 +53,7 @@ class FailedStatementBackoffTest {
         refused.throwIfBackingOff("a", now + FailedStatementBackoff.FIRST_NANOS);
     }
 
-    /** Somebody has corrected the mistake, and reloads the configuration. */
+    /** An operator has corrected the mistake, and reloads the configuration. */
     @Test
     void clearEndsTheBackoff() throws SQLException {
         var _ = sent("a", "42601", Duration.ofMinutes(10));

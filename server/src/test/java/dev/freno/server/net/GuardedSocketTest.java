@@ -110,7 +110,7 @@ class GuardedSocketTest {
                 .withMessage("no answer within 10000 ms");
     }
 
-    /** A server can ask for one login method after the other. */
+    /** A server can request one authentication plugin after another without end. */
     @Test
     void endlessLoginExchangeTimesOut() throws IOException {
         InputStream in = connect(false);
@@ -125,7 +125,7 @@ class GuardedSocketTest {
         assertThat(in.read()).isEqualTo(GREETING.length());
     }
 
-    /** The driver reads greetings of any length. */
+    /** The driver reads greetings of any length, so padding could hide a request for a cleartext password. */
     @Test
     void oversizedServerGreetingIsRejected() throws IOException {
         socket = new GuardedSocket(() -> new Moment(0, 0), LIMIT, 1 << 20);
@@ -135,7 +135,9 @@ class GuardedSocketTest {
         assertFails(socket.getInputStream(), "no MySQL server");
     }
 
-    /** The defect: where another program listened, the log got an error with a stack trace again and again. */
+    /**
+     * Regression: if another program listened on the port, freno logged an error with a stack trace for every attempt.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {"HTTP/1.1 400 Bad Request\r\n\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "\4\0\0\0\267abc", "\1\0\0\0\0"})

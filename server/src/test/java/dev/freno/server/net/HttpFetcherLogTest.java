@@ -23,7 +23,7 @@ class HttpFetcherLogTest {
         return future.toCompletionStage().toCompletableFuture().get(LONG.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** D44: whoever asks again and again says once that a server is broken; nobody else says it each time. */
+    /** The caller logs a broken server once. Vert.x must not log it again for every request (D44). */
     @Test
     void malformedHttpResponseFailsWithoutLogging() throws Exception {
         Vertx vertx = Vertx.vertx();

@@ -174,7 +174,7 @@ class HttpFetcherTest {
         assertThat(get("http://127.0.0.1:" + port).status()).isEqualTo(302);
     }
 
-    /** The thread that asks may be a moment behind the one that closes: it logged an error with each orderly stop. */
+    /** Regression: a request that raced with {@code close} logged an error on every orderly shutdown. */
     @Test
     void closedFetcherFailsRequests() {
         fetcher.close();
@@ -189,7 +189,7 @@ class HttpFetcherTest {
         return fetcher.fetchStatus(host, port, "/a%20b?x=1", deadline);
     }
 
-    /** What a host sends behind its status is of no interest, and must not be able to hide it. */
+    /** The body of a health check is irrelevant, and must not prevent freno from seeing the status. */
     @Test
     void statusRequestDoesNotWaitForTheBodyAndClosesTheConnection() throws Exception {
         AtomicInteger open = new AtomicInteger();
@@ -205,7 +205,7 @@ class HttpFetcherTest {
         Eventually.eventually("open connections", LONG, open::get, count -> count == 0);
     }
 
-    /** D42: the address was put into the URL as it is. */
+    /** The original freno put the address into the URL without brackets (D42). */
     @Test
     void statusRequestSupportsIpv6Addresses() throws Exception {
         List<String> hosts = new CopyOnWriteArrayList<>();

@@ -26,7 +26,7 @@ class LoginQueueTest {
         return socket;
     }
 
-    /** When a node started with a thousand stores, half of the logins were late, and were made again. */
+    /** Regression: when a node started with a thousand stores, half of the logins timed out and were repeated. */
     @Test
     void socketHoldsALoginSlotUntilItIsLoggedInOrClosed() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {

@@ -58,7 +58,7 @@ class MySqlFailureTest {
         assertThat(MySqlFailure.of(sql(1053, "08S01")).why().cause()).isEqualTo(KnownProblem.STARTING_OR_STOPPING);
     }
 
-    /** The advice was to look for a wrong password, whatever had kept freno out. */
+    /** Regression: freno advised checking the password, whatever the reason for the refused login was. */
     @Test
     void errorCodesMapToTheirSpecificCauses() {
         assertThat(Stream.of(1040, 1045, 1227, 1862, 3032, 3118, 3159)
@@ -76,7 +76,7 @@ class MySqlFailureTest {
                 .isEqualTo(new ReadingExplanation("unknown name replcia1", KnownProblem.UNKNOWN_NAME));
     }
 
-    /** Such failures can be excused by configuration. */
+    /** {@code IgnoreDialTcpErrors} applies to this kind of failure. */
     @Test
     void unreachableHostIsAConnectFailure() {
         assertThat(Stream.of(
@@ -86,7 +86,7 @@ class MySqlFailureTest {
                 .allMatch(error -> MySqlFailure.of(error).kind() == ProbeFailureKind.CONNECT);
     }
 
-    /** A server counts the logins that its client breaks off, and bars the client's machine when there are too many. */
+    /** MySQL counts aborted logins, and blocks the client's host after too many. */
     @Test
     void reconnectIsFastForTransientErrorsAndRareForAbortedLogins() {
         assertThat(MySqlFailure.of(sql(1064, "42000")).retry()).isEqualTo(ReconnectPolicy.SOON);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DnsDiscoveryTest extends HostDiscoverySourceContract {
     private final NameServer server = new NameServer();
 
-    /** Lists hosts as service records. */
+    /** A fake DNS server that lists hosts as SRV records. */
     private static final class NameServer implements FakeDiscoveryBackend {
         final ScriptedDnsServer dns = new ScriptedDnsServer();
 
@@ -80,7 +80,7 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
         assertThat(server.dns.receivedQueries()).containsOnly("replicas.svc.local 1", "replicas.svc.local 28");
     }
 
-    /** What the DNS specification of Kubernetes wants for a headless service none of whose pods is ready. */
+    /** The DNS specification of Kubernetes prescribes this response for a headless service without a ready pod. */
     @Test
     void nameWithoutRecordsYieldsNoHosts() throws Exception {
         server.dns.respondWith(DnsResponseBuilder::new);
@@ -88,7 +88,10 @@ class DnsDiscoveryTest extends HostDiscoverySourceContract {
         assertThat(fetchHosts(server.newDiscovery())).isEmpty();
     }
 
-    /** What CoreDNS says in that case: the hosts known before are kept. */
+    /**
+     * CoreDNS returns NXDOMAIN for a headless service without a ready pod. The failure makes freno keep the known
+     * hosts.
+     */
     @Test
     void nonexistentNameFailsDiscovery() {
         server.dns.respondWith(

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a name server sends, a look-up finds hosts or fails in its own way. */
+/** Whatever a name server sends, a lookup must return hosts or throw a {@code FetchException}. */
 @Tag("slow")
 class DnsFuzzTest {
     private static final String NAME = "db.example";
@@ -34,7 +34,9 @@ class DnsFuzzTest {
             .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
             .toList();
 
-    /** A network that answers each question by the next of these packets, under the question's number. */
+    /**
+     * Returns a transport that answers each query with the next packet, and sets the packet's id to that of the query.
+     */
     private static DnsLookup.DnsTransport network(Supplier<byte[]> packets) {
         return (server, question, overTcp, limit) -> {
             byte[] packet = packets.get();
@@ -69,7 +71,7 @@ class DnsFuzzTest {
                 WORDS);
     }
 
-    /** What is found; nothing if the look-up fails as it should. */
+    /** Returns the hosts found, or an empty set if the lookup fails cleanly. */
     private static Set<InstanceKey> found(DnsLookup lookup, int type) {
         try {
             return DnsDiscovery.recordsToHosts(lookup.resolve(NAME, List.of(type)), 3306);
@@ -96,7 +98,7 @@ class DnsFuzzTest {
         assertThat(successes[0]).isGreaterThan(500);
     }
 
-    /** The right answer comes after some nonsense, or alone; any of it is what the look-up ends with. */
+    /** The valid response arrives alone or after some garbage, and the lookup may end with either. */
     @Test
     void lookupTerminatesWhenTheServerSendsGarbage() throws Exception {
         try (ScriptedDnsServer server = new ScriptedDnsServer()) {

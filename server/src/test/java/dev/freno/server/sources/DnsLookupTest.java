@@ -148,8 +148,8 @@ class DnsLookupTest {
     }
 
     /**
-     * A search domain with a wildcard of another type, or one whose server fails, came first: then there were no hosts, though every other program
-     * found the name.
+     * Regression: if the first search domain failed, or had a wildcard of another record type, freno found no hosts,
+     * although other programs resolved the name.
      */
     @ParameterizedTest
     @ValueSource(ints = {0, DnsResponseBuilder.SERVFAIL})
@@ -171,7 +171,7 @@ class DnsLookupTest {
         assertThat(server.receivedQueries()).hasSize(4);
     }
 
-    /** The failing one may be the right one: its hosts stay as they are. */
+    /** The failing search domain may be the right one, so freno must keep the known hosts. */
     @Test
     void lookupFailsWhenOneSearchDomainFailsAndNoOtherHasRecords() {
         server.respondWith(question -> new DnsResponseBuilder(question)
@@ -251,7 +251,7 @@ class DnsLookupTest {
         assertThat(server.receivedQueries()).containsExactly("db.example 1", "db.example 1/tcp");
     }
 
-    /** Half of the hosts would look like all of them. */
+    /** Otherwise a partial host list would be mistaken for the complete one. */
     @Test
     void truncatedResponseFailsWhenTcpIsUnavailable() {
         server.respondWith(question ->
@@ -267,7 +267,6 @@ class DnsLookupTest {
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave a truncated answer, also over TCP");
     }
 
-    /** What hangs is not used again, as a connection that is kept would be. */
     @Test
     void hangingTcpConnectionIsReplacedWithANewOne() throws Exception {
         AtomicInteger connections = new AtomicInteger();
@@ -282,7 +281,7 @@ class DnsLookupTest {
         assertThat(connections).hasValue(2);
     }
 
-    /** A question without an answer in it would look like a name without records. */
+    /** An echoed query has no records, so it would look like a name without hosts. */
     @Test
     void echoedQueryIsNotAcceptedAsAResponse() {
         server.setScript(question -> {
@@ -359,7 +358,7 @@ class DnsLookupTest {
         }
     }
 
-    /** Half of the hosts would look like all of them here, too. */
+    /** Otherwise a partial host list would be mistaken for the complete one. */
     @Test
     void responseCutOffMidRecordFailsTheLookup() {
         server.setScript(question -> {
@@ -369,7 +368,6 @@ class DnsLookupTest {
         assertFails(server.toResolverConfig(), "db.example", ONLY_A, "gave an answer that cannot be read: ");
     }
 
-    /** A chain of aliases in a circle, and one that is too long. */
     @Test
     void circularOrOverlongCnameChainFailsTheLookup() {
         server.respondWith(question -> new DnsResponseBuilder(question)

@@ -118,7 +118,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
         assertThat(fetch(union())).containsExactlyInAnyOrder(ONE, TWO, THREE);
     }
 
-    /** D32: one dead address of several ended each refresh. */
+    /** In the original freno, one dead address aborted every refresh (D32). */
     @Test
     void deadHaProxyDoesNotHideTheHostsOfTheOthers() {
         first.close();
@@ -128,7 +128,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
                 .containsExactly(ONE);
     }
 
-    /** D11: a truncated page ended the process; here it is an error of its address alone. */
+    /** In the original freno, a truncated page crashed the process (D11). */
     @Test
     void truncatedStatsPageDoesNotHideTheHostsOfOtherHaProxies() {
         first.setPage("# pxname,svname,qcur,status\nmain_ro,127.0.0.1,0,UP\nmain_ro,127.0");
@@ -138,7 +138,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
                 .hasMessageContaining("cut short");
     }
 
-    /** D33: a page that never ended kept every other HAProxy from being read. */
+    /** In the original freno, a page that never ended blocked the requests to every other HAProxy (D33). */
     @Test
     void stalledHaProxyDoesNotDelayRequestsToAnother() {
         first.startHanging();
@@ -161,7 +161,10 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
                 .hasMessageContaining(second.address() + ": no pool main_ro; pools on the page: other");
     }
 
-    /** Five minutes after one HAProxy had failed, replicas that no other one had no longer held jobs. */
+    /**
+     * Regression: five minutes after one HAProxy had failed, the replicas that only it had listed no longer throttled
+     * jobs.
+     */
     @Test
     void hostsOfAFailingHaProxyBecomeUnconfirmedWithAWarning() {
         HostDiscoverySource source = union();

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A store whose HAProxy sends anything harms neither the store beside it nor the next answer. */
+/** Garbage from one store's HAProxy must affect neither another store nor later refreshes. */
 @Tag("slow")
 class HaProxyInventoryFuzzTest {
     private static final int BODIES = 100;

@@ -59,7 +59,7 @@ class HaProxySourceIT {
                 List.of(addresses).stream().map(URI::create).toList(), POOL, 3306));
     }
 
-    /** Not what another store has just been told. */
+    /** Fetches the hosts, bypassing the cached page that stores share. */
     private List<String> fetch(HostDiscoverySource source) throws FetchException {
         moments.moveMonotonicClock(ProxyResponseCache.REUSE_PERIOD);
         return source.fetchHosts(DEADLINE).hosts().stream()
@@ -109,8 +109,8 @@ class HaProxySourceIT {
     }
 
     /**
-     * Just after a start or a reload, servers are up by assumption until they have been checked. HAProxy spreads its checks:
-     * that of the second server comes half a minute after the first, which finds nobody.
+     * After a start or reload, HAProxy assumes that servers are up until it has checked them. It spreads the checks, so
+     * the second server is checked half a minute after the first one, whose check fails.
      */
     @Test
     void allServersAreDiscoveredRightAfterAHaProxyReload() throws FetchException {
@@ -142,7 +142,7 @@ class HaProxySourceIT {
         }
     }
 
-    /** F4: the names of servers are labels in most configurations. */
+    /** In most HAProxy configurations, server names are labels and not host names. */
     @Test
     void useServerAddressRequiresStatsShowLegends() {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of(POOL, new Server("replica1", "127.0.0.1:7", "")));
@@ -180,7 +180,7 @@ class HaProxySourceIT {
         }
     }
 
-    /** As the launcher's JVM options do it for an operator. */
+    /** Sets the JVM's trust store, as an operator does with the launcher's JVM options. */
     private void trust(Path authority) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -62,7 +62,7 @@ class HaProxyStatsPageTest {
         assertThat(HaProxyStatsPages.recordedPage("reloading").hosts()).hasSize(2);
     }
 
-    /** F7: "cut short" was said of a frontend. */
+    /** Regression: naming a frontend as the pool gave the misleading error "cut short". */
     @Test
     void unknownPoolIsRejectedListingTheExistingPools() {
         assertThatThrownBy(() -> HaProxyStatsPages.recordedPage("mysql_in"))
@@ -75,7 +75,9 @@ class HaProxyStatsPageTest {
                 "no pool p; pools on the page: a, b, c, d, e, …");
     }
 
-    /** What HAProxy says of a server, and whether that is there (=), in doubt (?) or taken out (-). */
+    /**
+     * Each row has a server's status in HAProxy, and whether the server is listed (=), unconfirmed (?) or removed (-).
+     */
     @ParameterizedTest
     @CsvSource({
         "UP, =",
@@ -104,7 +106,9 @@ class HaProxyStatsPageTest {
         assertThat(found).isEqualTo(kind);
     }
 
-    /** A server that tracks another one left the store at once when the name of that one could not be looked up. */
+    /**
+     * Regression: a server left the store immediately when the name of the server that it tracks could not be resolved.
+     */
     @ParameterizedTest
     @CsvSource({
         "MAINT, -",
@@ -136,7 +140,7 @@ class HaProxyStatsPageTest {
         assertThat(hosts(page)).containsExactly("db1:3306");
     }
 
-    /** D11: a row that ended too early ended the process. */
+    /** In the original freno, a truncated row crashed the process (D11). */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # pxname,svname,qcur,status\\nmypool,127.0.0.1,0,UP\\nmypool,127.0 | cut short
@@ -212,7 +216,7 @@ class HaProxyStatsPageTest {
                 "to use their addresses, set UseServerAddress");
     }
 
-    /** replica1 is a valid host name, so that all that one heard was "could not connect". */
+    /** Regression: "replica1" is a valid host name, so the only error was "could not connect". */
     @Test
     void portMismatchWithTheAddrColumnSuggestsUseServerAddress() throws FetchException {
         String page = "# pxname,svname,status,addr\np,replica1,UP,127.0.0.1:%s\n";
@@ -240,7 +244,6 @@ class HaProxyStatsPageTest {
         assertRefused(HEADER + "p,d,0,UP\n".repeat(HaProxyStatsPage.MAX_ROWS + 1), "more than 100000 rows");
     }
 
-    /** Wherever a real page is cut, a pool is as it was or refused: no host vanishes silently. */
     @Test
     void pageTruncatedAtAnyPointYieldsAllHostsOrAnError() throws FetchException {
         byte[] page = HaProxyStatsPages.recordedPage();

@@ -96,7 +96,7 @@ class HostInventoryTest {
         }
     }
 
-    /** The sources that hang had all places again before the last ones had a turn. */
+    /** Regression: hanging discoveries took all slots again before the last stores had had their turn. */
     @Test
     void everyDiscoveryGetsATurnWhenMoreHangThanTheConcurrencyLimit() {
         int count = HostInventory.MAX_FETCHES + 50;

@@ -37,7 +37,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
     private final ManualMoments moments = new ManualMoments();
     private final Member first = new Member();
 
-    /** A member's REST API, which answers as its handler says. */
+    /** A fake REST API of a Patroni member, with a handler that the test sets. */
     private final class Member implements FakeDiscoveryBackend {
         final List<String> asked = new CopyOnWriteArrayList<>();
         volatile Handler<HttpServerRequest> handler =
@@ -117,7 +117,10 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
                 .hosts();
     }
 
-    /** What Patroni 3.0 says of a member, beside its host, and whether it counts (=), is in doubt (?) or taken out (-). */
+    /**
+     * Each row has a member's fields from Patroni 3.0, and whether the member is listed (=), unconfirmed (?) or removed
+     * (-).
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',
@@ -162,7 +165,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
         assertThat(list.warning()).isEqualTo("members that do not tell their host yet: new");
     }
 
-    /** The hosts known before stay. */
+    /** The failure makes freno keep the known hosts. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -227,7 +230,10 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
                 "{\"members\":[{\"name\":\"a\",\"host\":\"a\"}" + (port == 0 ? "" : "," + member) + "]" + more + "}");
     }
 
-    /** Patroni was stopped on one machine, and freno forgot the standby there, though readers did not. */
+    /**
+     * Regression: when Patroni was stopped on a machine, freno dropped the standby there, although applications still
+     * read from it.
+     */
     @Test
     void runningServerThatPatroniNoLongerListsIsReportedAsUnlisted() throws Exception {
         HostDiscoverySource source = first.newDiscovery();
@@ -323,7 +329,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
         }
     }
 
-    /** A node that started while Patroni was stopped on one machine knew nothing of the standby there. */
+    /** Regression: a node that started while Patroni was stopped on one machine never discovered the standby there. */
     @Test
     void pausedClusterAddsStandbysFromThePrimarysReplicationList() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {

@@ -38,7 +38,7 @@ class PoolTableTest {
         assertThat(table.serversOfHostgroup(3)).isEmpty();
     }
 
-    /** To leave a row out would be to leave out the host that is behind. */
+    /** Skipping the row could hide the very host that is lagging. */
     @ParameterizedTest
     @CsvSource(nullValues = "NULL", textBlock = """
         NULL, 3306, 'host NULL, port ''3306'''

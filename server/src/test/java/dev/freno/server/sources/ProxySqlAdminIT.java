@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said to an admin interface, which is no MySQL server and only looks like one. */
+/** Tests the statements that freno sends to ProxySQL's admin interface, which only imitates a MySQL server. */
 class ProxySqlAdminIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> COLUMNS = List.of("hostgroup", "srv_host", "srv_port", "status");
@@ -36,7 +36,10 @@ class ProxySqlAdminIT {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    /** Every cell is a text, and everything else than the one statement is error 1045. */
+    /**
+     * Starts a fake admin interface that returns every cell as text, and error 1045 for any other statement than
+     * freno's query.
+     */
     private static ScriptedMySqlServer admin(String version, List<List<@Nullable String>> rows) {
         return ScriptedMySqlServer.of(
                 version,

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** ProxySQL's table of servers over the real protocol, from a MariaDB. */
+/** Tests ProxySQL discovery over the real protocol, with a MariaDB server that imitates ProxySQL's table of servers. */
 class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     private static final int HOSTGROUP = 7;
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -93,7 +93,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         };
     }
 
-    /** The next question is asked, and not answered by what somebody else was told. */
+    /** Expires the response cache, so that the next fetch queries the server. */
     private void forget() {
         moments.moveMonotonicClock(ProxyResponseCache.REUSE_PERIOD);
     }
@@ -110,7 +110,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
                 .doesNotContain(SECRET);
     }
 
-    /** D13: every cluster opened a connection of its own, from many threads into one map. */
+    /** In the original freno, each cluster opened its own connection, and many threads wrote to one map (D13). */
     @Test
     void manyConcurrentStoresShareFewConnections() throws Exception {
         List<HostDiscoverySource> many = IntStream.rangeClosed(1, 100)
@@ -128,7 +128,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         assertThat(relay.acceptedConnectionCount()).isLessThan(20);
     }
 
-    /** After a reload with another password or address, the connection with the one before stayed open. */
+    /** Regression: after a reload with another password or address, the old connection stayed open. */
     @Test
     void discoveryLeavesNoConnectionOpen() throws Exception {
         table.addServer(HOSTGROUP, HOST, "ONLINE");
@@ -136,7 +136,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         eventually("no connection", () -> table.connectionCount() == 0);
     }
 
-    /** D13: marks were kept by host, whatever the hostgroup. */
+    /** The original freno remembered shunned servers by host only, regardless of the hostgroup (D13). */
     @Test
     void serverShunnedInOneHostgroupStaysAHostOfTheOther() throws Exception {
         HostDiscoverySource writers = source(1, key(relay));
@@ -242,7 +242,9 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
         eventually("no sockets", () -> Sockets.tcpStatesToPort(relay.port()).isEmpty());
     }
 
-    /** What ProxySQL says of a server, and whether that is there (=), in doubt (?) or taken out (-). */
+    /**
+     * Each row has a server's status in ProxySQL, and whether the server is listed (=), unconfirmed (?) or removed (-).
+     */
     @ParameterizedTest
     @CsvSource({
         "ONLINE, =",
@@ -268,8 +270,8 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     }
 
     /**
-     * ProxySQL moves a reader of Galera to the offline hostgroup because it lags, and shows it as gone from where it was, then not at all there.
-     * Five minutes later it held no job back any more.
+     * Regression: ProxySQL moves a lagging Galera reader to the offline hostgroup, and soon omits it from the old
+     * hostgroup. Five minutes later, the reader no longer throttled jobs.
      */
     @Test
     void serverMovedToAnotherHostgroupStaysUnconfirmedWhileItIsThere() throws Exception {

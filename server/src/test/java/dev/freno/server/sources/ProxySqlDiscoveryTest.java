@@ -32,7 +32,10 @@ class ProxySqlDiscoveryTest {
                 .contains(HOST);
     }
 
-    /** ProxySQL tries a dead server again and again. Each time that freno saw it online, checks were answered 500. */
+    /**
+     * Regression: ProxySQL briefly sets a dead server ONLINE to retry it. Each time that freno saw this state, checks
+     * returned 500.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 30})
     void flappingServerIsAHostOnlyAfterStayingOnlineForTheTtl(int ttlSeconds) throws FetchException {

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a page holds, reading it gives hosts or the one typed failure, and not more hosts than there are rows. */
+/** Parsing any page must return at most as many hosts as the page has rows, or throw a {@code FetchException}. */
 @Tag("slow")
 class StatsPageFuzzTest {
     private static final int BODIES = 20_000;
@@ -118,7 +118,7 @@ class StatsPageFuzzTest {
         return body;
     }
 
-    /** Parts of the page, left out, doubled and swapped. */
+    /** Returns the recorded page with random parts omitted, duplicated or swapped. */
     private static byte[] spliced(Random random) {
         Buffer body = Buffer.buffer();
         if (random.nextInt(4) > 0) {

@@ -33,7 +33,7 @@ class StoreHostInventoryTest {
     private final List<List<InstanceKey>> heard = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
     private final Set<InstanceKey> dead = new HashSet<>();
-    /** What the threads that may block have not done yet. */
+    /** The fetches that were submitted to the executor and have not run yet. */
     private final Deque<Runnable> fetches = new ArrayDeque<>();
 
     private boolean isFull;
@@ -54,7 +54,7 @@ class StoreHostInventoryTest {
         return made;
     }
 
-    /** Answers as it was told last. */
+    /** A host discovery that returns the result which the test has set last. */
     private static final class ScriptedSource implements HostDiscoverySource {
         DiscoveredHosts answer = DiscoveredHosts.of(List.of());
 
@@ -82,7 +82,7 @@ class StoreHostInventoryTest {
         }
     }
 
-    /** The source says so from now on, and is asked. */
+    /** Makes host discovery return these hosts from now on, and runs a refresh. */
     private void answers(long atNanos, InstanceKey... hosts) {
         answers(atNanos, DiscoveredHosts.of(List.of(hosts)));
     }
@@ -174,7 +174,7 @@ class StoreHostInventoryTest {
         assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 0, null, null, "down"));
     }
 
-    /** The log had the first reason only, which may be one of the time when the node was starting. */
+    /** Regression: the log had only the first reason, which could be a transient one from the node's startup. */
     @Test
     void changedFailureReasonIsPublishedAtMostOnceAMinute() {
         fails(0, "no answer");
@@ -232,7 +232,7 @@ class StoreHostInventoryTest {
         assertThat(inventory.state()).isEqualTo(new DiscoveryStatus("script", 2, 40 * SECOND, null, null));
     }
 
-    /** F1: a replica that stood still was gone from the verdict as soon as its pool noticed. */
+    /** Regression: a stalled replica stopped counting as soon as its proxy took it out of the pool. */
     @Test
     void hostMissingFromDiscoveryIsKeptWhileItIsReachable() {
         answers(0, ONE, TWO);
@@ -253,7 +253,9 @@ class StoreHostInventoryTest {
         assertThat(inventory.state().warning()).isNull();
     }
 
-    /** A replica that was behind no longer held jobs, because the machine of the node had stood still for four seconds. */
+    /**
+     * Regression: a lagging replica stopped throttling jobs, because the node's machine had paused for four seconds.
+     */
     @Test
     void pauseOfTheNodeDoesNotCountAsAHostBeingUnreachable() {
         answers(0, ONE, TWO);
@@ -267,7 +269,10 @@ class StoreHostInventoryTest {
         assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE));
     }
 
-    /** After a failover by Patroni, jobs waited for ten seconds more, for a dead server that its list did not have any longer. */
+    /**
+     * Regression: after a Patroni failover, jobs waited ten more seconds for a dead server that Patroni no longer
+     * listed.
+     */
     @Test
     void unreachableHostSpeedsUpDiscoveryAndIsDroppedOnceUnlisted() {
         answers(0, ONE, TWO);
@@ -307,7 +312,7 @@ class StoreHostInventoryTest {
         assertThat(heard).containsExactly(List.of(ONE, TWO), List.of(ONE), List.of(ONE, TWO));
     }
 
-    /** F6: a list that nobody confirmed for hours counted as if it were new. */
+    /** Regression: a host list that had not been refreshed for hours still counted as current. */
     @Test
     void hostListExpiresAfterAnHourOfFailedDiscovery() {
         answers(0, ONE);
@@ -323,7 +328,7 @@ class StoreHostInventoryTest {
         assertThat(heard).containsExactly(List.of(ONE), List.of(), List.of(ONE));
     }
 
-    /** After a reload of any key, a host that is left out because it is overloaded was forgotten, and writes went on. */
+    /** Regression: any reload dropped a host that its proxy had excluded for overload, so writes continued. */
     @Test
     void newSubscriberKeepsAMissingHostForItsRemainingTime() {
         answers(0, ONE, TWO);
@@ -335,7 +340,10 @@ class StoreHostInventoryTest {
         assertThat(heardByNext.getLast()).containsExactly(ONE);
     }
 
-    /** A webhook forgot that a source failed when its store was changed, and heard no more of it. */
+    /**
+     * Regression: after a store's configuration had changed, webhooks got no further event about its failing host
+     * discovery.
+     */
     @Test
     void ongoingDiscoveryFailureIsPublishedAgainForANewSubscriber() {
         fails(0, "refused");
@@ -347,8 +355,8 @@ class StoreHostInventoryTest {
     }
 
     /**
-     * While a reload went on, two stores asked the source of their hosts, each in its own time. A host that had moved was new to the one that answered
-     * checks long after the other one knew it.
+     * Regression: during a reload, the old and the new store ran host discovery separately, so the store that answered
+     * checks learned of a moved host long after the other one.
      */
     @Test
     void removingOneSubscriberKeepsUpdatesFlowingToTheOther() {

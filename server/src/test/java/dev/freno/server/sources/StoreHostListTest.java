@@ -22,7 +22,7 @@ class StoreHostListTest {
         return new InstanceKey(name, 1);
     }
 
-    /** Reads for example {@code a b? c-}: a is there, of b the source is not sure, c is removed. */
+    /** Parses a discovery result such as {@code a b? c-}, in which a is listed, b is unconfirmed and c is removed. */
     private static DiscoveredHosts answer(String text) {
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
@@ -40,8 +40,8 @@ class StoreHostListTest {
     }
 
     /**
-     * A story of answers ten seconds apart, each with a look every second after it. What is written small answers freno; a name behind
-     * "dead" does not, from the beginning.
+     * Each row is a sequence of discovery results ten seconds apart, with a reachability check every second. All hosts
+     * are reachable, except the one in the second column.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', nullValues = "-", textBlock = """
@@ -94,7 +94,7 @@ class StoreHostListTest {
         assertThat(repeated("a", both, 10, 310).hosts()).isEqualTo(answer("a").hosts());
     }
 
-    /** The source still has it on its list, and may send it readers at any moment. */
+    /** The proxy still lists the host, and may send it queries at any moment. */
     @Test
     void unconfirmedHostIsStillKeptAfterAnHour() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
@@ -107,7 +107,7 @@ class StoreHostListTest {
                 .isEqualTo(answer("a").hosts());
     }
 
-    /** Nobody was there to name it while the source failed. */
+    /** A host does not count as missing during the time in which host discovery was failing. */
     @Test
     void fiveMinutesForAMissingHostStartOnlyWhenDiscoveryRecovers() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
@@ -115,7 +115,7 @@ class StoreHostListTest {
                 .isEqualTo(answer("a b").hosts());
     }
 
-    /** An overloaded server does not answer each question in time. */
+    /** An overloaded server does not answer every probe in time. */
     @Test
     void unconfirmedHostSurvivesBeingBrieflyUnreachable() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 10 * SECOND);
@@ -135,7 +135,7 @@ class StoreHostListTest {
                 .isNull();
     }
 
-    /** Of a host that answers, whom it follows. */
+    /** Returns a probe status in which hosts are reachable, and do or do not replicate from the primary. */
     private static HostProbeStatus following(boolean follows) {
         return new HostProbeStatus() {
             @Override
@@ -161,7 +161,10 @@ class StoreHostListTest {
         return members;
     }
 
-    /** While Patroni was stopped on a standby's machine, the standby left after five minutes, and at once when it restarted. */
+    /**
+     * Regression: while Patroni was stopped on a standby's machine, freno dropped the standby after five minutes, or
+     * immediately if it restarted.
+     */
     @Test
     void unlistedServerIsKeptWhileItReplicatesFromThePrimary() {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);

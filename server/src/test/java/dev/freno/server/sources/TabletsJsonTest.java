@@ -46,7 +46,10 @@ class TabletsJsonTest {
         assertThat(names(list(recorded, "zone2"))).containsExactly("db201.zone2.example:3306");
     }
 
-    /** While vtctld could not ask one cell, its replicas left the store, however far they were behind. */
+    /**
+     * Regression: while vtctld could not reach a cell, that cell's replicas left the store, however far behind they
+     * were.
+     */
     @Test
     void configuredCellWithoutTabletsFailsDiscovery() throws Exception {
         byte[] recorded = recorded("tablets-with-stats.json");
@@ -66,8 +69,7 @@ class TabletsJsonTest {
     }
 
     /**
-     * What a tablet says, beside its host, and whether it is there (=), in doubt (?), taken out (-), or not one that
-     * counts.
+     * Each row has a tablet's fields, and whether the tablet is listed (=), unconfirmed (?), removed (-) or ignored.
      */
     @ParameterizedTest
     @CsvSource(
@@ -128,7 +130,7 @@ class TabletsJsonTest {
         assertThat(replicas("[\n]\n")).isEmpty();
     }
 
-    /** A replica that is not understood must not vanish from the store. */
+    /** A replica whose entry cannot be parsed must not silently vanish from the store. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -26,7 +26,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final Vtctld vtctld = new Vtctld();
 
-    /** Answers as its handler says. */
+    /** A fake HTTP API of vtctld, with a handler that the test sets. */
     private final class Vtctld implements FakeDiscoveryBackend {
         final List<String> asked = new CopyOnWriteArrayList<>();
         volatile Handler<HttpServerRequest> handler =
@@ -124,7 +124,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
                         "/api/keyspace/a%20b%2Fc%3Fd%23e%252F/tablets/%C3%BC%26%3D%2B?cells=z%2C1,z%262");
     }
 
-    /** An older vtctld takes no notice of cells in its URL. */
+    /** Older versions of vtctld ignore the {@code cells} parameter. */
     @Test
     void tabletsOfOtherCellsAreFilteredOut() throws Exception {
         byte[] body = TabletsJsonTest.recorded("tablets-with-stats.json");

@@ -32,7 +32,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever vtctld sends, its source gives hosts or fails in its own way, and harms nobody else. */
+/** Whatever vtctld sends, host discovery must return hosts or fail cleanly, without affecting other stores. */
 @Tag("slow")
 class VitessFuzzTest {
     private static final List<String> KEYS = List.of(
@@ -118,7 +118,6 @@ class VitessFuzzTest {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The same tablets as bytes of gRPC. */
     @Test
     void mutatedGrpcResponsesYieldHostsOrACleanFailure() {
         byte[] whole = FakeVtctld.encodeTabletsResponse(
@@ -138,7 +137,7 @@ class VitessFuzzTest {
         });
     }
 
-    /** Only this and a list of hosts can come out. */
+    /** Asserts that parsing the body returns hosts or throws a {@code FetchException}. */
     private static void assertHarmless(byte[] body) {
         try {
             assertThat(TabletsJsonTest.list(body).hosts()).doesNotContainNull();
@@ -154,7 +153,7 @@ class VitessFuzzTest {
         InputFuzzer.runWithSeeds(20_000, random -> assertHarmless(generated(random)));
     }
 
-    /** Nothing is built of what is passed over: the parser's own garbage is what it takes. */
+    /** The parser must build no objects for the values that it skips. */
     @Test
     void parsingAHugeResponseAllocatesLessThanTwiceTheSizeLimit() {
         long allowed = 2L * VitessDiscovery.MAX_BODY_BYTES;
@@ -172,7 +171,6 @@ class VitessFuzzTest {
         return thread.getCurrentThreadAllocatedBytes() - before;
     }
 
-    /** Another store of the same inventory gets its hosts all the while. */
     @Test
     void garbageFromVtctldDoesNotDisturbOtherStores() throws Exception {
         int rounds = 60;
@@ -214,7 +212,7 @@ class VitessFuzzTest {
         }
     }
 
-    /** Has another host each time. */
+    /** A host discovery that returns another host each time. */
     private static final class RestlessSource implements HostDiscoverySource {
         private final AtomicInteger fetches = new AtomicInteger();
 

@@ -33,7 +33,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
         VERTX.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    /** A vtctld as a test commands it. */
+    /** A fake vtctld that the test controls. */
     private static final class Vtctld implements FakeDiscoveryBackend {
         final FakeVtctld server = new FakeVtctld();
 
@@ -108,7 +108,7 @@ class VtctldGrpcClientTest extends HostDiscoverySourceContract {
         assertThat(list.warning()).isEqualTo("replicas that name no MySQL host or port, and are left out: 1");
     }
 
-    /** With a shard in the question, vtctld would take no notice of the cells. */
+    /** vtctld ignores the cells if the request names a shard. */
     @Test
     void shardIsFilteredLocallyWhenCellsAreConfigured() throws FetchException {
         vtctld.server.setHandler(request -> encodeTabletsResponse(

@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** What is explained is what a check does, whatever the state. */
+/** Checks that {@code explain} and a real check agree in every state. */
 class ExplainedTest {
     private static final InstanceKey HOST = new InstanceKey("replica-1", 3306);
 

@@ -12,7 +12,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** After a failover from {@code primary} to {@code one}, which has written what the old primary lacks. */
+/**
+ * Each test starts after a failover from {@code primary} to {@code one}, which has written transactions that the old
+ * primary lacks.
+ */
 class FailoverDetectorTest extends ThreeServerFixture {
     private static final ServerException STOPPED =
             ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
@@ -37,7 +40,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         server.refuses = server.breaks = STOPPED;
     }
 
-    /** There was no failover yet. */
+    /** Resets the servers to MariaDB replication before any failover. */
     private void replicateOnMariaDb() {
         starts(primary);
         one.replicatingFrom(primary);
@@ -45,7 +48,10 @@ class FailoverDetectorTest extends ThreeServerFixture {
         store.advanceTime(Duration.ofSeconds(3));
     }
 
-    /** Nobody followed it yet, so that freno did not ask whether it writes: a yes once the old one was up again. */
+    /**
+     * Regression: freno did not probe a new primary without replicas for writes, so checks returned 200 once the old
+     * primary was back.
+     */
     @Test
     void writesStayRefusedWhenTheNewPrimaryDiesBeforeItHasReplicas() {
         store.advanceTime(Duration.ofSeconds(3));
@@ -56,7 +62,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** What was known of it at its former address held jobs forever. */
+    /** Regression: the state recorded for the server's former address blocked jobs forever. */
     @Test
     void writesAreAllowedWhenTheNewPrimaryRejoinsAsAReplicaAtAnotherAddress() {
         store.advanceTime(Duration.ofSeconds(3));
@@ -69,7 +75,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** It has another address since, and is idle, and the old primary had written more. */
+    /** The new primary has another address and is idle, and the old primary had written more transactions. */
     @Test
     void oldPrimaryStaysReplacedWhenTheNewOneChangesItsAddress() {
         store.advanceTime(Duration.ofSeconds(3));
@@ -88,7 +94,10 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** MariaDB numbers do not show whether two servers have a common history if the old primary had written more. */
+    /**
+     * MariaDB's GTIDs do not show that two servers have a common history if the old primary had written more
+     * transactions.
+     */
     @Test
     void oldMariaDbPrimaryStaysReplacedDespiteHigherSequenceNumbers() {
         replicateOnMariaDb();
@@ -105,7 +114,10 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** What is known of it goes with it, even if its former address leaves the list at once. */
+    /**
+     * The server's recorded history must move to its new address, even if the former address leaves the host list
+     * immediately.
+     */
     @Test
     void oldMariaDbPrimaryStaysReplacedWhenTheNewOneMovesBeforeItsFirstWrite() {
         replicateOnMariaDb();
@@ -122,7 +134,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** The old primary leads again, without what the other one had written meanwhile. */
+    /** The old primary is the primary again, but lacks the transactions that the interim primary wrote. */
     @Test
     void writesAreRefusedWhileAReplicaStaysOnThePrimaryFromBeforeAFailback() {
         two.replicatingFrom(one);
@@ -141,7 +153,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** The copy has the UUID of the new primary, and lacks what that one wrote later. */
+    /** The clone has the new primary's {@code server_uuid}, but lacks its later transactions. */
     @Test
     void writesAreRefusedWhileAReplicaUsesAnOutdatedCloneOfTheNewPrimary() {
         one.id = "uuid-2";
@@ -161,7 +173,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** The old primary was once a copy of the one before, and never seen to follow it. */
+    /** The old primary was once cloned from its own predecessor, and freno never saw it replicate from that server. */
     @Test
     void oldPrimaryIsRecognizedByGtidsSharedWithTheNewOne() {
         ScriptedServer three = new ScriptedServer(4);
@@ -173,7 +185,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** The same on MariaDB, where the one in between had followed the old primary at the address of a service. */
+    /** On MariaDB, the interim primary had replicated from the old primary through a service address. */
     @Test
     void failbackIsRecognizedWhenTheInterimPrimaryHadReplicatedThroughAServiceAddress() {
         replicateOnMariaDb();
@@ -198,7 +210,10 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(5));
     }
 
-    /** Since a reload, nobody knew how far the old one had come: a yes until the new one was asked again. */
+    /**
+     * Regression: a reload discarded the old primary's position, so checks returned 200 until the new primary was
+     * probed again.
+     */
     @Test
     void oldPrimaryReturningAfterAReloadNeverAllowsWrites() {
         ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
@@ -227,7 +242,10 @@ class FailoverDetectorTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** Freno never reached the new primary, and its replica lost the connection: a yes behind the old one. */
+    /**
+     * Regression: freno never reached the new primary, and its replica lost the connection. Checks returned 200 by the
+     * lag behind the old primary.
+     */
     @Test
     void promotionSeenOnlyInAReplicasGtidsStillRefusesWrites() {
         one.replicatingFrom(primary).refuses = one.breaks = STOPPED;

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the lag is when another server takes the writes, or an address leads to another server. */
+/** Tests the lag after another server is promoted, or after an address moves to another server. */
 class FailoverTest extends ThreeServerFixture {
-    /** What was said until then: "not a replica", forever. */
+    /** Regression: the promoted server failed as "not a replica" forever. */
     @Test
     void promotionWithinTheHostListIsRecognizedWithinSeconds() {
         store.listHosts(primary, one, two).advanceTime(MOMENT);
@@ -57,8 +57,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The old primary takes no writes any more, and is idle. Who has all of it may lack all of the new one, and was
-     * taken for up to date until it was asked again.
+     * Regression: a replica that had all transactions of the idle, read-only old primary counted as up to date until
+     * its next probe, although it lacked the new primary's writes.
      */
     @Test
     void replicaCaughtUpWithTheOldPrimaryIsMeasuredAgainstTheNewOne() {
@@ -77,7 +77,9 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** The cache kept a lag that the failover had disproved, so that jobs were refused until it ended. */
+    /**
+     * Regression: the cache kept a lag that the failover had invalidated, so jobs were refused until the cache expired.
+     */
     @Test
     void failoverInvalidatesTheCachedLag() {
         setup.threshold = 60;
@@ -91,7 +93,10 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** The first was never counted again once the second took writes, too: a yes while it was 16 s behind. */
+    /**
+     * Regression: the first primary's lag was not measured after the second became writable too, so checks returned 200
+     * while it was 16 s behind.
+     */
     @Test
     void primaryPairMeasuresLagBothWaysOnceBothAreWritable() {
         primary.replicatingFrom(one);
@@ -115,8 +120,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * When one caught up after the last write, the other one passed for a server with another history: jobs were
-     * refused until somebody wrote.
+     * Regression: when one primary caught up after the last write, the other one seemed to have another history, and
+     * jobs were refused until the next write.
      */
     @Test
     void primaryPairAllowsWritesWhenOneCatchesUpAfterTheLastWrite() {
@@ -138,8 +143,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * Nobody had reset the channel of the new primary, and the old one was up again: a yes for as long as it ran,
-     * although the replica of the new primary applied nothing.
+     * Regression: the new primary's channel was not reset, and the old primary came back. Checks returned 200, although
+     * the new primary's replica applied nothing.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -174,8 +179,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The old primary was up again, and the new one got its connection there back, since nobody had ended that: a yes
-     * for as long as the old one lacked what the new one wrote.
+     * Regression: the old primary came back, and the new primary's old channel reconnected to it. Checks returned 200,
+     * although the old primary lacked the new primary's writes.
      */
     @Test
     void newPrimaryReconnectingToTheOldOneDoesNotUndoTheFailover() {
@@ -215,7 +220,9 @@ class FailoverTest extends ThreeServerFixture {
                 .isTrue();
     }
 
-    /** The new primary took no writes any more, since a switchover was to follow: the old one counted as one again. */
+    /**
+     * Regression: when the new primary was made read-only for a switchover, the old primary counted as a primary again.
+     */
     @Test
     void newPrimaryTurningReadOnlyDoesNotUndoTheFailover() {
         for (int millis = 0; millis < 1_000; millis += 83) {
@@ -238,8 +245,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The new primary was down, and what names the hosts did so no longer: the old one counted as the primary again,
-     * although it lacked all that the new one had written.
+     * Regression: when the new primary was down and no longer discovered, the old primary counted as the primary again,
+     * although it lacked all of the new primary's writes.
      */
     @Test
     void oldPrimaryStaysReplacedUntilItWritesWhenTheNewOneIsDownAndUnlisted() {
@@ -266,7 +273,10 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).as("it is the primary again").isTrue();
     }
 
-    /** A replica was lost in a failover: a yes for as long as the old primary ran, as if both were shards. */
+    /**
+     * Regression: a replica was not repointed in a failover. Checks returned 200 as long as the old primary ran, as if
+     * the two primaries were shards.
+     */
     @Test
     void replicaStrandedOnTheOldPrimaryIsMeasuredAgainstTheNewOne() {
         long[] written = {0};
@@ -294,8 +304,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The same as long as the new primary still named a server from which it once got its writes, and which follows it
-     * now.
+     * Regression: the stranded replica went unnoticed while the new primary had a stale channel to a server that is now
+     * its replica.
      */
     @Test
     void strandedReplicaIsDetectedWhenTheNewPrimaryHasAStaleChannelToItsOwnReplica() {
@@ -332,8 +342,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The address that the replica uses leads to another database for freno, and people give the same number to both
-     * primaries: a yes for as long as that one stood still.
+     * Regression: from freno's machine, the replica's source address led to another database with the same {@code
+     * server_id}. Checks returned 200 while that database was idle.
      */
     @Test
     void writesAreRefusedWhenThePrimarysAddressLeadsFrenoToAnotherDatabase() {
@@ -348,7 +358,9 @@ class FailoverTest extends ThreeServerFixture {
                 .startsWith("freno reaches a server at db:1");
     }
 
-    /** A replica that was written to by mistake is no primary: its own replicas may lack what the primary writes. */
+    /**
+     * A relay with an errant transaction is not a primary, and its replicas may still lack the true primary's writes.
+     */
     @Test
     void relayWithErrantTransactionsIsStillMeasuredAgainstThePrimary() {
         long[] written = {100};
@@ -371,7 +383,10 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** It was written to by mistake long ago, and has lost its connection: the idle primary was called replaced. */
+    /**
+     * Regression: when a replica with an old errant transaction lost its connection, freno reported the idle primary as
+     * replaced.
+     */
     @Test
     void disconnectedReadOnlyReplicaWithErrantTransactionsIsNotAFailover() {
         primary.position = two.position = parseGtids("id1:1-18");
@@ -383,7 +398,10 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** It led while freno stood still, and takes no writes now: a yes by what the old primary has. */
+    /**
+     * Regression: a replica was the primary while freno was paused, and is read-only now. Checks returned 200 by the
+     * old primary's position.
+     */
     @Test
     void failoverDuringAPauseOfFrenoStillRefusesWrites() {
         primary.position = one.position = two.position = parseGtids("id1:1-18");
@@ -397,8 +415,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * A service's address leads new connections to the new primary, and freno's stayed with the old one: a yes by what
-     * that does not write, and then a no forever.
+     * Regression: the service address moved to the new primary, but freno stayed connected to the idle old one. Checks
+     * first returned 200, and were then refused forever.
      */
     @Test
     void failoverBehindAServiceAddressReconnectsToTheNewPrimary() {
@@ -423,7 +441,7 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(primary.open).isZero();
     }
 
-    /** Where the old connection stays, it is tried again every few seconds, and never believed. */
+    /** freno reconnects every few seconds, and never trusts the old primary's position. */
     @Test
     void serviceAddressThatStillLeadsToTheOldPrimaryIsNamedInTheRefusal() {
         two.sources = List.of(new SourceChannel(SERVICE, one.id, true));
@@ -436,8 +454,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * The source of hosts is silent, and the address of a pod that is gone belongs to another team's: its lag decided
-     * about the store.
+     * Regression: while host discovery was failing, a deleted pod's address was reused by another team's database,
+     * whose lag then decided the store's checks.
      */
     @Test
     void foreignDatabaseAtAKnownAddressCountsOnlyOnceDiscoveryConfirmsIt() {
@@ -460,7 +478,7 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).as("it belongs to the store").isTrue();
     }
 
-    /** After a reload, the other team's database would have passed for the replica that had the address. */
+    /** A reload must not make the other team's database pass for the replica that had the address. */
     @Test
     void foreignDatabaseAtAKnownAddressStaysRejectedAfterAReload() {
         for (Duration known : List.of(Duration.ZERO, Duration.ofSeconds(20))) {
@@ -493,7 +511,7 @@ class FailoverTest extends ThreeServerFixture {
         }
     }
 
-    /** A replica that was set up again, or another one of the same primary. */
+    /** The server is a rebuilt replica, or another replica of the same primary. */
     @Test
     void rebuiltReplicaAtAKnownAddressCountsWhileDiscoveryIsFailing() {
         ScriptedServer rebuilt = new ScriptedServer(2).replicatingFrom(primary);
@@ -507,8 +525,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * A replica that joined later was not known to follow the old primary, so that what was read of it before went on
-     * to count.
+     * Regression: a replica that joined later was not recorded as replicating from the old primary, so its reading from
+     * before the switchover still counted.
      */
     @Test
     void switchoverInvalidatesTheLastReadingOfAReplicaThatJoinedLater() {
@@ -544,8 +562,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * What the old primary had said at its own address counted although it does not answer there any more, and says
-     * something else at the service's: by that it led on, and its replicas were up to date.
+     * Regression: freno kept the old primary's outdated status from its own, now unreachable address, and ignored its
+     * newer status at the service address. The replicas therefore seemed up to date.
      */
     @Test
     void switchoverOfAPrimaryWithTwoAddressesUsesItsLatestStatus() {
@@ -571,8 +589,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * While a primary took no writes, another one could lead for a moment. What its replicas lacked of that one was
-     * forgotten.
+     * Regression: while a primary was read-only, another server could briefly accept writes. Replicas that lacked those
+     * writes showed no lag.
      */
     @Test
     void transactionsThePrimaryReceivedWhileReadOnlyCountAsLag() {
@@ -593,8 +611,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * After a failover behind the service's address, the new primary was taken for another team's database: jobs were
-     * refused until the source answered.
+     * Regression: after a failover behind a service address, the new primary was mistaken for another team's database,
+     * and jobs were refused until host discovery recovered.
      */
     @Test
     void failoverBehindAServiceAddressIsRecognizedWhileDiscoveryIsFailing() {
@@ -609,8 +627,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * What a replica had said at its former address made an old primary one of two, although that replica had taken
-     * over: a yes while the old one was silent.
+     * Regression: a promoted replica's outdated status at its former address kept the old primary a second primary, so
+     * checks returned 200 while the old primary was unreachable.
      */
     @Test
     void failoverToAReplicaWithANewAddressRefusesWritesWhileTheOldPrimaryIsUnreachable() {
@@ -634,8 +652,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * When its last replica joined again, an old primary counted as one that takes writes until it was asked: a yes for
-     * as long.
+     * Regression: when its last replica rejoined, an old primary counted as writable until its next probe, and checks
+     * returned 200 meanwhile.
      */
     @Test
     void replicaOfAReadOnlyOldPrimaryRefusesWritesFromTheMomentItJoins() {
@@ -656,8 +674,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * A primary that says by itself that it leads was asked every half second at first: too rarely for a threshold
-     * below that.
+     * Regression: a PostgreSQL primary was at first probed only every half second, which is too rarely for a lower
+     * threshold.
      */
     @Test
     void postgresPrimaryIsProbedOftenEnoughForALowThresholdFromTheStart() {
@@ -672,7 +690,10 @@ class FailoverTest extends ThreeServerFixture {
         }
     }
 
-    /** Its successor may be back under another address. Once that one has not answered either, nobody else leads. */
+    /**
+     * The successor may have come back at a new address. Once that address has timed out too, the old primary is the
+     * only primary.
+     */
     @Test
     void oldPostgresPrimaryCountsAgainOnceItsSuccessorIsGone() {
         primary.term = new Timeline(true, 1, "c");
@@ -689,8 +710,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * A store had two clusters, and what one primary told of its slots was forgotten when the other one answered: jobs
-     * wrote while a slot was over its limit.
+     * Regression: in a store with two clusters, each primary's slots overwrote those of the other, so jobs wrote while
+     * a slot was over its limit.
      */
     @Test
     void replicationSlotsOfBothClustersInAStoreCount() {
@@ -712,7 +733,10 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** A logical subscriber leads a cluster of its own. It counted with 0 s while it had been stuck for a minute. */
+    /**
+     * Regression: a logical subscriber, which is the primary of its own cluster, counted with a lag of 0 s although it
+     * had been stuck for a minute.
+     */
     @Test
     void logicalSubscriberIsReportedAsNotMeasuredAndDoesNotCount() {
         setup.ask = ProbeTarget.ALL;
@@ -730,7 +754,9 @@ class FailoverTest extends ThreeServerFixture {
                 .contains("the lag between them" + " is not measured");
     }
 
-    /** The defect: after an upgrade of the primary, freno said of an old standby only that it follows no server. */
+    /**
+     * Regression: after an upgrade of the primary, freno reported only that an old standby replicates from no server.
+     */
     @Test
     void standbyOfAnotherClusterRefusesWritesWithThatCause() {
         setup.ask = ProbeTarget.ALL;
@@ -745,10 +771,7 @@ class FailoverTest extends ThreeServerFixture {
                 .isEqualTo(KnownProblem.OTHER_CLUSTER);
     }
 
-    /**
-     * freno saw that the primary feeds standbys which the store does not list, and only said so in its answer to
-     * explain.
-     */
+    /** Regression: only {@code explain} showed that the primary has standbys which the store does not list. */
     @Test
     void primaryWithUnlistedStandbysCausesAWarning() {
         setup.ask = ProbeTarget.ALL;
@@ -778,7 +801,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * A standby was promoted by mistake. An operator had it left out, and it still was the primary: jobs were refused.
+     * Regression: a standby that was promoted by mistake still counted as the primary after {@code skip-host}, so jobs
+     * were refused.
      */
     @Test
     void skippingAStandbyPromotedByMistakeAllowsWritesAgain() {
@@ -856,8 +880,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * An operator skipped the primary while the one before it was down, which had led when it last answered: a yes,
-     * although that one had no replica that was measured.
+     * Regression: an operator skipped the primary while its predecessor was down. The predecessor counted as the
+     * primary again, and checks returned 200 although none of its standbys was measured.
      */
     @Test
     void skippingTheOnlyReachablePostgresPrimaryDoesNotAllowWrites() {
@@ -874,7 +898,7 @@ class FailoverTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(3));
     }
 
-    /** An operator skipped the new primary while the old one was down, which counted again: a yes. */
+    /** Regression: the dead old primary counted as the primary again, and checks returned 200. */
     @Test
     void skippingTheNewPrimaryWhileTheOldOneIsDownDoesNotAllowWrites() {
         long[] written = {0};
@@ -890,7 +914,7 @@ class FailoverTest extends ThreeServerFixture {
         assertRefusesFor(Duration.ofSeconds(3));
     }
 
-    /** An old primary was kept, and took no writes: jobs were refused for as long as the new one named it. */
+    /** Regression: jobs were refused as long as the new primary had a channel to the read-only old primary. */
     @Test
     void oldPrimaryKeptReadOnlyAllowsWritesAfterTheFailover() {
         long[] written = {0};
@@ -904,8 +928,8 @@ class FailoverTest extends ThreeServerFixture {
     }
 
     /**
-     * An old primary that was started without {@code standby.signal} leads, too. Both were said to give no usable
-     * number.
+     * Regression: an old primary that was started without {@code standby.signal} is a primary too. freno reported only
+     * that both had no usable value.
      */
     @Test
     void twoPrimariesOnOneTimelineRefuseWritesWithThatReason() {
@@ -922,7 +946,7 @@ class FailoverTest extends ThreeServerFixture {
                 .startsWith("several servers report that they are the primary");
     }
 
-    /** The reason was said to be a primary that does not count bytes, with the advice to create an account there. */
+    /** Regression: freno blamed the primary for not reporting WAL bytes, and advised creating an account there. */
     @Test
     void unreplayedWalMetricNamesAStandbyStillOnTheOldTimeline() {
         setup.lag = ServerSettings.LagMethod.TO_COME;

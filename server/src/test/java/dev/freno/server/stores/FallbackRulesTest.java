@@ -67,7 +67,7 @@ class FallbackRulesTest {
         return new Throttle(app, store, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
     }
 
-    /** Rules for a name that the fallback answers for were kept and listed, but held no app. */
+    /** Regression: rules for a name that the fallback store serves were stored and listed, but throttled no app. */
     @Test
     void ruleForTheRequestedNameAppliesWhenTheFallbackStoreAnswers() {
         assertThat(check("job", "orders-0017", 0, throttle("job", "orders-0017", 1)))
@@ -99,7 +99,7 @@ class FallbackRulesTest {
         assertThat(check("job", "orders", 0, throttle("job", "orders-0017", 1))).isEqualTo(CheckReason.OK);
     }
 
-    /** As with all other rules: the more special name first, and of its rules the strictest. */
+    /** The precedence is the same as for all other rules. */
     @Test
     void mostSpecificAppWinsAndThenTheStrictestRuleOfBothStoreNames() {
         assertThat(check("job:a", "orders-0017", 0, throttle("job", "orders", 1), throttle("job:a", "orders-0017", 0)))

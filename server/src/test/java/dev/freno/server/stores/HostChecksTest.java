@@ -59,7 +59,7 @@ class HostChecksTest {
         questions.getLast().answer().complete(status);
     }
 
-    /** Ticks until the host is asked once more, and tells when that was. */
+    /** Advances time until the next HTTP check is sent, and returns that time. */
     private long nextAsked(long fromMillis) {
         int before = questions.size();
         for (long millis = fromMillis; millis <= fromMillis + 2 * INTERVAL; millis += 10) {
@@ -71,7 +71,6 @@ class HostChecksTest {
         throw new AssertionError("not asked again");
     }
 
-    /** A new host is not known to be in before its first check has ended. */
     @Test
     void resultIsPendingUntilTheFirstResponse() {
         checks.setHosts(List.of(ONE));
@@ -161,7 +160,10 @@ class HostChecksTest {
                 .toList();
     }
 
-    /** Hosts whose checks time out were due again before the last of them had a turn: 3,720 of 5,000 were never asked. */
+    /**
+     * Regression: hosts whose checks timed out were due again before the others had had a turn, so 3,720 of 5,000 were
+     * never checked.
+     */
     @Test
     void everyHostIsCheckedEvenWhenThousandsTimeOut() {
         int count = 5_000;
@@ -176,7 +178,6 @@ class HostChecksTest {
         assertThat(questions.stream().map(ProbeRequest::host).distinct()).hasSize(count);
     }
 
-    /** A host that was being asked when it left and joined again was asked twice as often from then on. */
     @Test
     void hostThatRejoinsDuringItsCheckIsNotCheckedTwiceAsOften() {
         checks.setHosts(List.of(ONE));
@@ -192,7 +193,7 @@ class HostChecksTest {
         assertThat(questions).hasSize(3);
     }
 
-    /** After a reload no host counted before it was asked again, which takes a while where there are many. */
+    /** Regression: after a reload, no host counted until it was checked again, which takes a while with many hosts. */
     @Test
     void reloadKeepsTheResultsOfRemainingHosts() {
         checks.setHosts(List.of(ONE, TWO));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A store whose primary does not say how far it has come. */
+/** Tests the log of a store whose primary does not report its position. */
 @Isolated("looks at a log")
 class HostWatchLogTest {
     private static final Duration MOMENT = Duration.ofMillis(300);
@@ -27,7 +27,7 @@ class HostWatchLogTest {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
     }
 
-    /** The documentation said so, and nothing was logged. */
+    /** Regression: the documentation promised this log message, but nothing was logged. */
     @Test
     void startAndEndOfTheFallbackToReplicaReportedLagAreLoggedOnce() {
         ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
@@ -50,7 +50,7 @@ class HostWatchLogTest {
         }
     }
 
-    /** PostgreSQL's was said to have no binary log, when it had just become a standby. */
+    /** Regression: freno logged that a PostgreSQL primary had no binary log, when it had just become a standby. */
     @Test
     void freshlyDemotedPostgresPrimaryLogsNothing() {
         primary.term = new Timeline(true, 1, "c");

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Stores as configured, that ignore hosts with {@code backup} in their names. */
+/** Creates store configurations that ignore hosts with {@code backup} in their names. */
 final class HttpCheckStoreConfigs {
     private HttpCheckStoreConfigs() {}
 

@@ -44,18 +44,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which hosts decide a metric, with the HTTP checks, rules and roles that there can be. */
+/** Tests which hosts count for a metric, depending on HTTP checks, rules and replication roles. */
 class MetricHostSelectorTest {
     private static final long SECOND = 1_000_000_000;
     private static final InstanceKey PRIMARY = new InstanceKey("p", 3306);
     private static final InstanceKey REPLICA = new InstanceKey("r", 3306);
     private static final InstanceKey SERIES = new InstanceKey("r", 9104);
 
-    /** Asked by nobody here. */
+    /** An external metric that these tests never fetch. */
     private static final HttpMetricSettings SIGNAL =
             new HttpMetricSettings(URI.create("http://127.0.0.1/"), new Secret(""), null, 1);
 
-    /** The first metric goes by the position of servers. */
+    /** Server settings whose first metric is the lag by replication position. */
     private static final ServerSettings KIND = new ServerSettings() {
         @Override
         public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
@@ -116,7 +116,7 @@ class MetricHostSelectorTest {
             answers.add(() -> checks.recordResult(host, status, failure));
         }
 
-        /** Does in each second what a running store does. */
+        /** Runs the periodic work of a store once for each of the given seconds. */
         Store pass(int seconds) {
             hosts.setDiscoveredHosts(listed);
             checks.setHosts(listed);
@@ -183,14 +183,19 @@ class MetricHostSelectorTest {
         assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    /** A primary that is not listed has no HTTP check, and was waited for without end: 404. */
+    /**
+     * Regression: an unlisted primary gets no HTTP check, but freno waited for its result forever, so checks returned
+     * 404.
+     */
     @Test
     void unlistedPrimarysMetricCountsWithoutAnHttpCheck() {
         listed = List.of(REPLICA);
         assertLoadDecides();
     }
 
-    /** What leaves the primary out as a host left its metric without any: 500. */
+    /**
+     * Regression: excluding the primary as a host left the primary's metric without any host, so checks returned 500.
+     */
     @Test
     void primarysMetricCountsEvenIfThePrimaryIsIgnoredSkippedOrReturns404() {
         ignored = List.of("p:");
@@ -203,14 +208,20 @@ class MetricHostSelectorTest {
         assertLoadDecides();
     }
 
-    /** A primary that took over had the grace of a replica, and one that hosts may do without was left out: its load did not count. */
+    /**
+     * Regression: a promoted server got a replica's grace period, or was dropped by the ignore rules, so the primary's
+     * load did not count.
+     */
     @Test
     void hostIgnoreRulesDoNotApplyToThePrimarysMetric() {
         mayMisbehave = new HostIgnoreRules(1, 0, true);
         assertLoadDecides();
     }
 
-    /** With its only standby taken out by its HTTP check, a store refused all writes; with skip-host it did not. */
+    /**
+     * Regression: a store refused all writes when an HTTP check excluded its only standby, although it did not with
+     * {@code skip-host}.
+     */
     @Test
     void primaryDecidesTheLagWhenItsOnlyStandbyIsExcluded() {
         Store store = lag(0);
@@ -229,7 +240,10 @@ class MetricHostSelectorTest {
         assertThat(store.pass(1).verdict().reason()).isEqualTo(CheckReason.OK);
     }
 
-    /** The first standby of a lone primary had its grace, and meanwhile nobody counted: 404 until it had caught up. */
+    /**
+     * Regression: no host counted during the grace period of a primary's first standby, so checks returned 404 until
+     * the standby had caught up.
+     */
     @Test
     void primaryDecidesTheLagDuringTheFirstStandbysGracePeriod() {
         Store store = lag(3600 * SECOND);
@@ -246,7 +260,6 @@ class MetricHostSelectorTest {
                 .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    /** The 0 of the primary must not make up for a standby of which nothing is known yet. */
     @Test
     void primarysZeroLagDoesNotReplaceAStandbyThatWasNeverRead() {
         hasHttpCheck = false;
@@ -256,7 +269,10 @@ class MetricHostSelectorTest {
         assertThat(store.pass(10).verdict().reason()).isEqualTo(CheckReason.PROBE_FAILED);
     }
 
-    /** A metric that another program knows of one host only had none while an operator had that host skipped for its lag: 500. */
+    /**
+     * Regression: an external metric with one series had no value while that series' host was skipped for its lag, so
+     * checks returned 500.
+     */
     @Test
     void onlySeriesOfAnExternalMetricCountsEvenIfItsHostIsSkipped() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);
@@ -271,7 +287,10 @@ class MetricHostSelectorTest {
         assertThat(store.pass(3).verdict().reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    /** Prometheus names a series by the port of the exporter, so it held jobs although its host was skipped as r:3306. */
+    /**
+     * Regression: Prometheus labels a series with the exporter's port, so the series throttled jobs although its host
+     * was skipped as r:3306.
+     */
     @Test
     void externalSeriesIsExcludedWhenItsHostIsSkippedOrIgnoredByDatabasePort() {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, MetricUnitKind.NUMBER, false, ProbeTarget.ELSEWHERE);

@@ -26,7 +26,7 @@ class NodeGroupEventDispatcherTest {
         events.setCallbacks(changes::incrementAndGet, fetches::incrementAndGet, () -> Rules.NONE);
     }
 
-    /** D35: a new leader of the original waited for the next round, up to ten seconds, before it knew any host. */
+    /** In the original freno, a new leader had no hosts until the next refresh, up to ten seconds later (D35). */
     @Test
     void becomingLeaderRefreshesTheHostsImmediately() {
         connect();

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the servers of a store are asked, and what their lag is while all goes on as ever. */
+/** Tests how the servers of a store are probed, and their lag, without failovers. */
 class ProbedServersTest extends ThreeServerFixture {
     @Test
     void lagOfCaughtUpReplicasIsTheTimeSinceThePrimaryWasProbed() {
@@ -55,8 +55,8 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     /**
-     * After RESET MASTER, or with a backup of yesterday, the primary has lower numbers than a replica that gets nothing
-     * any more.
+     * After RESET MASTER or a restore from backup, the primary has lower GTID numbers than a replica that no longer
+     * receives anything.
      */
     @Test
     void binlogResetOnThePrimaryRefusesWritesUntilTheReplicaReplicatesAgain() {
@@ -79,7 +79,8 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     /**
-     * What the replica got from its other primary hid that nothing came from the one that was reset: a yes without end.
+     * Regression: transactions from the second source hid that none arrived from the source that was reset, so checks
+     * returned 200 forever.
      */
     @Test
     void binlogResetOnOneOfTwoSourcesIsBrokenReplication() {
@@ -96,7 +97,7 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isFalse();
     }
 
-    /** Its primary was asked seconds ago, which is no lag of the replicas. */
+    /** The seconds since the primary's last probe must not be mistaken for replication lag. */
     @Test
     void dormantStoreProbesThePrimaryAgainBeforeAnsweringACheck() {
         setup.sleeps = true;
@@ -116,7 +117,9 @@ class ProbedServersTest extends ThreeServerFixture {
         }
     }
 
-    /** The replicas were asked as fast as they answered until the cache ended, and checks were refused meanwhile. */
+    /**
+     * Regression: the replicas were probed in a tight loop until the cache expired, and checks were refused meanwhile.
+     */
     @Test
     void cachedLagIsRefreshedBeforeItCouldExceedTheThreshold() {
         restartWithCache(Duration.ofSeconds(5));
@@ -128,10 +131,7 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(one.countRequests("look")).isLessThan(30);
     }
 
-    /**
-     * A cached lag was only read again when there was no time left, so that each slow answer refused writes for a
-     * moment.
-     */
+    /** Regression: a cached lag was refreshed only at the last moment, so every slow probe briefly refused writes. */
     @Test
     void cachedLagIsRefreshedEarlyEnoughForASlowProbe() {
         restartWithCache(Duration.ofSeconds(5));
@@ -145,8 +145,8 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     /**
-     * The first read check with a low threshold was refused: its primary had been asked long before, and replicas that
-     * answered sooner were asked again much later.
+     * Regression: the first read check with a low threshold was refused. The primary's last probe was old, and replicas
+     * that responded before the primary were probed again only much later.
      */
     @Test
     void checkWithALowerThresholdTriggersAnImmediateProbe() {
@@ -168,7 +168,10 @@ class ProbedServersTest extends ThreeServerFixture {
         }
     }
 
-    /** After a reload, the old store had to go after ten seconds, when a steady lag of twelve was not known yet. */
+    /**
+     * Regression: a reload replaced the old store after ten seconds, before the new store could measure a steady lag of
+     * twelve seconds.
+     */
     @Test
     void steadyLagBelowTheThresholdIsMeasuredBeforeTheReloadTimeout() {
         setup.threshold = 30;
@@ -191,7 +194,7 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(RunningStores.firstReadingsTimeout(store.store.config())).isEqualTo(Duration.ofMinutes(5));
     }
 
-    /** Whom it follows was asked once a second, whatever was configured. */
+    /** Regression: the replication status was read once a second, regardless of the configured interval. */
     @Test
     void dormantStoreIsProbedAtTheConfiguredLowRate() {
         setup.sleeps = true;
@@ -204,7 +207,10 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(one.requests.size() - before).isBetween(5L, 7L);
     }
 
-    /** The page showed a healthy store in red: its lag contained the time since the primary was last asked. */
+    /**
+     * Regression: the page showed a healthy store in red, because its lag included the time since the primary's last
+     * probe.
+     */
     @Test
     void dormantStoresReportDoesNotCountTheProbeIntervalAsLag() {
         setup.sleeps = true;
@@ -223,8 +229,8 @@ class ProbedServersTest extends ThreeServerFixture {
     }
 
     /**
-     * {@code freno status --hosts} and {@code freno explain} said that such a host counts, although the store took
-     * writes in spite of it.
+     * Regression: {@code freno status --hosts} and {@code freno explain} reported such a host as counted, although the
+     * store allowed writes despite it.
      */
     @Test
     void hostExcludedByIgnoreHostsCountIsReportedAsIgnored() {
@@ -259,7 +265,10 @@ class ProbedServersTest extends ThreeServerFixture {
                 .reason();
     }
 
-    /** Of Aurora PostgreSQL nobody saw which databases are read-only, nor why its writer is. */
+    /**
+     * Regression: on Aurora PostgreSQL, the note that lists read-only databases, or explains a read-only writer, was
+     * lost.
+     */
     @Test
     void selfReportedLagKeepsTheServersNote() {
         one.hasOwnSignal = true;
@@ -271,7 +280,7 @@ class ProbedServersTest extends ThreeServerFixture {
                         value -> assertThat(value.note()).asString().isEqualTo(one.note));
     }
 
-    /** People ignore their primary, since it has no lag; its position is the clock all the same. */
+    /** Operators ignore the primary because it has no lag, but freno needs its position to measure the replicas. */
     @Test
     void ignoredPrimaryIsStillProbedForItsPosition() {
         setup.ignored = List.of("db:1");
@@ -287,7 +296,9 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(failureKind()).isEqualTo(ProbeFailureKind.NOT_A_REPLICA);
     }
 
-    /** A store that lists only its primary never had a value of such a metric, and nobody could ever write. */
+    /**
+     * Regression: a store that listed only its primary never had a value for such a metric, so it refused all writes.
+     */
     @Test
     void primaryMetricIsReadFromTheOnlyListedServer() {
         setup.others = List.of(new MetricSpec(
@@ -298,7 +309,7 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(store.live.state().aggregates().get(1)).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
-    /** Checks said that it does not answer in time, so people looked for load and firewalls. */
+    /** Regression: checks reported a timeout, so operators looked for overload and firewalls. */
     @Test
     void primaryMetricReportsAccessDeniedByTheOnlyListedReplica() {
         setup.others = List.of(new MetricSpec(
@@ -341,7 +352,7 @@ class ProbedServersTest extends ThreeServerFixture {
         assertThat(List.of(primary.open, one.open, two.open)).containsOnly(0);
     }
 
-    /** freno's sessions kept a database from being dropped or renamed, whatever an operator skipped. */
+    /** Regression: freno's sessions prevented dropping or renaming a database, even with all hosts skipped. */
     @Test
     void skippingAllHostsClosesTheConnectionsUntilOneIsRecovered() {
         setup.ask = ProbeTarget.ALL;

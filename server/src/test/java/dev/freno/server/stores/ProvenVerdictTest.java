@@ -19,16 +19,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Holds verdicts against a simulated primary and its followers, whose true lag is known at each millisecond. Followers stand still and
- * catch up, answers are late, connections break, the machine of freno pauses, and other servers are promoted, in an order that a seed
- * decides. Time moves only when the test says so.
+ * Compares verdicts with the true lag of a simulated primary and its replicas in every millisecond. In an order that a
+ * seed decides, replicas stall and catch up, probes are slow, connections break, freno's machine pauses, and other
+ * servers are promoted. The test controls the clock.
  */
 class ProvenVerdictTest {
     private static final long MILLI = SteppedStore.MILLI;
     private static final double NANOS = 1e9;
     private static final int RUNS = 60;
 
-    /** Little happens in a store whose followers keep up. */
+    /** Few runs suffice for a store whose replicas keep up, because little happens in it. */
     private static final int HEALTHY_RUNS = 15;
 
     private static final int RUN_MILLIS = 15_000;
@@ -36,7 +36,7 @@ class ProvenVerdictTest {
     /** A server that applies what the primary wrote. */
     private static final class Member extends ScriptedServer {
         private final World world;
-        /** How many transactions of the store's history it has. */
+        /** The number of transactions that this server has applied. */
         private int applied;
 
         private int speed = 5;
@@ -72,7 +72,7 @@ class ProvenVerdictTest {
         }
     }
 
-    /** All servers of a store, and what was written there. */
+    /** The simulated servers of a store, and their transaction history. */
     private static final class World {
         private final long seed;
         private final boolean isHealthy;
@@ -83,7 +83,7 @@ class ProvenVerdictTest {
         /** When each transaction was committed. */
         private final List<Long> committedNanos = new ArrayList<>();
 
-        /** By whom: each took over at one of them. */
+        /** The successive primaries, each with the transaction at which it was promoted. */
         private final List<Reign> reigns = new ArrayList<>();
 
         private final PriorityQueue<Plan> plans = new PriorityQueue<>(Comparator.comparingLong(Plan::atNanos));
@@ -129,7 +129,7 @@ class ProvenVerdictTest {
             }
         }
 
-        /** Directly or by another one, but never in a circle. */
+        /** Makes the member replicate from the primary, directly or through a relay, but never in a cycle. */
         private void follow(Member member) {
             Member source = primary;
             if (random.nextInt(4) == 0) {
@@ -163,7 +163,7 @@ class ProvenVerdictTest {
             return new ScriptedPosition(counts);
         }
 
-        /** Some answers of a store in trouble are late. */
+        /** Occasionally delays a probe, unless the store is healthy. */
         void takeTime() {
             int millis = !isHealthy && random.nextInt(40) == 0 ? random.nextInt(600) : random.nextInt(2);
             store.advanceTime(Duration.ofMillis(millis));
@@ -188,7 +188,10 @@ class ProvenVerdictTest {
             behind += lag > threshold ? 1 : 0;
         }
 
-        /** The old primary takes no writes any more, or is dead; another one takes its place, and the rest follow it one by one. */
+        /**
+         * Makes the old primary read-only or kills it, promotes another server, and repoints the other servers one by
+         * one.
+         */
         private void failOver() {
             Member old = primary;
             isWritten = false;
@@ -225,7 +228,7 @@ class ProvenVerdictTest {
             });
         }
 
-        /** By how much the worst of those that are not the primary is behind it. */
+        /** Returns the true lag of the replica that is furthest behind the primary. */
         private double lag() {
             return members.stream()
                     .filter(member -> member != primary && member.applied < committedNanos.size())
@@ -245,7 +248,7 @@ class ProvenVerdictTest {
             }
         }
 
-        /** What is thrown here may be taken for a bug of a driver. */
+        /** Does not throw on a violation, because the probe loop could swallow the exception as a driver bug. */
         private void expectAtMost(double asked, double lag) {
             if (lag > asked && wrong == null) {
                 wrong = "seed %s after %s ms: allowed at %s s by a threshold of %s s"
@@ -285,7 +288,10 @@ class ProvenVerdictTest {
         assertThat(promotions).isGreaterThan(RUNS);
     }
 
-    /** Whatever the intervals say: a proof never ends for want of a question. */
+    /**
+     * Whatever the configured intervals are, a probe must come before the lag can no longer be proven to be below the
+     * threshold.
+     */
     @ParameterizedTest
     @ValueSource(doubles = {1, 0.5})
     void checkIsAlwaysAllowedWhileAllReplicasKeepUp(double share) {

@@ -4,7 +4,7 @@ import dev.freno.server.stores.probe.HttpCheckCounters;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Remembers what it is told, as text. */
+/** Records each counted HTTP check result as text. */
 final class RecordingObserver implements HttpCheckCounters {
     final List<String> recorded = new ArrayList<>();
 

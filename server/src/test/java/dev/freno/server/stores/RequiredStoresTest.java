@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever asks about a store asks about those that it requires. */
+/** Tests that a check of a store also evaluates the stores in its {@code RequiredClusters}. */
 class RequiredStoresTest {
     private static final InstanceKey HOST = new InstanceKey("db", 3306);
     private static final long SECOND = 1_000_000_000;
@@ -67,7 +67,10 @@ class RequiredStoresTest {
         return CheckRequest.forWriteCheck("job", "mysql", store);
     }
 
-    /** {@code freno explain} said that nothing is known of a required store, only because nobody had asked about it. */
+    /**
+     * Regression: {@code freno explain} reported no value for a required store, only because no client had checked that
+     * store recently.
+     */
     @Test
     void explainUsesTheLastValuesOfADormantRequiredStore() {
         group.leading = true;
@@ -120,7 +123,7 @@ class RequiredStoresTest {
                 .containsExactly(false, false, true);
     }
 
-    /** A store that refused for long is asked about less often: by the time of the one that refuses. */
+    /** The longer a store has refused writes, the longer clients are told to wait before they retry. */
     @Test
     void retryAfterDependsOnHowLongTheRequiredStoreHasRefused() {
         group.leading = true;
@@ -141,7 +144,10 @@ class RequiredStoresTest {
         assertThat(checker.isStoreHealthy(orders, now)).isFalse();
     }
 
-    /** A store that requires others was judged without them, as if it had refused since the start: its first refusal said to wait for a minute. */
+    /**
+     * Regression: a store was evaluated without its required stores, as if it had refused since startup, so its first
+     * refusal told clients to wait for a minute.
+     */
     @Test
     void storeCanBeEvaluatedWithOrWithoutItsRequiredStores() {
         readAll();

@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a store does as time passes. */
+/** Tests the behaviour of a running store over time, with a simulated clock. */
 class RunningStoreTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -66,7 +66,7 @@ class RunningStoreTest {
         return store.live.hostReadings(0).getFirst().status();
     }
 
-    /** It would be judged by those that are well, and the one that is behind may be the last to answer. */
+    /** Otherwise the healthy hosts would decide alone, although the lagging host may be the last to respond. */
     @Test
     void storeWaitsForAllInitialHostsButNotForLaterOnes() {
         ScriptedServer silent = new ScriptedServer(2) {
@@ -166,7 +166,7 @@ class RunningStoreTest {
                 .isBetween(IdleStoreSettings.WAKE_LIMIT, IdleStoreSettings.WAKE_LIMIT.plusMillis(5));
     }
 
-    /** It began with what had been read of it before it left. */
+    /** Regression: a returning host started with its reading from before it was removed. */
     @Test
     void returningHostDoesNotCountWithItsOldReading() {
         ScriptedServer away = new ScriptedServer(2);
@@ -196,7 +196,7 @@ class RunningStoreTest {
         assertThat(status()).isEqualTo(HostStatus.COUNTED);
     }
 
-    /** A slot of this name was left out of all stores, although only one of them was meant. */
+    /** Regression: skipping a replication slot in one store excluded the slots of that name from all stores. */
     @Test
     void skipRuleForAnotherStoreDoesNotAffectTheHost() {
         store.listHosts(server).advanceTime(SECOND);
@@ -212,7 +212,7 @@ class RunningStoreTest {
         store.store.rulesChanged(Rules.of(List.of(new SkippedHost(host, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))));
     }
 
-    /** What was asked when a host left may be answered later. */
+    /** A probe that is running when its host is removed may still complete afterwards. */
     @Test
     void lateProbeResultOfARemovedHostIsIgnored() {
         ScriptedServer leaving = new ScriptedServer(2) {
@@ -241,7 +241,7 @@ class RunningStoreTest {
         assertThat(store.events).isEmpty();
     }
 
-    /** The time in which a store slept counted as one in which it refused, so that the first client that asked was sent away for long. */
+    /** Regression: dormant time counted as time of refusal, so the first client was told to wait for a long time. */
     @Test
     void refusalDurationExcludesTheTimeAStoreWasDormant() {
         for (double asleep : new double[] {0, 5}) {
@@ -259,7 +259,10 @@ class RunningStoreTest {
         }
     }
 
-    /** After nearly each failover, an event and a webhook said that stores refused writes. They only had readings of a node that stood by. */
+    /**
+     * Regression: after nearly every change of leader, an event and a webhook reported refusals that came only from the
+     * follower's infrequent readings.
+     */
     @Test
     void newLeaderPublishesNoRefusalForAHealthyStore() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
@@ -280,7 +283,10 @@ class RunningStoreTest {
         }
     }
 
-    /** After a failover, or the first check for a while, clients of healthy stores were told to wait until these had recovered. */
+    /**
+     * Regression: after a change of leader, or on the first check after an idle period, clients of healthy stores had
+     * to wait for a recovery period.
+     */
     @Test
     void rareProbesOnAFollowerOrDormantStoreStartNoRecoveryPeriod() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
@@ -310,7 +316,10 @@ class RunningStoreTest {
         }
     }
 
-    /** Replicas without any lag kept a store closed, since their lag was only known to within half a second. */
+    /**
+     * Regression: replicas without any lag never ended the recovery period, because their lag was measured only to
+     * within half a second.
+     */
     @Test
     void recoveryPeriodEndsEvenWithALowRecoveryThreshold() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
@@ -328,7 +337,9 @@ class RunningStoreTest {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** A series of Prometheus that got another label closed its store for as long as a recovery takes. */
+    /**
+     * Regression: a Prometheus series that got another label made its store refuse writes for a whole recovery period.
+     */
     @Test
     void renamedPrometheusSeriesStartsNoRecoveryPeriod() {
         URI url = URI.create("http://prometheus");
@@ -346,7 +357,10 @@ class RunningStoreTest {
         }
     }
 
-    /** An overloaded replica that had left its pool no longer held jobs once it had no connection left for freno. */
+    /**
+     * Regression: an overloaded replica that had left its proxy's pool stopped throttling jobs once it had no
+     * connection left for freno.
+     */
     @Test
     void serverThatRefusesTheLoginCountsAsReachable() {
         store.listHosts(server).advanceTime(SECOND);
@@ -361,7 +375,7 @@ class RunningStoreTest {
         assertThat(store.store.isReachable(server.address)).isFalse();
     }
 
-    /** It was published by the node that led before. */
+    /** The previous leader has published the start of the refusal too. */
     @Test
     void newLeaderPublishesAnOngoingRefusalAgainAndThenItsEnd() {
         server.number = 5;

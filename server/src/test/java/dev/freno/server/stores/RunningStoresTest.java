@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Reloads: a changed key changes what it is about, and nothing of what is known of the hosts. */
+/** Tests that a reload applies the changed keys, and keeps the state of the hosts. */
 class RunningStoresTest {
     private static final long SECOND = 1_000_000_000;
     private static final long HOUR = 3600 * SECOND;
@@ -54,12 +54,12 @@ class RunningStoresTest {
     private static final MetricSpec LAG = new MetricSpec("lag", 1, 5 * SECOND);
 
     private final Map<String, Double> lags = new ConcurrentHashMap<>();
-    /** Servers that do not answer before this ends. */
+    /** Servers whose probes block until their latch is released. */
     private final Map<String, CountDownLatch> hang = new ConcurrentHashMap<>();
 
-    /** Servers that were asked. */
+    /** The servers that have been probed. */
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    /** Servers that are to be asked again for what they have refused. */
+    /** The servers on which a reload has requested a retry of rejected queries. */
     private final Set<String> triedAgain = ConcurrentHashMap.newKeySet();
 
     private final List<Event> events = Collections.synchronizedList(new ArrayList<>());
@@ -93,7 +93,7 @@ class RunningStoresTest {
             time,
             () -> {}));
 
-    /** Each server returns the number that the test has for its name. */
+    /** Server settings whose servers return the value that the test has set for their host name. */
     private final class Kind implements ServerSettings {
         @Override
         public DatabaseConnector newConnector(Duration deadline, TimeSource moments) {
@@ -123,7 +123,7 @@ class RunningStoresTest {
         }
     }
 
-    /** A cluster of the configuration, with a grace of an hour. */
+    /** A configured cluster, by default with a join grace period of one hour. */
     private record Cluster(
             String name, long graceNanos, CheckPolicy policy, List<MetricSpec> metrics, List<String> hosts) {
         Cluster(String name, String... hosts) {
@@ -178,7 +178,10 @@ class RunningStoresTest {
         return checker.check(request);
     }
 
-    /** Serves these from now on; returns when they are, and asks all the time whether jobs may write to a store. */
+    /**
+     * Reloads with these clusters and waits until they are served. Meanwhile it continuously checks the store {@code
+     * asked}.
+     */
     private void reload(@Nullable String asked, Cluster... clusters) {
         List<StoreConfig> latest = configuration(clusters);
         running.reloadStores(latest);
@@ -210,7 +213,10 @@ class RunningStoresTest {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    /** A reload of any key ended the grace of a host that joined, and jobs waited for hours until it had caught up. */
+    /**
+     * Regression: any reload ended the grace period of a new host, so jobs waited for hours until the host had caught
+     * up.
+     */
     @Test
     void reloadKeepsTheGracePeriodOfANewHost() {
         lags.put("b", 7200.0);
@@ -235,7 +241,10 @@ class RunningStoresTest {
         assertThat(check("main").reason()).as("it is no new host").isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
-    /** A cluster that left the configuration was gone before those that had required it were replaced: 404 for up to 10 s. */
+    /**
+     * Regression: a removed cluster disappeared before the clusters that required it were replaced, so checks returned
+     * 404 for up to 10 s.
+     */
     @Test
     void reloadKeepsARemovedClusterWhileAnotherStillRequiresIt() {
         start(new Cluster("pair", "a"), new Cluster("orders", "b").requires("pair"));
@@ -255,7 +264,10 @@ class RunningStoresTest {
         assertThat(check("pair").reason()).isEqualTo(CheckReason.NO_SUCH_STORE);
     }
 
-    /** After a right was granted, a reload tried servers again, but not those of a configuration that still had to replace the old one. */
+    /**
+     * Regression: after a privilege was granted, a reload did not retry the servers of a configuration that was still
+     * waiting to replace the old one.
+     */
     @Test
     void reloadRetriesTheServersOfAPendingConfiguration() {
         start(new Cluster("main", "a"));
@@ -283,7 +295,10 @@ class RunningStoresTest {
         reload("unknown", new Cluster("three", "a").isFallback());
     }
 
-    /** After a reload, a refusal was told of a second time, and its end never if the new configuration was the reason for it. */
+    /**
+     * Regression: a reload published an ongoing refusal a second time, and never published its end if the new
+     * configuration had ended it.
+     */
     @Test
     void reloadDuringARefusalPublishesItsEndButNoSecondStart() {
         start(new Cluster("main", "a"));
@@ -302,7 +317,10 @@ class RunningStoresTest {
         return List.copyOf(events).stream().filter(kind::isInstance).count();
     }
 
-    /** Until its hosts had been read, a new cluster passed for one that is not configured, and -if-exists allowed writes to it. */
+    /**
+     * Regression: until its hosts were read, a new cluster counted as not configured, so {@code check-if-exists}
+     * allowed writes to it.
+     */
     @Test
     void checkIfExistsRefusesANewClusterUntilItsHostsAreRead() {
         start(new Cluster("main", "a"));

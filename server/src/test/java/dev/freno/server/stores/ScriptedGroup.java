@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A group that is as a test says. */
+/** A fake group whose rules and leadership the test sets. */
 final class ScriptedGroup implements Group {
     Rules rules = Rules.NONE;
     boolean leading = true;

@@ -4,7 +4,7 @@ import dev.freno.core.position.ReplicationPosition;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many transactions of each server that ever was the primary. Immutable. */
+/** A fake replication position: the number of transactions from each server that has been the primary. Immutable. */
 record ScriptedPosition(Map<String, Long> transactions) implements ReplicationPosition {
     static ScriptedPosition of(String writer, long transactions) {
         return new ScriptedPosition(Map.of(writer, transactions));

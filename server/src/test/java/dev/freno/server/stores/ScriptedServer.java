@@ -21,26 +21,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A server that says what the test has it say. */
+/** A fake database server whose responses the test sets. */
 class ScriptedServer {
     private static final ReadingExplanation SHUTDOWN = ReadingExplanation.of("Server shutdown in progress");
 
     final InstanceKey address;
     String id;
-    /** Where it says that it runs. */
+    /** The host name that the server reports. */
     String machine = "";
 
     List<SourceChannel> sources = List.of();
 
     @Nullable ReplicationPosition position = ScriptedPosition.of("p", 0);
 
-    /** What it says of its cluster; null for none. */
+    /** The server's view of its Galera or Group Replication cluster; null if it is in none. */
     @Nullable ClusterView view;
 
-    /** Whether it knows by itself who leads; null if it does not. */
+    /** The server's role and timeline, as PostgreSQL reports them; null for MySQL. */
     @Nullable Timeline term;
 
-    /** How many servers it says that it feeds. */
+    /** The number of standbys that the server reports. */
     int standbys;
 
     /** The position of its binary log, if that differs from {@link #position}. */
@@ -50,30 +50,30 @@ class ScriptedServer {
     boolean answersWithErrors;
 
     boolean isReadOnly;
-    /** Whether it is to be asked for its lag, whatever its position. */
+    /** Whether the server reports its own lag, as Aurora does, instead of being compared by position. */
     boolean hasOwnSignal;
 
     @Nullable String note;
-    /** Why it does not say whom it follows; null if it does. */
+    /** The failure of reading the replication sources; null if reading them succeeds. */
     @Nullable ProbeFailureKind hidesSources;
 
-    /** What it says when it is asked for a number. */
+    /** The value that a metric query returns. */
     double number;
 
-    /** What it tells of those that follow it besides servers. */
+    /** The readings of the standbys and replication slots that the server reports. */
     Map<InstanceKey, DatabaseSession.StandbyOrSlotReading> followers = Map.of();
 
-    /** Why it has none; null if it has. */
+    /** The failure of a metric query; null if the query succeeds. */
     @Nullable ProbeFailureKind hasNoNumber;
 
-    /** Why there is no connection to it; null if there is. */
+    /** The failure of new connections; null if connecting succeeds. */
     @Nullable ServerException refuses;
 
-    /** What becomes of the connections that are there; null if they live. */
+    /** The failure of open connections; null if they work. */
     @Nullable ServerException breaks;
 
     @Nullable InetAddress foundAt;
-    /** What it was asked, in words. */
+    /** The names of all requests that the server has received. */
     final List<String> requests = new ArrayList<>();
 
     int open;
@@ -94,12 +94,12 @@ class ScriptedServer {
         return this;
     }
 
-    /** Takes as long as an answer takes. */
+    /** Called before each response. Subclasses override it to add a delay or a failure. */
     void beforeAnswer(String request) throws ServerException {
         requests.add(request);
     }
 
-    /** Called when it has answered, and nobody has heard it yet. */
+    /** Called after the server has computed a response, but before freno has received it. */
     void afterAnswer() {}
 
     long countRequests(String request) {

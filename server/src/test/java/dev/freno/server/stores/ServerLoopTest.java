@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One server that is asked for a number. */
+/** Tests the probe loop of a single server with a numeric metric. */
 class ServerLoopTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -81,7 +81,7 @@ class ServerLoopTest {
         assertThat(asked(Duration.ofSeconds(10))).isEqualTo(2);
     }
 
-    /** Servers end connections that were idle, when they restart, and for other good reasons. */
+    /** Servers close idle connections on a restart, and for other harmless reasons. */
     @Test
     void brokenIdleConnectionIsReopenedAndWritesAreAllowed() {
         store.listHosts(server).advanceTime(SECOND);
@@ -111,7 +111,10 @@ class ServerLoopTest {
         assertThat(store.events).hasAtLeastOneElementOfType(Event.HostRecovered.class);
     }
 
-    /** One metric that the account may not read, and that is only watched, made all others fail every five seconds. */
+    /**
+     * Regression: one watch-only metric for which the account lacked a privilege made all other metrics fail every five
+     * seconds.
+     */
     @Test
     void reconnectingForAMissingPrivilegeDoesNotFailOtherMetrics() {
         setup.others = List.of(new MetricSpec(
@@ -137,7 +140,7 @@ class ServerLoopTest {
         assertThat(denying.countRequests("connect")).isBetween(8L, 12L);
     }
 
-    /** A server bars the machine after a hundred logins that came to nothing. */
+    /** MySQL blocks the client's host after a hundred aborted logins. */
     @Test
     void refusedLoginIsRetriedRarelyDespiteLeadershipChanges() {
         server.refuses = new ServerException(
@@ -177,8 +180,8 @@ class ServerLoopTest {
     }
 
     /**
-     * The defect: a MySQL that was frozen for 140 s found a hundred connections that were given up, and barred the
-     * machine.
+     * Regression: a MySQL server that was frozen for 140 s then found a hundred aborted connections, and blocked
+     * freno's host.
      */
     @Test
     void hangingLoginsOpenFewConnectionsYetRecoveryIsNoticedQuickly() {
@@ -208,7 +211,10 @@ class ServerLoopTest {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** The defect: a server that let freno in and hung at each question got one a second, until it was full. */
+    /**
+     * Regression: a server that accepted the login but hung on every query got a new connection every second, until it
+     * ran out of connections.
+     */
     @Test
     void hangingQueriesAreRetriedWithBackoff() {
         store.listHosts(server).advanceTime(SECOND);
@@ -220,7 +226,7 @@ class ServerLoopTest {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** The loop of a server must not end, or the server would be lost until freno starts again. */
+    /** If the probe loop ended, the server would not be probed again until freno restarts. */
     @Test
     void probeLoopSurvivesAnErrorInTheDriver() {
         ScriptedServer broken = new ScriptedServer(1) {
@@ -236,7 +242,7 @@ class ServerLoopTest {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** The old server lived on, and freno went on to ask it. */
+    /** Regression: freno kept probing the old server, which was still running. */
     @Test
     void changedDnsAddressCausesAReconnectWithinAMinute() throws UnknownHostException {
         InetAddress before = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica that also collects from the primary of another database. */
+/** Tests a multi-source replica that also replicates from the primary of another database. */
 class SeveralSourcesTest extends ThreeServerFixture {
     private final ScriptedServer other = new ScriptedServer(4);
     private String others = "id4:1-7";
@@ -40,7 +40,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
                 new SourceChannel(other.address, other.id, true, !isSeenByTheReplica));
     }
 
-    /** Another team's database was shut down for the night, and so were all jobs of this one. */
+    /** Regression: when another team's database was shut down for the night, all jobs of this store stopped. */
     @Test
     void stoppedSecondSourceOfOneReplicaDoesNotRefuseWrites() {
         store.listHosts(one, two).advanceTime(Duration.ofSeconds(3));
@@ -66,7 +66,7 @@ class SeveralSourcesTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).as("jobs may write to either").isFalse();
     }
 
-    /** It may take writes that nobody gets. */
+    /** The second source may be accepting writes that no replica receives. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void stoppedSecondSourceRefusesWritesIfItHadBeenPromoted(boolean isMariaDb) {

@@ -462,7 +462,7 @@ class SituationsTest {
         cluster.expectAllowed();
     }
 
-    /** The text alternated, and at times advised making the primary a replica of the stopped server. */
+    /** Regression: the message alternated, and at times advised making the primary a replica of the stopped server. */
     @Test
     void heartbeatsOnEveryServerBlameOnlyTheStoppedReplica() {
         List.of(primary, first, second).forEach(ScriptedDatabase::startHeartbeat);
@@ -513,7 +513,7 @@ class SituationsTest {
         cluster.expectAllowed(WRITABLE_RELAY);
     }
 
-    /** The same wrong 200 came although Primary was set. */
+    /** Regression: checks returned 200 after each heartbeat of the relay, even though {@code Primary} was set. */
     @Test
     void stoppedRelayWithAHeartbeatIsPlainLagWhenPrimaryIsConfigured() {
         cluster.configurePrimary(primary);

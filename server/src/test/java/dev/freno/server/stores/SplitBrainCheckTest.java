@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clusters in which all replicate to each other, whole and in parts; some do not say where their nodes are, and have a
- * name instead of that.
+ * Tests Galera and Group Replication clusters, whole and split. Some clusters do not advertise the addresses of their
+ * nodes, and report only a cluster id.
  */
 class SplitBrainCheckTest {
     private static final Duration MOMENT = Duration.ofMillis(300);
@@ -30,7 +30,7 @@ class SplitBrainCheckTest {
     private final ScriptedServer one = new ScriptedServer(2).replicatingFrom(primary);
     private final ScriptedServer two = new ScriptedServer(3).replicatingFrom(primary);
     private SteppedStore store = setup.buildStore();
-    /** Of nodes that do not say where the others are. */
+    /** The cluster id that nodes report if they do not advertise addresses. */
     private String cluster = "";
 
     @AfterEach
@@ -58,7 +58,8 @@ class SplitBrainCheckTest {
     }
 
     /**
-     * A node that was started apart from its cluster was up to date forever, and had nothing of what the others wrote.
+     * Regression: a node that was bootstrapped apart from its cluster counted as up to date forever, although it lacked
+     * all writes of the other nodes.
      */
     @Test
     void singleNodeClusterHasNoLagOnlyWhileNoOtherHostMayAcceptWrites() {
@@ -93,19 +94,19 @@ class SplitBrainCheckTest {
         assertThat(newest(primary)).as("each has a cluster of its own").contains("db:2 may write");
     }
 
-    /** All of them replicate to each other. */
+    /** Makes these nodes one cluster, in which all replicate to each other. */
     private void together(ScriptedServer... nodes) {
         List.of(nodes).forEach(node -> sees(node, nodes));
     }
 
-    /** What a node says of who is there. */
+    /** Sets the cluster members that one node reports. */
     private void sees(ScriptedServer node, ScriptedServer... nodes) {
         boolean tells = cluster.isEmpty() && nodes.length > 1;
         node.replicatingFrom(tells ? nodes : new ScriptedServer[0]).view =
                 new ClusterView(nodes.length, 0, cluster, node.address.toString());
     }
 
-    /** From now on nobody gets an answer from these. */
+    /** Makes all connections to these servers fail from now on. */
     private static void die(ServerException why, ScriptedServer... servers) {
         for (ScriptedServer server : servers) {
             server.breaks = why;
@@ -114,8 +115,8 @@ class SplitBrainCheckTest {
     }
 
     /**
-     * Each part of a cluster that was split by mistake was taken for all of it, and had nothing of what the other one
-     * wrote.
+     * Regression: each half of a split cluster was mistaken for the whole cluster, although it lacked the writes of the
+     * other half.
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
@@ -152,7 +153,10 @@ class SplitBrainCheckTest {
         assertThat(store.allowsWrites()).as("one group follows the other").isTrue();
     }
 
-    /** It went on to count as a replica of the other one, which was not asked any more whether it is alone. */
+    /**
+     * Regression: the unreachable node still counted as a replica of the other node, so freno did not notice that the
+     * other node was alone.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void twoNodeClusterRefusesWritesWhileOneNodeTimesOut(String name) {
@@ -168,7 +172,7 @@ class SplitBrainCheckTest {
         assertThat(store.allowsWrites()).isFalse();
     }
 
-    /** They counted as a cluster of their own, by what they had said at last. */
+    /** Regression: by their last status, the two stopped nodes counted as a separate cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void lastOfThreeNodesHasNoLagWhenTheOthersStopTogether(String name) {
@@ -183,7 +187,8 @@ class SplitBrainCheckTest {
     }
 
     /**
-     * Nodes tell at different instants who is there. When one joined, all that was known of the others was forgotten.
+     * Regression: nodes report a membership change at different times, and when one node joined, freno discarded the
+     * readings of all others.
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
@@ -210,7 +215,7 @@ class SplitBrainCheckTest {
         }
     }
 
-    /** They belong to no part of it, and cost no more than themselves. */
+    /** Such replicas belong to neither side of a split, so their failures must not affect the cluster's nodes. */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void brokenOrUnreachableReplicasAreNotASplitBrain(String name) {
@@ -224,8 +229,8 @@ class SplitBrainCheckTest {
     }
 
     /**
-     * Others count one that is given all data anew, which takes hours, and in which nobody can write meanwhile: they
-     * waited for it.
+     * Regression: the other nodes list a node as a member during its state transfer, which takes hours. It cannot
+     * accept writes meanwhile, but jobs waited for it.
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
@@ -246,7 +251,10 @@ class SplitBrainCheckTest {
                 .isFalse();
     }
 
-    /** It was taken for another name of the nodes that answered, which have the same number, and was not missed. */
+    /**
+     * Regression: the unreachable node was mistaken for another address of the reachable nodes, which have the same
+     * {@code server_id}.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void unreachableNodeIsMissedEvenIfAllNodesShareOneServerId(String name) {
@@ -262,7 +270,7 @@ class SplitBrainCheckTest {
         assertThat(store.allowsWrites()).isFalse();
     }
 
-    /** A host that nobody asks, and another replica that was down, were taken for a second part of the cluster. */
+    /** Regression: an ignored host and a dead replica were mistaken for a second part of the cluster. */
     @Test
     void ignoredOrDeadHostsBesideASingleNodeWithAReplicaAreNotASplitBrain() {
         setup.ignored = List.of("db:9");
@@ -274,7 +282,7 @@ class SplitBrainCheckTest {
         allowsFor(Duration.ofSeconds(3));
     }
 
-    /** They were counted by address, and were too many or too few forever. */
+    /** Regression: nodes were counted by address, so the count never matched the cluster size. */
     @Test
     void nodesWithoutAdvertisedAddressesAreEachCountedOnce() {
         setup.ignored = List.of("db:3");
@@ -290,7 +298,7 @@ class SplitBrainCheckTest {
         assertThat(store.allowsWrites()).as("%s", lag()).isTrue();
     }
 
-    /** Nobody can ask the others. */
+    /** freno cannot probe the unlisted nodes, because it has no address for them. */
     @Test
     void unlistedNodesWithoutAdvertisedAddressesFailWithAdvice() {
         cluster = "aaaa-bbbb";
@@ -314,7 +322,7 @@ class SplitBrainCheckTest {
                 .orElseThrow();
     }
 
-    /** Nobody asks those, so that nobody knows whether they take writes. */
+    /** An ignored host is not probed, so it might be accepting writes. */
     @Test
     void singleNodeClusterFailsWhenAnotherHostIsIgnored() {
         setup.ignored = List.of("db:2");
@@ -324,7 +332,7 @@ class SplitBrainCheckTest {
         assertThat(failure()).isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
     }
 
-    /** It was taken for a second primary, and was behind nobody. */
+    /** Regression: the node was mistaken for a second primary, and so had no lag. */
     @Test
     void nodeSplitFromItsClusterFailsEvenIfItHasAReplica() {
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);

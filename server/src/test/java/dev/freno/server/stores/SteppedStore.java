@@ -40,13 +40,13 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole store whose servers are scripted. It has no threads: the test lets time pass, and with it the loops of the servers take
- * their steps, one after the other.
+ * A complete store with scripted servers and without threads. When the test advances the clock, the probe loops of the
+ * servers run their steps one after another.
  */
 final class SteppedStore implements AutoCloseable {
     static final long MILLI = 1_000_000;
 
-    /** So many steps of a server at one instant are a loop that spins. */
+    /** More steps of one probe loop at the same instant indicate a busy loop. */
     private static final int MANY_STEPS = 20;
 
     private static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -55,7 +55,7 @@ final class SteppedStore implements AutoCloseable {
     final List<Event> events = new ArrayList<>();
     final LiveStore live;
     final RunningStore store;
-    /** Asks nobody: these stores have no HTTP checks. */
+    /** Never used, because these stores have no HTTP checks. */
     private static final HttpFetcher FETCHER = new HttpFetcher(Vertx.vertx());
 
     /** Called in each millisecond, before freno does anything. */
@@ -65,7 +65,7 @@ final class SteppedStore implements AutoCloseable {
     private final ManualProbeThreads threads = new ManualProbeThreads();
     long now = 1_000 * MILLI;
 
-    /** A server's loop, and what its last step said. */
+    /** A server's probe loop, and the result of its last step. */
     private static final class LoopState {
         private final ProbeLoop loop;
         private long plannedNanos;
@@ -99,7 +99,7 @@ final class SteppedStore implements AutoCloseable {
         }
     }
 
-    /** Servers whose lag is told by position. */
+    /** Settings of scripted servers, whose lag is measured by replication position. */
     private final class ScriptedSettings implements ServerSettings {
         private final LagMethod lag;
         private final @Nullable InstanceKey primary;
@@ -137,7 +137,7 @@ final class SteppedStore implements AutoCloseable {
         double threshold = 1;
         ProbeSettings probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, DEADLINE);
         ServerSettings.LagMethod lag = ServerSettings.LagMethod.BY_POSITION;
-        /** Whose lag by position is a metric: on PostgreSQL, that of all. */
+        /** The hosts whose lag is measured. On PostgreSQL, these are all hosts. */
         ProbeTarget ask = ProbeTarget.REPLICAS;
 
         @Nullable InstanceKey primary;
@@ -146,14 +146,14 @@ final class SteppedStore implements AutoCloseable {
         boolean findsAllReplicas;
 
         List<String> ignored = List.of();
-        /** How many hosts may fail. */
+        /** The store's {@code IgnoreHostsCount}. */
         int ignoredHosts;
-        /** Whether it is asked rarely while nobody asks about it. */
+        /** Whether the store becomes dormant while no client checks it. */
         boolean sleeps;
 
         /** Metrics beside the lag. */
         List<MetricSpec> others = List.of();
-        /** The last of them that other programs report, which the test does in their place. */
+        /** The external metrics, which are the last of {@link #others}. The test supplies their values. */
         Map<String, HttpMetricSettings> signals = Map.of();
 
         StoreSpec.@Nullable RecoveryPeriod recovery;
@@ -222,7 +222,7 @@ final class SteppedStore implements AutoCloseable {
         return new Moment(now, now / MILLI);
     }
 
-    /** It lists these from now on. */
+    /** Sets the store's host list. */
     SteppedStore listHosts(ScriptedServer... listed) {
         for (ScriptedServer server : listed) {
             servers.put(server.address, server);
@@ -232,18 +232,18 @@ final class SteppedStore implements AutoCloseable {
         return this;
     }
 
-    /** There is this server, too, which others may name. */
+    /** Adds a server that is not in the host list, but that replicas may have as their source. */
     SteppedStore addUnlistedServer(ScriptedServer other) {
         servers.put(other.address, other);
         return this;
     }
 
-    /** What each name stands for from now on. */
+    /** Makes every host name resolve to this address from now on. */
     void resolveNamesTo(InetAddress address) {
         threads.found = address;
     }
 
-    /** All that happens within one millisecond. */
+    /** Advances the clock by one millisecond, and runs everything that is due. */
     void advanceOneMillisecond() {
         now += MILLI;
         world.run();

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
-/** A store of a primary and two replicas, by what its servers say of each other. */
+/** A store with a scripted primary and two scripted replicas. */
 abstract class ThreeServerFixture {
     static final Duration MOMENT = Duration.ofMillis(300);
     static final InstanceKey SERVICE = new ScriptedServer(9).address;
@@ -45,7 +45,7 @@ abstract class ThreeServerFixture {
         primary.position = ScriptedPosition.of("p", transactions);
     }
 
-    /** Moves the address of a service, at which {@code two} follows the primary. */
+    /** Points the service address, from which {@code two} replicates, at the given server. */
     void pointServiceAddressTo(ScriptedServer leader) {
         store.servers.put(SERVICE, leader);
         two.sources = List.of(new SourceChannel(SERVICE, leader.id, true));
@@ -65,7 +65,7 @@ abstract class ThreeServerFixture {
         restart();
     }
 
-    /** Lets time pass, in each millisecond of which no write may be allowed. */
+    /** Advances time, and asserts in every millisecond that writes are refused. */
     void assertRefusesFor(Duration time) {
         for (int i = 0; i < time.toMillis(); i++) {
             store.advanceOneMillisecond();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Checks that wait because readings are too old to prove their threshold. */
+/**
+ * Tests checks that wait for a new probe, because the readings are too old to prove that the lag is below their
+ * threshold.
+ */
 @Isolated("checks wait for 100 ms at most, which other tests could take")
 class ThresholdProofTest {
     private static final long MILLI = 1_000_000;
@@ -71,7 +74,7 @@ class ThresholdProofTest {
         assertThat(needsNewReadings(0.2, 403)).isFalse();
     }
 
-    /** Where hosts do not answer, waiting again and again would help nobody. */
+    /** If the hosts do not respond, making every check wait would only add latency. */
     @Test
     void checksStopWaitingAfterOneTimeoutOfUnresponsiveHosts() throws Exception {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
@@ -86,7 +89,10 @@ class ThresholdProofTest {
         assertThat(alarms).hasValue(0);
     }
 
-    /** The first one was refused because of a value that was only as exact as the threshold of the store demands. */
+    /**
+     * Regression: the first such check was refused, because the lag had been measured only as precisely as the store's
+     * own threshold requires.
+     */
     @Test
     void checkWithAThresholdBelowTheLagWaitsOnlyForOneFreshReading() {
         assertThat(needsNewReadings(0.005, 400)).isTrue();
@@ -98,7 +104,7 @@ class ThresholdProofTest {
         assertThat(alarms).hasValue(1);
     }
 
-    /** A node that follows asks its hosts rarely: what they said proves little when it begins to lead. */
+    /** A follower probes rarely, so its readings may be too old when it becomes the leader. */
     @Test
     void newLeaderWaitsForReadingsOnlyIfItsOldOnesAreTooOld() {
         assertThat(store.needsNewReadings(null, 1_100 * MILLI)).isFalse();
@@ -113,7 +119,7 @@ class ThresholdProofTest {
         assertThat(store.needsNewReadings(null, 1_104 * MILLI)).isFalse();
     }
 
-    /** A new leader refused because of what it had read while it asked rarely. */
+    /** Regression: a new leader refused a check because of an old reading from its time as a follower. */
     @Test
     void newLeaderWaitsForFreshReadingsInsteadOfRefusingByOldOnes() {
         store.recordReading(ONE, 0, new MetricReading.Value(5, 100 * MILLI), at(100));
@@ -129,7 +135,10 @@ class ThresholdProofTest {
         assertThat(needsNewReadings(0.5, 9_001)).as("a read check").isTrue();
     }
 
-    /** The last leader refused, and the next one allowed for a moment what it had read half a second before. */
+    /**
+     * Regression: the old leader refused writes, but the new leader briefly allowed them by a reading from half a
+     * second earlier.
+     */
     @Test
     void newLeaderAlwaysWaitsForFreshReadingsOfANonLagMetric() {
         store = storeOf(MetricUnitKind.NUMBER);

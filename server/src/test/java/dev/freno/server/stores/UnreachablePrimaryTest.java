@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the lag of replicas is while freno cannot ask their primary. */
+/** Tests the lag of replicas while freno cannot probe their primary. */
 class UnreachablePrimaryTest extends ThreeServerFixture {
     private static final ReplicationPosition INCOMPARABLE = new ReplicationPosition() {
         @Override
@@ -58,8 +58,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * A primary that had no connection left, or did not know the new password, was said not to answer, as if it were
-     * down.
+     * Regression: a primary that had no connection left, or rejected the new password, was reported as not responding,
+     * as if it were down.
      */
     @ParameterizedTest
     @EnumSource(
@@ -104,8 +104,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * After a reload, one of a pair of primaries that was down passed for the primary of all, and was no longer missed:
-     * a yes.
+     * Regression: after a reload, the dead server of a primary pair was mistaken for the only primary, so its failure
+     * was ignored and checks returned 200.
      */
     @Test
     void deadListedServerOfAPrimaryPairStillRefusesWritesAfterAReload() {
@@ -126,7 +126,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isFalse();
     }
 
-    /** It counted as a second primary that takes writes: all were refused until it was back. */
+    /**
+     * Regression: after a reload, the dead passive server counted as a second writable primary, so all checks were
+     * refused until it was back.
+     */
     @Test
     void deadSkippedPassivePrimaryStillAllowsWritesAfterAReload() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
@@ -148,8 +151,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * One of a pair of primaries was down, and a replica of the other one said that it is up to date: a yes, although
-     * both lacked its last writes.
+     * Regression: one primary of a pair was down, and a replica of the other one reported no lag. Checks returned 200,
+     * although both lacked the dead primary's last writes.
      */
     @Test
     void replicaReportedLagIsNotTrustedWhileItsSourcesPeerPrimaryIsDown() {
@@ -174,8 +177,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * After a reload, a replica's own word counted while the machine of its primary was down: a yes, although nobody
-     * knew what it lacked.
+     * Regression: after a reload, Seconds_Behind_Source counted while the primary's machine was down, so checks
+     * returned 200 although the true lag was unknown.
      */
     @Test
     void replicaReportedLagIsNotTrustedAfterAReloadWhileTheKnownPrimaryTimesOut() {
@@ -192,8 +195,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * While the primary was down, a replica of a skipped replica said that it is up to date: a yes, although both had
-     * lost their replication.
+     * Regression: while the primary was down, a replica of a skipped relay reported no lag, so checks returned 200
+     * although both were cut off from the primary.
      */
     @Test
     void replicaReportedLagIsNotTrustedBehindARelayWithBrokenReplication() {
@@ -211,8 +214,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * An old primary that came back was found by a replica before freno tried it again. The replica said that it is up
-     * to date, and lacked all that the new primary had written.
+     * Regression: a replica reconnected to a returning old primary before freno had retried that server. The replica
+     * reported no lag, but lacked all writes of the new primary.
      */
     @Test
     void reconnectedReplicasLagIsNotTrustedUntilFrenoHasRetriedThePrimary() {
@@ -248,7 +251,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(((MetricAggregate.HighestValue) lagAggregate()).value()).isEqualTo(0.5);
     }
 
-    /** A replica of a dead primary says 0 for a minute, which was a yes after a start of freno. */
+    /**
+     * Regression: a replica of a dead primary reports a lag of 0 for a minute, so checks returned 200 after freno had
+     * started.
+     */
     @Test
     void replicaReportedLagIsNotTrustedForAMinuteIfThePrimaryTimesOutFromStartup() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
@@ -276,7 +282,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
                 .isFalse();
     }
 
-    /** A listed primary behind a firewall held jobs forever, and one that was not listed only for 65 s. */
+    /**
+     * Regression: a listed primary behind a firewall blocked jobs forever, whereas an unlisted one did so only for 65
+     * s.
+     */
     @Test
     void listedPrimaryThatAlwaysTimesOutEventuallyFallsBackToReplicaReportedLag() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
@@ -293,8 +302,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
     }
 
     /**
-     * The nodes of a cluster follow nobody, and it was said that their replication has stopped: no writes,
-     * indefinitely.
+     * Regression: cluster nodes have no replication channel, so freno reported their replication as stopped, and
+     * refused writes forever.
      */
     @Test
     void replicaOfAClusterNodeUsesItsReportedLagIfPositionsAreIncomparable() {
@@ -309,7 +318,10 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** A replica of a replica said 0 although its source was ten minutes behind, and not listed: a yes. */
+    /**
+     * Regression: a replica reported a lag of 0 although its unlisted relay was ten minutes behind, so checks returned
+     * 200.
+     */
     @Test
     void replicaWithAnIncomparablePositionIncludesTheLagOfItsRelay() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
@@ -341,7 +353,9 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         assertThat(store.allowsWrites()).isTrue();
     }
 
-    /** Jobs were refused forever, although all that the replica has was written by the listed primary. */
+    /**
+     * Regression: jobs were refused forever, although all of the replica's transactions came from the listed primary.
+     */
     @Test
     void replicaOfARelayThatRefusesTheLoginIsMeasuredAgainstTheOriginOfItsGtids() {
         ScriptedServer middle = new ScriptedServer(4);
@@ -367,7 +381,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
                 .isEqualTo(ProbeFailureKind.PRIMARY_UNKNOWN);
     }
 
-    /** All that was said is that the primary is no replica. */
+    /** Regression: the only message was that the primary is not a replica. */
     @Test
     void relayThatRefusesTheLoginAndRelaysUnknownGtidsAdvisesSettingPrimary() {
         ScriptedServer middle = new ScriptedServer(4);
@@ -381,7 +395,7 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
                         + " the server that takes writes");
     }
 
-    /** freno had a way to the standbys only, and the advice was to create an account that was there. */
+    /** Regression: freno had access only to the standbys, and advised creating an account that already existed. */
     @Test
     void slotsMetricAdvisesWatchWhenThePrimaryRefusesTheLogin() {
         setup.ask = ProbeTarget.ALL;

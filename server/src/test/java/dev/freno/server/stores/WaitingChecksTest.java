@@ -33,13 +33,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that wait, with time that a test moves. */
+/** Tests checks that wait until the store allows writes, with a simulated clock. */
 class WaitingChecksTest {
     private static final InstanceKey HOST = new InstanceKey("replica-1", 3306);
     private static final StoreKey STORE = new StoreKey("mysql", "main1");
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    /** Of which only the event loop is used, whose time can be moved. */
+    /** Only the channel's event loop is used, because a test can advance its clock. */
     private final EmbeddedChannel loop = new EmbeddedChannel();
 
     private final ScriptedGroup group = new ScriptedGroup();
@@ -153,7 +153,9 @@ class WaitingChecksTest {
         assertThat(allowed).hasSize(5);
     }
 
-    /** A check of a store that a reload had just added was answered 404 at once, whatever its wait. */
+    /**
+     * Regression: a check of a store that a reload had just added returned 404 immediately, even if it asked to wait.
+     */
     @Test
     void checkWaitsForAConfiguredStoreThatIsNotServedYet() {
         read(0.5);
@@ -247,7 +249,10 @@ class WaitingChecksTest {
         assertThat(allowed).containsExactly("archiver");
     }
 
-    /** Who draws each time it is looked at is refused in the end, whatever the share. */
+    /**
+     * If the ratio were drawn at each reevaluation, every waiting check would eventually be refused, however small the
+     * ratio.
+     */
     @Test
     void throttleRatioIsDrawnOnlyOncePerWaitingCheck() {
         throttle("archiver", 0.2);
@@ -319,7 +324,10 @@ class WaitingChecksTest {
         assertThat(refused).hasSize(501);
     }
 
-    /** The fallback answered for a store that a reload had configured meanwhile: a yes, although that store was behind. */
+    /**
+     * Regression: the fallback allowed a waiting check of a store that a reload had configured meanwhile, although that
+     * store was lagging.
+     */
     @Test
     void checkWaitingOnTheFallbackIsAnsweredByTheStoreOnceThatIsConfigured() {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(), null, true);
@@ -343,7 +351,10 @@ class WaitingChecksTest {
         assertThat(check.verdict().toCompletableFuture()).isCompletedWithValueMatching(verdict -> !verdict.isAllowed());
     }
 
-    /** The reading that allowed a check of a store that requires another one did not let it go: it waited for the next look. */
+    /**
+     * Regression: for a store that requires another one, a good reading did not release the waiting check until the
+     * next periodic review.
+     */
     @Test
     void checkIsReleasedByTheNextReadingOfItsStoreOrOfARequiredStore() {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(STORE), null, false);

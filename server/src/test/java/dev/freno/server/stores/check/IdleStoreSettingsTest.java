@@ -57,7 +57,10 @@ class IdleStoreSettingsTest {
         assertThat(log.lines()).isEmpty();
     }
 
-    /** Between two slow probes its health would look bad to the other leaders, and they would refuse its writers. */
+    /**
+     * Between two slow probes, the store would look unhealthy to the other leaders, which would then refuse their
+     * writers.
+     */
     @Test
     void shareDomainDisablesDormancyWithAWarning() throws IOException {
         assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), true)).isFalse();

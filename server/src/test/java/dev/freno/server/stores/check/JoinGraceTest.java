@@ -36,7 +36,7 @@ class JoinGraceTest {
         assertThat(join(7).graceUntilNanos()).isEqualTo(HostReading.NO_GRACE);
     }
 
-    /** Once is enough: a store that is behind when a host joins was healthy all the same. */
+    /** It suffices that the store was healthy once, even if it is lagging when the host joins. */
     @Test
     void hostGetsTheFullGracePeriodOnceTheMetricWasHealthy() {
         collect(5);
@@ -53,7 +53,7 @@ class JoinGraceTest {
         assertThat(none.removedHostCount()).isZero();
     }
 
-    /** An inventory that flickers must not keep a host that is behind out for ever. */
+    /** A flapping inventory must not exclude a lagging host forever by renewing its grace period. */
     @Test
     void brieflyAbsentHostResumesItsOldGracePeriod() {
         collect(1);

@@ -55,7 +55,10 @@ final class LiveStoreTest {
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(2, A, 12, 10 + FRESHNESS));
     }
 
-    /** While one of a thousand hosts failed, each reading of the others took a look at all of them. */
+    /**
+     * Regression: while one of a thousand hosts was failing, every reading of any other host caused a scan of all
+     * hosts.
+     */
     @Test
     void reaggregationIsBatchedWhileOneOfManyHostsFails() {
         List<InstanceKey> hosts = IntStream.range(0, 200)
@@ -76,7 +79,7 @@ final class LiveStoreTest {
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
-    /** They were decided by what was known of the hosts before they had answered, and refused. */
+    /** Regression: waiting checks were refused by the aggregate from before the hosts had responded. */
     @Test
     void waitingChecksAreReleasedWithTheReadingsOfAllHosts() {
         List<InstanceKey> hosts = IntStream.range(0, 200)
@@ -108,7 +111,7 @@ final class LiveStoreTest {
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
-    /** The one that is behind may be the last to answer. */
+    /** The lagging host may be the last to respond. */
     @Test
     void metricIsNotCollectedUntilAllInitialHostsRespondOrTimeOut() {
         live.setHosts(List.of(), at(0));
@@ -128,7 +131,7 @@ final class LiveStoreTest {
         assertThat(other.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
     }
 
-    /** After a moment without hosts, the first one that answered decided alone. */
+    /** Regression: after a brief empty host list, the first host to respond decided alone. */
     @Test
     void metricWaitsForAllHostsAgainAfterAnEmptyHostList() {
         live.setHosts(List.of(A, B), at(0));
@@ -143,8 +146,8 @@ final class LiveStoreTest {
     }
 
     /**
-     * After a reload, a replica that was behind did not count for two seconds if it had been skipped, or taken for the primary, until then: it was taken for
-     * one that has just joined.
+     * Regression: after a reload, a lagging replica that had been skipped, or mistaken for the primary, was treated as
+     * a new host and did not count for two seconds.
      */
     @Test
     void recoveredHostWithoutAReadingFailsTheMetricUntilItIsRead() {
@@ -167,7 +170,7 @@ final class LiveStoreTest {
         assertThat(aggregate()).isEqualTo(new MetricAggregate.HighestValue(1, A, 10, 10 + FRESHNESS));
     }
 
-    /** The original kept what it knew of a host that left, and served it when the host came back (D30). */
+    /** The original freno kept the reading of a removed host, and used it when the host came back (D30). */
     @Test
     void returningHostHasNoOldReading() {
         live.setHosts(List.of(A, B), at(0));
@@ -260,7 +263,7 @@ final class LiveStoreTest {
                 : Double.NaN;
     }
 
-    /** D29: a replica that joins far behind does not turn a healthy store away, before its grace is over. */
+    /** A new replica that is far behind must not throttle a healthy store during its grace period (D29). */
     @Test
     void newHostOfAHealthyStoreCountsOnceItIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, 2 * GRACE));
@@ -288,7 +291,7 @@ final class LiveStoreTest {
         assertThat(value(store, 0)).isEqualTo(600);
     }
 
-    /** At the start all hosts are new, and the grace of all would hide that the store is behind. */
+    /** At startup all hosts are new, and a grace period for all of them would hide that the store is lagging. */
     @Test
     void newHostGetsNoGracePeriodBeforeTheStoreWasHealthy() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
@@ -299,7 +302,6 @@ final class LiveStoreTest {
         assertThat(value(store, 0)).isEqualTo(700);
     }
 
-    /** The other metrics of the host are what they are. */
     @Test
     void gracePeriodEndsSeparatelyForEachMetric() {
         LiveStore store = graceful(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
@@ -314,7 +316,7 @@ final class LiveStoreTest {
         assertThat(value(store, 1)).isEqualTo(7);
     }
 
-    /** Blue and green: nothing is proved before a new host is within the threshold. */
+    /** A blue-green deployment replaces all hosts at once. */
     @Test
     void replacingAllHostsYieldsNoValueUntilOneIsWithinTheThreshold() {
         LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
@@ -368,7 +370,7 @@ final class LiveStoreTest {
         assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
-    /** Two metrics, of which the second is not read by the time of the others. */
+    /** The store has two metrics, and the last host's reading of the second metric arrives later than the others. */
     @Test
     void waitingChecksAreReleasedOnceEveryCountedHostHasFreshReadings() {
         OnDemandProbing dormancy =
@@ -394,7 +396,10 @@ final class LiveStoreTest {
         assertThat(waiting).isDone();
     }
 
-    /** A new leader answered by old readings of a replica that reports its own lag, because the lag of another one was proven. */
+    /**
+     * Regression: a new leader used old readings of a replica that reports its own lag, because another replica's lag
+     * was proven by position.
+     */
     @Test
     void newLeaderWaitsForFreshReadingsIfAnyHostReportsItsOwnLag() {
         for (boolean jumps : List.of(false, true)) {

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
-/** When a store falls asleep, what wakes it, and who waits for how long; with a clock that is a number. */
+/** Tests when a store becomes dormant, what wakes it, and how long checks wait, with a simulated clock. */
 class OnDemandProbingTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long AFTER = IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
@@ -70,7 +70,7 @@ class OnDemandProbingTest {
         assertThat(readings.becomeDormantIfIdle(now + AFTER)).isFalse();
     }
 
-    /** The instant is noted once a second only, and yet no store is taken for quiet before its minute is over. */
+    /** This must hold although the time of the last check is recorded only once a second. */
     @Test
     void storeNeverBecomesDormantWithinAMinuteOfTheLastCheck() {
         SplittableRandom random = new SplittableRandom(7);
@@ -114,7 +114,7 @@ class OnDemandProbingTest {
         assertThat(readings.needsNewReadings(null, STATE, now + 2 * SECOND)).isFalse();
     }
 
-    /** Only what began after the first check counts: a cached lag was read when hosts were asked rarely, and refused the checks that waited. */
+    /** Regression: a lag that was cached while the store was dormant refused the waiting checks. */
     @Test
     void wakeUpRequiresReadingsNewerThanTheFirstCheck() {
         long now = START + 2 * AFTER;
@@ -131,7 +131,7 @@ class OnDemandProbingTest {
         assertThat(since).hasValue(now + 7);
     }
 
-    /** A value of the time in which another node led could take back that one's refusal. */
+    /** A reading from the previous leader's term could allow writes that the previous leader had already refused. */
     @Test
     void newLeaderRequiresReadingsNewerThanItsElection() {
         readings.onBecameLeader(START);
@@ -157,7 +157,6 @@ class OnDemandProbingTest {
         assertThat(readings.needsNewReadings(null, STATE, now + LIMIT)).isFalse();
     }
 
-    /** The store's loop never looks: the limit holds all the same, by a timer of its own. */
     @Test
     void waitEndsByTimerEvenIfTheProbeLoopIsStuck() {
         OnDemandProbing stuck = readings(Duration.ofMillis(20));
@@ -198,7 +197,7 @@ class OnDemandProbingTest {
         assertThat(readings.becomeDormantIfIdle(START + AFTER + 2 * SECOND)).isFalse();
     }
 
-    /** However checks and the loop meet: each sleep is ended by one alarm, and nobody waits forever. */
+    /** However checks and the probe loop interleave, no check may wait forever. */
     @Test
     void concurrentChecksTriggerExactlyOneWakeUpPerDormancy() throws InterruptedException {
         AtomicBoolean over = new AtomicBoolean();

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A store that refuses above 5 and is good at 3, for three seconds; it is read once a second. */
+/** The store refuses writes above 5, and recovers after three seconds at or below 3. It is probed once a second. */
 class OverloadRecoveryTest {
     private static final InstanceKey HOST = new InstanceKey("db", 3306);
     private static final long SECOND = 1_000_000_000;
@@ -40,7 +40,7 @@ class OverloadRecoveryTest {
         return new Moment(second * SECOND, 0);
     }
 
-    /** Reads these values, one a second; whether writes wait after the last one. */
+    /** Records these values, one per second, and returns whether writes are refused after the last one. */
     private boolean isHeldAfter(double... values) {
         for (double value : values) {
             second++;
@@ -61,7 +61,7 @@ class OverloadRecoveryTest {
         live.reaggregateIfReadingsExpired(now());
     }
 
-    /** In the original, a restart refuses writes to all such stores. */
+    /** In the original freno, every store with a recovery period refuses writes after a restart. */
     @Test
     void storeThatNeverExceededTheThresholdNeedsNoRecovery() {
         assertThat(isHeldAfterAFailure()).isFalse();
@@ -92,7 +92,7 @@ class OverloadRecoveryTest {
         assertThat(isHeldAfterAFailure()).isTrue();
     }
 
-    /** In the original, time without hosts is good time, and so is that of one old value. */
+    /** In the original freno, time without hosts, or with a single stale value, counts toward the recovery. */
     @Test
     void timeWithoutHostsOrReadingsDoesNotCountAsRecovery() {
         isHeldAfter(6, 1);
@@ -105,7 +105,7 @@ class OverloadRecoveryTest {
         assertThat(isHeldAfter(1)).isFalse();
     }
 
-    /** A follower asks as rarely as it likes: what it has seen stands when it comes to lead. */
+    /** The progress that a follower has observed still counts when it becomes the leader. */
     @Test
     void recoveryProgressesOnAFollowerDespiteRareReadings() {
         isHeldAfter(6, 1);
@@ -131,7 +131,6 @@ class OverloadRecoveryTest {
         assertThat(live.state().recovering()).isFalse();
     }
 
-    /** After a reload. */
     @Test
     void recoveryPeriodContinuesAcrossAReload() {
         isHeldAfter(6, 1, 1);

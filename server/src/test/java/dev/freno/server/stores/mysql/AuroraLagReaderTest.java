@@ -20,7 +20,7 @@ class AuroraLagReaderTest {
         return lag.parseLag(row, Duration.ofSeconds(atSecond).toNanos());
     }
 
-    /** A row that was written long ago was taken for what the reader says now. */
+    /** Regression: an outdated status row was mistaken for the reader's current lag. */
     @Test
     void lagIsTrustedOnlyWhileTheStatusRowKeepsChanging() {
         assertThat(read("0.02", "12:00:00", 100)).as("it may be of yesterday").isNull();

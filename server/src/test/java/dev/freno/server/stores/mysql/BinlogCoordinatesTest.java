@@ -24,7 +24,10 @@ class BinlogCoordinatesTest {
                 .isEqualTo(expected);
     }
 
-    /** The longer name counted as the later log, so that a replica which was detached by it had everything. */
+    /**
+     * Regression: the longer file name counted as the later binlog, so a replica that was detached by renaming its file
+     * seemed up to date.
+     */
     @Test
     void binlogsWithDifferentBaseNamesAreIncomparable() {
         BinlogCoordinates primary = new BinlogCoordinates("a", "binlog.000003", 75_228);

@@ -20,7 +20,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Hosts that do not answer, in every way in which a host can fail to. */
+/** Tests hosts that refuse connections, drop packets or hang. */
 @Tag("slow")
 class DeadHostsIT {
     private static final int REFUSING = 800;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real MariaDB replicas that do not get every replication domain, or not at one pace. */
+/** Tests real MariaDB replicas that filter replication domains, or apply them at different speeds. */
 @Tag("slow")
 class DomainsIT {
     private static final double SMALL = 1;
@@ -52,7 +52,7 @@ class DomainsIT {
         return ProbedStore.withLongDeadline(lab.probeUser(), "lag").setHosts(List.of(parseAddress(server.address())));
     }
 
-    /** A replica of one that leaves a domain out was refused indefinitely. */
+    /** Regression: a replica of a relay that filters a domain refused writes forever. */
     @Test
     void domainFilteredByARelayIsNotLagOnItsReplica() {
         MariaDbTestServer above = lab.replica(0);
@@ -96,7 +96,7 @@ class DomainsIT {
         }
     }
 
-    /** People do not believe that a replica is behind which has the newest rows: the reason has to name the domain. */
+    /** Operators doubt that a replica with the newest rows is lagging, unless the message names the domain. */
     @Test
     void lagInOnlyOneDomainNamesThatDomain() throws SQLException {
         MariaDbTestServer replica = lab.replica(0);
@@ -118,8 +118,8 @@ class DomainsIT {
     }
 
     /**
-     * What one source sends and the replica leaves out there is noted as applied, although the other source still has
-     * to send it.
+     * MariaDB records a transaction that one channel filters as applied, although the other channel still has to
+     * deliver it.
      */
     @Test
     void stoppedChannelFailsWhenDomainsAreSplitAcrossTwoSources() {

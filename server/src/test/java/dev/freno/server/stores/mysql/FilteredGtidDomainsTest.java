@@ -58,7 +58,7 @@ class FilteredGtidDomainsTest {
         assertThat(of(5, "0-1-9", "0-1-9", from(1, GtidDomains.NONE))).isEqualTo(GtidDomains.NONE);
     }
 
-    /** What was written there before it was left out comes later, and is lag until then. */
+    /** Transactions that the relay logged before the filter was set still arrive, and are lag until then. */
     @Test
     void domainIsNotFilteredUntilItsEarlierTransactionsAreApplied() {
         assertThat(of(2, "0-1-9,2-1-5", "0-1-9,2-1-3", from(1, TWO))).isEqualTo(TWO);
@@ -87,7 +87,10 @@ class FilteredGtidDomainsTest {
         assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
     }
 
-    /** By the address of its own it is that one; by another one it may be any server with this number. */
+    /**
+     * A source's own address identifies it exactly. Behind another address may be any server with the same {@code
+     * server_id}.
+     */
     @Test
     void ambiguousServerIdFiltersOnlyDomainsThatAllCandidatesFilter() {
         GtidDomains byAnotherAddress = GtidDomains.NONE;

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf("dev.freno.lab.GaleraCluster#isInstalled")
 class GaleraIT {
     /**
-     * Its nodes have no replication status: they were taken for servers that follow nobody. They do not say where the
-     * others are, unless they are told to: they were taken for replicas of a host AUTO.
+     * Regression: Galera nodes have no replication status, so they failed as "not a replica". By default they advertise
+     * the address AUTO, which freno mistook for a host name.
      */
     @Test
     void nodeIsMeasuredAgainstTheOtherNodesAndFailsOutsideItsCluster() throws SQLException {
@@ -59,7 +59,7 @@ class GaleraIT {
         }
     }
 
-    /** The cluster was refused forever once one of its nodes also replicated from a server outside. */
+    /** Regression: the cluster refused writes forever once one of its nodes also replicated from an external server. */
     @Test
     void nodeWithAnExternalSourceIsAlsoMeasuredAgainstThatSource() {
         try (GaleraCluster cluster = GaleraCluster.start();

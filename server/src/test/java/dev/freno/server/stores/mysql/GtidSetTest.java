@@ -48,7 +48,9 @@ class GtidSetTest {
         assertThat(mySql("").contains(mySql("A:1"))).isFalse();
     }
 
-    /** What a backup brought is not in the set of a replica that was set up by file and position. */
+    /**
+     * The GTID set of a replica that was set up by file and position lacks the transactions that came with its backup.
+     */
     @Test
     void filePositionReplicaWithoutTheEarliestGtidsIsIncomparable() {
         GtidSet primary = mySql("A:1-100");
@@ -103,7 +105,7 @@ class GtidSetTest {
         assertThat(mySql("A" + many).toDisplayText()).hasSizeLessThan(200).endsWith("…");
     }
 
-    /** The set of a server with a long past: thousands of such sets are kept, so that they share what stays the same. */
+    /** freno keeps thousands of GTID sets per server, and a server with a long history has large sets. */
     @Test
     void successiveSetsShareUnchangedIntervalArrays() {
         String past = IntStream.range(0, 2_000)

@@ -46,14 +46,14 @@ class HeartbeatLagReaderTest {
         return new ReplicationStatus(new QueryResult(columns, List.<@Nullable Object[]>of(cells), 1));
     }
 
-    /** Of another server of the same store. */
+    /** Returns a reader for another server of the same store. */
     private HeartbeatLagReader watch() {
         HeartbeatLagReader added = new HeartbeatLagReader(HEARTBEAT, all);
         all.add(added);
         return added;
     }
 
-    /** These servers write now, by exact clocks; their rows arrive at once. */
+    /** Writes a heartbeat on each of these servers, without clock skew or replication delay. */
     private void write(int... servers) {
         for (int server : servers) {
             written.put(server, now);
@@ -78,7 +78,7 @@ class HeartbeatLagReaderTest {
         return (Value) read();
     }
 
-    /** Time passes, in which these servers write ten times a second. */
+    /** Advances time while these servers each write ten heartbeats a second. */
     private void pass(double seconds, int... servers) throws SQLException {
         for (int i = 0; i < seconds * 10; i++) {
             now += 0.1;
@@ -97,7 +97,7 @@ class HeartbeatLagReaderTest {
         assertThat(value().note()).isNull();
     }
 
-    /** The defect: it passed for proof, so that a replica without replication was fine forever. */
+    /** Regression: a replica's own heartbeat counted, so a replica with broken replication showed no lag forever. */
     @Test
     void replicasOwnHeartbeatRowIsIgnored() throws SQLException {
         write(1, self);
@@ -120,7 +120,7 @@ class HeartbeatLagReaderTest {
         assertThat(value().note()).asString().isEqualTo("its newest heartbeat has not changed for 11 s" + NO_WRITER);
     }
 
-    /** In a chain each server on the way may write: the newest row is that of the nearest. */
+    /** In a chain, every relay may write a heartbeat, and the newest row is only that of the nearest relay. */
     @Test
     void concurrentWritersUseTheOldestRowAndSuggestChoosingOne() throws SQLException {
         write(1, 2);
@@ -183,7 +183,7 @@ class HeartbeatLagReaderTest {
     }
 
     /**
-     * The defect: a replica that was moved behind another one, which then stood still, was fine by the row of that one.
+     * Regression: a replica that was moved behind a stalled relay showed no lag, because of the relay's own heartbeat.
      */
     @Test
     void heartbeatOfARelayDoesNotReplaceThatOfThePrimary() throws SQLException {
@@ -231,7 +231,8 @@ class HeartbeatLagReaderTest {
     }
 
     /**
-     * An hour of local time that comes twice: a row from before it is in the future at first, and an hour later new.
+     * When an hour of local time repeats, an old row first appears to be in the future, and an hour later appears to be
+     * fresh.
      */
     @Test
     void stalledRowNeverLooksFreshWhenDaylightSavingTimeEnds() throws SQLException {
@@ -245,7 +246,10 @@ class HeartbeatLagReaderTest {
         }
     }
 
-    /** The second row may stand still, too, or belong to somebody who goes on: then the first one is old in the end. */
+    /**
+     * The second row may be stalled too, or belong to a live writer. In both cases the first row must eventually count
+     * as old.
+     */
     @Test
     void twoStalledRowsNeverLookFreshWhenDaylightSavingTimeEnds() throws SQLException {
         written.put(1, now + 3_600);
@@ -306,7 +310,10 @@ class HeartbeatLagReaderTest {
         assertThat(value().note()).asString().isEqualTo("its newest heartbeat has not changed for 40 days" + NO_WRITER);
     }
 
-    /** Where only replicas are listed, each was said to be behind, and nobody that the writer had stopped. */
+    /**
+     * Regression: with only replicas listed, each replica was reported as lagging, with no hint that the heartbeat
+     * writer had stopped.
+     */
     @Test
     void writerIsNotBlamedWhileAnotherHostHasNewerRows() throws SQLException {
         HeartbeatLagReader other = watch();

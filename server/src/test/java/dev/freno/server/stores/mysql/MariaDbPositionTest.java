@@ -14,7 +14,7 @@ class MariaDbPositionTest {
         return MariaDbPosition.parse(text, false);
     }
 
-    /** Behind the semicolon is what the binary log has of each server. */
+    /** The part after the semicolon is {@code gtid_binlog_state}: the last GTID of each server in the binary log. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -40,7 +40,10 @@ class MariaDbPositionTest {
         assertThat(position(";").contains(position("0-1-7;"))).isFalse();
     }
 
-    /** What a backup brought is not told by a replica that was set up by file and position. */
+    /**
+     * The GTID position of a replica that was set up by file and position lacks the transactions that came with its
+     * backup.
+     */
     @Test
     void filePositionReplicaThatLacksADomainIsIncomparable() {
         MariaDbPosition primary = position("0-1-9,5-1-1;");
@@ -68,7 +71,10 @@ class MariaDbPositionTest {
                 .isTrue();
     }
 
-    /** A server that stands still while only such a domain is written to was taken for one of another history. */
+    /**
+     * Regression: a replica that did not advance, because only a filtered domain was written to, seemed to have another
+     * history.
+     */
     @Test
     void replicaNeedsNoTransactionsOfAFilteredDomain() {
         MariaDbPosition applied = position("0-1-9;").withFilteredDomains(new GtidDomains(Set.of("2"), false));
@@ -95,8 +101,8 @@ class MariaDbPositionTest {
     }
 
     /**
-     * The last transaction in the log of a primary can be a heartbeat of the replica itself, which was then up to date
-     * however far behind.
+     * Regression: the last transaction in a primary's binlog can be the replica's own heartbeat. The replica then
+     * seemed up to date, however far behind it was.
      */
     @ParameterizedTest
     @CsvSource(
@@ -119,7 +125,7 @@ class MariaDbPositionTest {
         assertThat(position.transactionsWrittenBy("3")).isEqualTo(position(";"));
     }
 
-    /** What is left out of one source is noted as if it had been applied. */
+    /** MariaDB records a transaction that a channel filters as if it had been applied. */
     @Test
     void binlogGtidsTakePrecedenceOverTheAppliedPosition() {
         MariaDbPosition applied = MariaDbPosition.parsePreferringBinlogGtids("0-1-9,2-1-5,3-1-7;0-1-9,2-1-4", false);

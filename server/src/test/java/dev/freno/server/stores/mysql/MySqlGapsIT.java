@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Real MySQL replicas that lack a transaction, for a moment or for good. */
+/** Tests real MySQL replicas with a temporary or permanent gap in their GTID set. */
 @Tag("mysql")
 @Execution(ExecutionMode.CONCURRENT)
 class MySqlGapsIT {
@@ -54,7 +54,7 @@ class MySqlGapsIT {
         store.awaitValue(key(server), lag -> lag < SMALL, note -> note.contains(text));
     }
 
-    /** Has the replica go on after a transaction that it does not have; returns which one that is. */
+    /** Makes the replica skip one transaction, and returns the GTID of that transaction. */
     private static String skipOne(MySqlPair pair) {
         pair.setHeartbeatPaused(true);
         Eventually.eventually(
@@ -75,7 +75,7 @@ class MySqlGapsIT {
         return skipped;
     }
 
-    /** Replicas with a hole in what they have executed were refused indefinitely. */
+    /** Regression: a replica with a gap in {@code gtid_executed} refused writes forever. */
     @Test
     void permanentGtidGapIsNotLag() {
         try (MySqlPair pair = replicating(", gap by file", BY_FILE, GTIDS)) {
@@ -117,7 +117,7 @@ class MySqlGapsIT {
         }
     }
 
-    /** One below it can only get what its source has. */
+    /** A replica can only receive the transactions that its relay has. */
     @Test
     void permanentGtidGapOfARelayIsNotLagOnItsReplica() {
         try (MySqlPair pair = replicating(", gap in a chain", BY_FILE, GTIDS);
@@ -135,7 +135,7 @@ class MySqlGapsIT {
         }
     }
 
-    /** Another source that follows nobody does not fill it. */
+    /** The second source cannot fill the gap, because it replicates from no server. */
     @Test
     void permanentGtidGapIsNotLagOnAMultiSourceReplica() {
         try (MySqlPair pair = replicating(", gap and two channels", BY_FILE, GTIDS);

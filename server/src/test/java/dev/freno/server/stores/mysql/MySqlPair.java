@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real MySQL primary with heartbeat tables, and a server that may become its replica, probed by several queries.
- * Prints what is seen.
+ * A real MySQL primary with heartbeat tables, and a second server that can become its replica. The replica is probed
+ * with several metric queries, and the observed values are printed.
  */
 final class MySqlPair implements AutoCloseable {
     private static final int WINDOW = 20;
@@ -43,7 +43,10 @@ final class MySqlPair implements AutoCloseable {
     /** Kept open between heartbeats, because a login costs far more than the two statements. */
     private @Nullable Connection heartbeatConnection;
 
-    /** Starts both with these options of {@code mysqld}; freno's account has no rights but on the heartbeat. */
+    /**
+     * Starts both servers with these {@code mysqld} options. freno's account has privileges only on the heartbeat
+     * tables.
+     */
     MySqlPair(String title, String... options) {
         primary = startServer(1, options);
         try {
@@ -74,14 +77,14 @@ final class MySqlPair implements AutoCloseable {
                 Stream.concat(withoutSync, Stream.of(options)).toArray(String[]::new));
     }
 
-    /** Lets freno's account of the replica also into another server, as it is where accounts are replicated. */
+    /** Creates freno's account on another server too, as if accounts were replicated. */
     void allowProbeLogin(MySqlServer other) {
         other.execute(
                 "set sql_log_bin = 0",
                 "alter user freno@'%' identified by '" + replica.probeUser().password() + "'");
     }
 
-    /** Makes it a replica of the primary, from this position; {@code start replica} is the caller's. */
+    /** Points the replica at the primary, from this position. The caller must run {@code start replica}. */
     void replicate(String position) {
         replicateFrom(primary, position);
     }
@@ -125,7 +128,7 @@ final class MySqlPair implements AutoCloseable {
         return store(query).readingsSince(host, fromNanos);
     }
 
-    /** The worst of these readings, all of which must be values. */
+    /** Returns the statistics of these readings, all of which must be values. */
     static DoubleSummaryStatistics valueRange(List<MetricReading> readings) {
         assertThat(readings).allMatch(Value.class::isInstance);
         return readings.stream()

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class MySqlPositionIT {
     private static final String[] GTIDS = {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"};
-    /** From 9.5 on they are on where nothing is said. */
+    /** GTIDs are on by default from MySQL 9.5 on. */
     private static final String[] NO_GTIDS = {"--gtid-mode=OFF", "--enforce-gtid-consistency=OFF"};
 
     private static final String BY_GTID = "source_auto_position=1";
@@ -107,7 +107,7 @@ class MySqlPositionIT {
         }
     }
 
-    /** Only the last server is listed: the others are found out. */
+    /** Only the last replica is listed, so freno has to discover the relay and the primary. */
     @Test
     void chainedReplicaIsMeasuredAgainstTheTopPrimary() {
         try (MySqlPair pair = replicating(", chain", BY_GTID, GTIDS);
@@ -126,7 +126,7 @@ class MySqlPositionIT {
         }
     }
 
-    /** Each server has files of its own. */
+    /** Each server has its own binlog files, so their coordinates cannot be compared. */
     @Test
     void chainedReplicaWithoutGtidsCannotBeMeasuredByPosition() {
         try (MySqlPair pair = replicating(", chain by file", BY_FILE, NO_GTIDS);
@@ -161,7 +161,7 @@ class MySqlPositionIT {
         }
     }
 
-    /** What is left out counts as done. */
+    /** A filtered transaction counts as executed. */
     @Test
     void filteredSchemaIsNotLag() {
         try (MySqlPair pair = replicating(", replicate_ignore_db", BY_GTID, GTIDS);
@@ -218,7 +218,7 @@ class MySqlPositionIT {
         }
     }
 
-    /** A backup without the numbers of what is in it: its own word counted, which was 0 on a slow link. */
+    /** Regression: freno fell back to Seconds_Behind_Source for such a replica, which was 0 on a slow link. */
     @Test
     void replicaRestoredWithoutGtidPurgedIsMeasuredByBinlogCoordinates() {
         try (MySqlPair pair = new MySqlPair(", no gtid_purged", GTIDS)) {
@@ -243,7 +243,7 @@ class MySqlPositionIT {
         }
     }
 
-    /** No replication status shows the channels of a group. */
+    /** {@code SHOW REPLICA STATUS} does not show the channels of Group Replication. */
     @Test
     void groupReplicationMemberIsMeasuredAgainstItsPrimaryAcrossAFailover() {
         int[] ports = {FreePorts.allocate(), FreePorts.allocate()};

@@ -75,7 +75,10 @@ class MySqlReplicationIT {
         }
     }
 
-    /** A single transaction after a silence has an age of its own, though nothing is being applied while it waits. */
+    /**
+     * A single transaction after an idle period must show as lag, although the applier is idle while the transaction is
+     * delayed.
+     */
     private static void lagAfterASilence(MySqlPair pair) {
         pair.setHeartbeatPaused(true);
         long pausedNanos = ProbedStore.MOMENTS.now().nanos();
@@ -90,7 +93,7 @@ class MySqlReplicationIT {
         pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
     }
 
-    /** Writes one heartbeat after a silence, and returns the highest lag until the replica has applied it. */
+    /** Writes one heartbeat after an idle period, and returns the highest lag until the replica has applied it. */
     private static double measureWriteAfterSilence(MySqlPair pair) {
         pair.awaitLatestHeartbeat(pair.replica);
         pair.awaitValueBetween(UTC, 2 * DELAY, Double.MAX_VALUE);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The queries known by name, asked of real MariaDB replication. */
+/** Tests the built-in metric queries on real MariaDB replication. */
 @Tag("slow")
 class NamedQueriesIT {
     private static final double DELAY_SECONDS = 3;
@@ -126,7 +126,7 @@ class NamedQueriesIT {
         }
     }
 
-    /** Of one that waits for a row that another one has locked, and two that work, beside the idle one that has the lock. */
+    /** Two sessions are working, one waits for a row lock, and the session that holds the lock is idle. */
     @Test
     void busyMetricCountsWorkingSessionsButNotIdleOrLockedOnes() throws SQLException {
         InstanceKey primary = parseAddress(lab.primary().address());
@@ -185,7 +185,7 @@ class NamedQueriesIT {
         }
     }
 
-    /** By file, because both sources count their transactions alike. */
+    /** Adds a channel by file and position, because the GTIDs of the two sources would collide. */
     private static void connect(String name, MariaDbTestServer replica, MariaDbCluster source) {
         replica.execute(
                 "CHANGE MASTER '%s' TO MASTER_HOST='%s', MASTER_PORT=%d, MASTER_USER='%s', MASTER_PASSWORD='%s',"

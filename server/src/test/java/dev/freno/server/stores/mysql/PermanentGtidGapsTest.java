@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A primary A, and replicas of it. */
+/** Server A is the primary, and the other servers are its replicas. */
 class PermanentGtidGapsTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -50,10 +50,7 @@ class PermanentGtidGapsTest {
         recordLogEnd("A", "A:1-9", 900, true);
     }
 
-    /**
-     * Parallel appliers leave such gaps for a moment, and until everything before them is applied, they may still be
-     * filled.
-     */
+    /** Parallel appliers leave temporary gaps, which may still be filled until all earlier transactions are applied. */
     @Test
     void gapIsPermanentOnceAFilePositionReplicaHasAppliedPastIt() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 800))).isEmpty();
@@ -96,8 +93,8 @@ class PermanentGtidGapsTest {
     }
 
     /**
-     * A replica that was filled from a dump without GTIDs could not be compared with its primary: a yes while it was
-     * half a minute behind on a slow link.
+     * Regression: a replica that was loaded from a dump without GTIDs could not be compared with its primary, so checks
+     * returned 200 while it was half a minute behind on a slow link.
      */
     @Test
     void transactionsLoadedFromADumpArePermanentGaps() {
@@ -106,7 +103,7 @@ class PermanentGtidGapsTest {
         assertThat(lacking("D", "A:15-20", byFile("A", 2000))).isEqualTo("A:1-14,Z:1-5");
     }
 
-    /** The primary has gaps, too, where somebody had it skip numbers: nobody lacks those. */
+    /** The primary has gaps too if an administrator made it skip GTID numbers. No replica lacks those transactions. */
     @Test
     void gapThatTheSourceHasTooIsNotMissing() {
         recordLogEnd("A", "A:1-7:9", 900, true);

@@ -46,7 +46,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A store asked for real, wired as in a node. Remembers what its servers say. */
+/** A store that probes real servers, wired as in a node. It records all readings. */
 final class ProbedStore implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
     static final Duration INTERVAL = Duration.ofMillis(50);
@@ -66,7 +66,7 @@ final class ProbedStore implements AutoCloseable {
     private final ProbeThreads threads = new ProbeThreads(MOMENTS);
     private final ScheduledExecutorService time = RunningStores.newTimerThread();
     private final Map<InstanceKey, List<MetricReading>> readings = new ConcurrentHashMap<>();
-    /** The latest one of each metric, by its place. */
+    /** The latest reading of each metric, by the metric's index. */
     private final Map<Integer, MetricReading> latest = new ConcurrentSkipListMap<>();
 
     private final AtomicInteger failures = new AtomicInteger();
@@ -121,7 +121,7 @@ final class ProbedStore implements AutoCloseable {
         return new ProbedStore(settings(user), HostIgnoreRules.NONE, queries.length == 0 ? new String[] {""} : queries);
     }
 
-    /** The same, where a good reading stands for an hour. */
+    /** Like {@link #of}, but a successful reading is cached for an hour. */
     static ProbedStore withLongCache(DatabaseAccount user, String... queries) {
         return new ProbedStore(settings(user), Duration.ofHours(1), LONG_DEADLINE, HostIgnoreRules.NONE, queries);
     }
@@ -131,7 +131,7 @@ final class ProbedStore implements AutoCloseable {
         return new ProbedStore(settings(user), Duration.ZERO, LONG_DEADLINE, HostIgnoreRules.NONE, queries);
     }
 
-    /** Nothing is asked yet. */
+    /** Returns MySQL settings for this account, without starting any probe. */
     static MySqlSettings settings(DatabaseAccount user) {
         return new MySqlSettings(user.name(), new Secret(user.password()), "", TlsSettings.DISABLED, null, List.of());
     }
@@ -175,7 +175,7 @@ final class ProbedStore implements AutoCloseable {
         }
     }
 
-    /** What was last read of each metric, in their order; of a store with one host. */
+    /** Returns the latest reading of each metric, in metric order. The store must have only one host. */
     List<MetricReading> latestReading() {
         return List.copyOf(latest.values());
     }

@@ -63,7 +63,7 @@ class ProbingIT {
         }
     }
 
-    /** The driver gathers what a server sends, and a few such servers would take all memory. */
+    /** The driver buffers the whole result, so a few such servers could exhaust the heap. */
     @Test
     void oversizedQueryResultFailsAtTheSizeLimit() {
         String tooLarge = "select repeat('9', " + MySqlSettings.MAX_ANSWER_BYTES + ")";

@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** MySQL replicas that go by file and position, while at least one of the two servers has GTIDs. */
+/** Tests MySQL replicas that replicate by file and position, while the primary or the replica has GTIDs enabled. */
 class ReplicaByFileTest {
     private static final String P = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
 
@@ -84,8 +84,8 @@ class ReplicaByFileTest {
     }
 
     /**
-     * A replica that was 32 s behind on a slow link had "0 s", which is what it says itself: its GTIDs could not be
-     * compared.
+     * Regression: a replica that was 32 s behind on a slow link showed its own Seconds_Behind_Source of 0, because its
+     * GTIDs could not be compared.
      */
     @ParameterizedTest
     @CsvSource({

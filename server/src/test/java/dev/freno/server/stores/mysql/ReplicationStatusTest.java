@@ -42,8 +42,8 @@ class ReplicationStatusTest {
     }
 
     /**
-     * A replica that a tool had detached passed for a server without replication, and for the primary of its own
-     * replicas.
+     * Regression: a replica that a failover tool had detached was mistaken for a server without replication, and so for
+     * the primary of its own replicas.
      */
     @Test
     void detachedReplicaKeepsItsFormerSource() {
@@ -55,8 +55,8 @@ class ReplicationStatusTest {
     }
 
     /**
-     * The address was a tunnel on the replica's machine. On freno's machine, another database had it, which stood
-     * still.
+     * Regression: the address was a tunnel on the replica's machine. On freno's machine, it led to another, idle
+     * database.
      */
     @Test
     void loopbackSourceAddressMeansTheReplicasMachine() {
@@ -142,7 +142,7 @@ class ReplicationStatusTest {
                 .isNull();
     }
 
-    /** The defect: people were told to find out what the replica waits for, although that is in its status. */
+    /** Regression: freno advised finding out what the replica waits for, although the replication status shows that. */
     @Test
     void noteReportsAnApplierWaitingForALock() {
         List<String> columns = List.of("Slave_IO_Running", "Slave_SQL_Running", "Slave_SQL_Running_State");
@@ -155,7 +155,7 @@ class ReplicationStatusTest {
                 .isNull();
     }
 
-    /** The defect: "after a fix, run start replica" helps nobody whose replica has the id of another server. */
+    /** Regression: freno advised running START REPLICA, which does not help if the replica has another server's id. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -172,7 +172,10 @@ class ReplicationStatusTest {
                 .isEqualTo(KnownProblem.SAME_ID);
     }
 
-    /** The defect: people were told to run "start replica", although the primary has deleted what the replica needs. */
+    /**
+     * Regression: freno advised running START REPLICA, although the primary had purged the binlog that the replica
+     * needs.
+     */
     @Test
     void noteReportsAPurgedBinlog() {
         String error = "Got fatal error 1236 from master when reading data from binary log: 'Could not find GTID state";
@@ -184,8 +187,8 @@ class ReplicationStatusTest {
     }
 
     /**
-     * The defect: a channel that was set up once and never used refused forever. One that has broken off must go on to
-     * count.
+     * Regression: a channel that was configured but never started refused writes forever. A channel that has run and
+     * then stopped must still count.
      */
     @Test
     void channelThatWasNeverStartedIsIgnored() {
@@ -218,8 +221,8 @@ class ReplicationStatusTest {
     }
 
     /**
-     * The defect: a channel whose new source refused its first connection had no file, and was left out as if it had
-     * never been used.
+     * Regression: a channel whose new source refused the first connection had no binlog file, and was ignored as if it
+     * had never been started.
      */
     @ParameterizedTest
     @CsvSource({"Yes, ''", "No, 'Got fatal error 1236 from source'"})

@@ -19,11 +19,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speaks as much of the MySQL protocol as a probe needs, announces any version, lets everybody in, and answers queries
- * from a script.
+ * A fake server that implements as much of the MySQL protocol as a probe needs. It announces any version, accepts every
+ * login, and answers queries from a script.
  */
 public final class ScriptedMySqlServer implements AutoCloseable {
-    /** What is done about a query. */
+    /** The server's reaction to a query. */
     public sealed interface Answer {
         record Rows(List<String> columns, List<List<@Nullable String>> rows) implements Answer {}
 
@@ -31,7 +31,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
 
         record HangUp() implements Answer {}
 
-        /** Asks the client for a file of its machine. */
+        /** Requests a file from the client's machine, as for LOAD DATA LOCAL INFILE. */
         record AskForFile(String name) implements Answer {}
     }
 
@@ -86,34 +86,34 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         return new InstanceKey(address.getHostAddress(), socket.getLocalPort());
     }
 
-    /** A server that has too many connections to greet another one. */
+    /** Returns a server that rejects every connection with "Too many connections". */
     static ScriptedMySqlServer withTooManyConnections() {
         return of("", sql -> new Answer.HangUp());
     }
 
-    /** From now on it asks everybody for the password in clear. */
+    /** Makes the server request the cleartext password in all later logins. */
     public ScriptedMySqlServer requestingCleartextPassword() {
         passwordInClear = true;
         return this;
     }
 
-    /** From now on all accounts have this login method; whoever signs by ed25519 is let in, and nobody else. */
+    /** Makes all later logins use this authentication plugin. Only a login by ed25519 succeeds. */
     ScriptedMySqlServer withAuthPlugin(String plugin) {
         method = plugin;
         return this;
     }
 
-    /** How many clients have broken their login off: a real server bars their machine when there are too many. */
+    /** Returns the number of aborted logins. A real server blocks the client's host after too many. */
     int abortedLoginCount() {
         return brokenLogins.get();
     }
 
-    /** What it was given that it should not have asked for: files and passwords. */
+    /** Returns the files and cleartext passwords that clients have sent. */
     public List<String> leakedSecrets() {
         return List.copyOf(leakedSecrets);
     }
 
-    /** How many connections it was asked for so far. */
+    /** Returns the number of connections accepted so far. */
     public int connectionCount() {
         return clients.size();
     }
@@ -183,7 +183,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         }
     }
 
-    /** Whether the client has signed what it was sent. */
+    /** Requests a switch to the plugin, and returns whether the client has signed the challenge. */
     private boolean switchAuthPlugin(String plugin, DataInputStream in, OutputStream out) throws IOException {
         send(
                 out,
@@ -202,7 +202,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         }
     }
 
-    /** Asks in one breath with the greeting, when nothing protects the connection yet. */
+    /** Requests the password together with the greeting, before TLS can protect the connection. */
     private void askForPassword(DataInputStream in, OutputStream out) throws IOException {
         ByteArrayOutputStream both = new ByteArrayOutputStream();
         send(both, 0, greeting());

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers that the lab does not have, played by a script that speaks the protocol. */
+/** Tests server types and versions that the lab lacks, imitated by a scripted server that speaks the MySQL protocol. */
 @Execution(ExecutionMode.CONCURRENT)
 class ServerKindsIT {
     private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
@@ -99,7 +99,7 @@ class ServerKindsIT {
         }
     }
 
-    /** It can be 0 at 0.9 s behind, which nobody was told. */
+    /** Regression: no note warned that Seconds_Behind_Source can be 0 when the replica is 0.9 s behind. */
     @Test
     void coarseLagNotesThatTheReplicaReportsItInWholeSeconds() throws ServerException {
         MySqlSettings settings = new MySqlSettings(
@@ -157,8 +157,8 @@ class ServerKindsIT {
     }
 
     /**
-     * One of two primaries that follow each other by file was compared as if it had all from the beginning, which it
-     * lacks forever.
+     * Regression: one of two primaries that replicate from each other by file position was expected to have the
+     * complete GTID set, which it never will.
      */
     @Test
     void primaryThatReplicatesByFilePositionHasAnIncomparableGtidSet() throws ServerException {
@@ -188,7 +188,8 @@ class ServerKindsIT {
     }
 
     /**
-     * It was asked once a second, and until then a replica that had become the primary proved that nobody was behind.
+     * Regression: the replication status was read only once a second, and until then a promoted replica counted as a
+     * replica without lag.
      */
     @ParameterizedTest
     @CsvSource({"11.4.5-MariaDB, 2, 0-1-9;0-1-9, '0-1-9;0-1-9,0-2-10'", "8.4.2, u2, u1:1-9, 'u1:1-9,u2:1'"})
@@ -222,7 +223,10 @@ class ServerKindsIT {
         }
     }
 
-    /** With its primary dead, a replica says 0 for a minute: freno took its word for it after a start. */
+    /**
+     * Regression: a replica of a dead primary reports a lag of 0 for a minute, and freno trusted that value after a
+     * start.
+     */
     @Test
     void replicasZeroLagIsNotTrustedWhileThePrimaryTimesOut() {
         try (UnresponsiveServer dead = UnresponsiveServer.withFullBacklog()) {
@@ -302,7 +306,7 @@ class ServerKindsIT {
         }
     }
 
-    /** A server bars the whole machine after a hundred logins that were broken off: that must take days. */
+    /** MySQL blocks the client's host after a hundred aborted logins, so freno must take days to make that many. */
     @ParameterizedTest
     @CsvSource({
         "auth_gssapi_client, is not known to freno",
@@ -321,7 +325,7 @@ class ServerKindsIT {
         }
     }
 
-    /** Servers end connections for many reasons: it is a failure when the next one breaks, too. */
+    /** Servers close connections for many harmless reasons. */
     @Test
     void droppedConnectionIsAFailureOnlyIfTheNextOneDropsToo() {
         AtomicInteger asked = new AtomicInteger();
@@ -392,7 +396,10 @@ class ServerKindsIT {
         return new Answer.Rows(List.of(column), List.of());
     }
 
-    /** Answers a statement by words in it, and all others as if they asked who the server is. */
+    /**
+     * Returns a script that selects the answer by a substring of the statement, and answers all other statements with
+     * the server's identity.
+     */
     private static Function<String, Answer> saying(Map<String, Answer> answers) {
         return sql -> answers.entrySet().stream()
                 .filter(known -> sql.contains(known.getKey()))
@@ -412,7 +419,7 @@ class ServerKindsIT {
                         List.of("wsrep_incoming_addresses", addresses)));
     }
 
-    /** An arbitrator has no address, and was one node too many of which nobody knew where it was. */
+    /** Regression: an arbitrator has no address, so it counted as a node that freno could not find. */
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:%d,", "AUTO,"})
     void galeraClusterWithAnArbitratorHasALagValue(String addresses) {
@@ -429,7 +436,10 @@ class ServerKindsIT {
         }
     }
 
-    /** Each went by the others of its own part, and had nothing of what the other part wrote. */
+    /**
+     * Regression: each node was compared only with the nodes on its own side, although it lacked the writes of the
+     * other side.
+     */
     @ParameterizedTest
     @CsvSource({"wsrep_on, ON", "group_replication_group_name, g"})
     void splitClusterFailsOnEachSideNamingTheOther(String kind, String value) {
@@ -441,7 +451,7 @@ class ServerKindsIT {
         }
     }
 
-    /** @param other where the other node of its part is, which does not answer freno */
+    /** @param other the address of the second node on this side of the split, which freno cannot reach */
     private static Function<String, Answer> inPartWith(String other, String kind, String value) {
         return saying(Map.of(
                 "SHOW", none("Source_Host"),
@@ -456,7 +466,8 @@ class ServerKindsIT {
     }
 
     /**
-     * Only MariaDB has the table that was asked, so that every node of a Percona XtraDB Cluster failed indefinitely.
+     * Regression: freno queried a table that only MariaDB has, so every node of a Percona XtraDB Cluster failed
+     * forever.
      */
     @Test
     void perconaXtraDbClusterNodeHasALagValue() {
@@ -472,7 +483,10 @@ class ServerKindsIT {
         }
     }
 
-    /** A node with a replication status did not count as one, and the store was refused forever. */
+    /**
+     * Regression: a server with a replication status was not recognized as a Galera node, and the store refused writes
+     * forever.
+     */
     @Test
     void galeraNodeWithAnExternalSourceReportsBothPositions() throws ServerException {
         Function<String, Answer> node = saying(Map.of(
@@ -500,7 +514,7 @@ class ServerKindsIT {
         }
     }
 
-    /** Jobs might write while all nodes were read-only, and failed. */
+    /** Regression: jobs were allowed while all nodes were read-only, and then failed. */
     @ParameterizedTest
     @CsvSource({"0, false", "1, true"})
     void galeraNodeReportsWhetherItIsReadOnly(String variable, boolean expected) throws ServerException {
@@ -514,7 +528,7 @@ class ServerKindsIT {
         }
     }
 
-    /** MySQL 5.7 does not have the column of roles, and every member of a group failed indefinitely. */
+    /** Regression: MySQL 5.7 has no column MEMBER_ROLE, so every member of a group failed forever. */
     @ParameterizedTest
     @CsvSource({"u2, 1", "'', 1", "u1, 0"})
     void mySql57GroupMemberHasItsPrimaryAsItsSource(String primary, int sources) throws ServerException {
@@ -530,7 +544,7 @@ class ServerKindsIT {
         }
     }
 
-    /** After a start the only row has no port, and freno reported an answer that it does not understand. */
+    /** Regression: after a server start, the only member row has no port, and freno reported an unparsable result. */
     @Test
     void mySql57ServerOutsideItsGroupIsReportedOffline() throws ServerException {
         Function<String, Answer> member = memberOfMySql57("", List.of(Arrays.asList("", null, "", null, "OFFLINE")));
@@ -553,7 +567,10 @@ class ServerKindsIT {
                         .apply(sql);
     }
 
-    /** It was asked only once in what cluster it is, so that it followed nobody after the group had another primary. */
+    /**
+     * Regression: freno read the group membership only once, so a server that joined later had no source after a change
+     * of primary.
+     */
     @Test
     void serverThatJoinsAGroupLaterGetsItsPrimaryAsItsSource() throws ServerException {
         AtomicReference<String> group = new AtomicReference<>("");
@@ -588,7 +605,7 @@ class ServerKindsIT {
         return settings.newConnector(Duration.ofSeconds(10), moments).connect(server.key());
     }
 
-    /** The greeting decided which statements a server was asked, and that of a proxy is the proxy's own. */
+    /** Regression: the version in the greeting selected the statements, but a proxy sends its own version. */
     @ParameterizedTest
     @ValueSource(strings = {"8.0.30", "5.5.30", "10.6.12-MariaDB", "5.6.39.0"})
     void lagIsMeasuredByPositionDespiteAProxysVersionGreeting(String greeting) {
@@ -613,7 +630,7 @@ class ServerKindsIT {
         }
     }
 
-    /** Knows no statement and no variable of MySQL's alone. */
+    /** Returns a script that rejects all MySQL-only statements and variables. */
     private static Function<String, Answer> mariaDb(AtomicInteger newest, AtomicInteger source, boolean isReplica) {
         List<String> columns = List.of("Master_Host", "Master_Port", "Master_Server_Id", "Using_Gtid");
         return sql -> {
@@ -637,7 +654,7 @@ class ServerKindsIT {
         };
     }
 
-    /** Knows no statement and no variable of MariaDB's alone. */
+    /** Returns a script that rejects all MariaDB-only statements and variables. */
     private static Function<String, Answer> mySql(AtomicInteger newest, AtomicInteger source, boolean isReplica) {
         List<String> columns =
                 List.of("Source_Host", "Source_Port", "Source_UUID", "Executed_Gtid_Set", "Auto_Position");
@@ -662,7 +679,9 @@ class ServerKindsIT {
         };
     }
 
-    /** Its readers have no replication status: they share the writer's storage, and tell how old their caches are. */
+    /**
+     * Aurora readers have no replication status. They share the writer's storage, and report the age of their caches.
+     */
     @Test
     void auroraReaderUsesTheLagInReplicaHostStatus() {
         AtomicBoolean isFrozen = new AtomicBoolean();
@@ -686,7 +705,7 @@ class ServerKindsIT {
         }
     }
 
-    /** It follows nobody, and was refused forever. */
+    /** Regression: the last member has no replication source, and so refused writes forever. */
     @Test
     void lastMemberOfAGroupHasZeroLag() {
         Function<String, Answer> member = saying(Map.of(
@@ -700,7 +719,7 @@ class ServerKindsIT {
         }
     }
 
-    /** Whoever was alone in a cluster was taken for up to date, however far behind another server that it follows. */
+    /** Regression: the only node of a cluster counted as up to date, however far it was behind its external source. */
     @ParameterizedTest
     @ValueSource(strings = {"group_replication_group_name", "wsrep_on", "aurora_server_id"})
     void singleNodeClusterWithAnExternalSourceHasThatChannelsLag(String kind) {
@@ -733,12 +752,15 @@ class ServerKindsIT {
         }
     }
 
-    /** The position, and what is in the log. */
+    /** Returns the GTID position and the binlog state. */
     private static String gtids(AtomicInteger newest) {
         return "0-1-" + newest + ";0-1-" + newest;
     }
 
-    /** There nobody can have the right that the status needs from MariaDB 10.5 on, and a procedure shows it. */
+    /**
+     * From MariaDB 10.5 on, RDS cannot grant the privilege for the replication status, and offers a stored procedure
+     * instead.
+     */
     @Test
     void mariaDbOnRdsIsMeasuredByPositionThroughTheRdsProcedure() {
         Answer denied =

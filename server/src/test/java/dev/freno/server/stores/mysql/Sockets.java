@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The sockets of this machine, as Linux tells. */
+/** Lists the sockets of this machine, as Linux reports them. */
 public final class Sockets {
     private Sockets() {}
 
@@ -28,7 +28,7 @@ public final class Sockets {
                 .toList();
     }
 
-    /** How many sockets for datagrams are connected to this port. */
+    /** Returns the number of UDP sockets that are connected to this port. */
     public static long countUdpSocketsToPort(int port) {
         String wanted = String.format(Locale.ROOT, ":%04X", port);
         return Stream.of("udp", "udp6")

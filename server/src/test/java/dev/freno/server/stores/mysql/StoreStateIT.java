@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** From the replicas to the state that checks see. */
+/** Tests the path from probes of real replicas to the aggregate that checks use. */
 class StoreStateIT {
     private static final HostIgnoreRules ONE = new HostIgnoreRules(1, 0, false);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Protected connections, to a server that offers TLS and to one that does not. */
+/** Tests TLS modes against a server that offers TLS and one that does not. */
 class TlsIT {
     private static final String OTHER_NAME = "127.0.1.7";
     private static final String CIPHER =
@@ -105,7 +105,7 @@ class TlsIT {
         }
     }
 
-    /** Servers behind another name, such as a CNAME, have certificates of a trusted authority all the same. */
+    /** A server behind another name, such as a CNAME, still has a certificate from a trusted CA. */
     @Test
     void verifyCaAcceptsAnotherHostNameButNotAnotherCa() {
         InstanceKey other = new InstanceKey(OTHER_NAME, lab.primary().port());

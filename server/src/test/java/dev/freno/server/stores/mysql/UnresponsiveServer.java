@@ -11,7 +11,10 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Listens on all IPv4 loopback addresses and never says a word; once it is full, not even the kernel answers for it. */
+/**
+ * A server that listens on all IPv4 loopback addresses and never sends a byte. Once its backlog is full, even the TCP
+ * handshake hangs.
+ */
 final class UnresponsiveServer implements AutoCloseable {
     private static final int CONNECT_MILLIS = 200;
     private static final int MAX_CROWD = 100;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a real primary tells of those that follow it, and of its sessions, also to an account without
- * {@code pg_monitor}. {@code PostgresIT} has what becomes of it.
+ * Tests what a real primary reports about its slots, archiver and sessions, also to an account without {@code
+ * pg_monitor}. {@code PostgresIT} tests the effect on checks.
  */
 class FollowersIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -100,7 +100,10 @@ class FollowersIT {
                         && String.valueOf(archiver.note()).endsWith("fails") == fails);
     }
 
-    /** A store was refused where nothing had been archived since the statistics began, if the account may not look. */
+    /**
+     * Regression: without {@code pg_monitor}, a store refused writes if nothing had been archived since the statistics
+     * were reset.
+     */
     @Test
     void archiveBacklogIsReadWithAndWithoutPgMonitor() {
         for (SqlConnection account : List.of(monitor, plain)) {
@@ -171,7 +174,8 @@ class FollowersIT {
     }
 
     /**
-     * With the configuration of the manual, freno logs in to a database that no job writes to, and looked at no other.
+     * Regression: with the manual's configuration, freno logs in to a database that no job writes to, and it ignored
+     * the snapshots in all other databases.
      */
     @Test
     void snapshotInAnotherDatabaseCountsUnlessTheJobsDatabaseIsConfigured() throws Exception {
@@ -189,7 +193,7 @@ class FollowersIT {
         }
     }
 
-    /** A reader of changes that copies tables at first was said to be a query on a standby. */
+    /** Regression: a logical replication consumer that was copying tables was reported as a query on a standby. */
     @Test
     void snapshotOfALogicalConsumersInitialCopyNamesTheConsumer() throws SQLException {
         String options =
@@ -218,7 +222,7 @@ class FollowersIT {
         lab.primary().execute("select pg_drop_replication_slot('unread')");
     }
 
-    /** Of one that waits for a lock, and two that work, beside the idle one that has the lock. */
+    /** Two sessions are working, one waits for a lock, and the session that holds the lock is idle. */
     @Test
     void busyMetricCountsWorkingSessionsButNotIdleOrLockedOnes() throws Exception {
         PostgresSession server =

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a primary tells of its followers, as sentences. {@code PostgresIT} has the real ones; here time passes. */
+/**
+ * Tests the readings and notes for a primary's slots, archiver and snapshots, with a simulated clock. {@code
+ * PostgresIT} uses real servers.
+ */
 class FollowersTest {
     private static final long START = Duration.ofHours(1).toNanos();
     private static final long NOON = Duration.ofHours(12).toMillis();
@@ -49,7 +52,9 @@ class FollowersTest {
         return ((Value) follower.reading()).value();
     }
 
-    /** As its slot is after so long: the consumer has read up to {@code confirmed}, and lacks so much. */
+    /**
+     * Returns a slot's reading after the given time, when its consumer has confirmed the WAL up to {@code confirmed}.
+     */
     private StandbyOrSlotReading slot(
             Duration after, boolean isConnected, String kept, String unread, String confirmed) {
         String room = "" + (4_000_000_000L - Long.parseLong(kept));
@@ -99,7 +104,7 @@ class FollowersTest {
                         + " and the slot keeps 3 GB more each hour: there is room for 50 min");
     }
 
-    /** Such a slot held jobs indefinitely, and its consumer was called slow. */
+    /** Regression: such a slot blocked jobs forever, and its consumer was reported as slow. */
     @Test
     void slotWhoseConnectedConsumerConfirmsNothingIsAbandonedAfterTenMinutes() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
@@ -115,7 +120,9 @@ class FollowersTest {
         assertThat(text(abandoned)).contains("has confirmed nothing for 10 min").contains("heartbeat");
     }
 
-    /** Each time that its consumer came back, the ten minutes began again, although it got nowhere. */
+    /**
+     * Regression: every reconnect of the consumer restarted the ten minutes, although the consumer made no progress.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "30"})
     void reconnectingWithoutConfirmingDoesNotPostponeAbandonment(String secondsAway) {
@@ -139,8 +146,8 @@ class FollowersTest {
     }
 
     /**
-     * A small limit: 10 MB are half of what the slot may keep, and were taken for what a consumer that keeps up may
-     * lack.
+     * Regression: with a small limit, 10 MB are half of the slot's capacity, but they were treated as the normal
+     * backlog of a consumer that keeps up.
      */
     @Test
     void stalledSlotWithASmallLimitIsAlsoAbandonedAfterTenMinutes() {
@@ -185,7 +192,7 @@ class FollowersTest {
         }
     }
 
-    /** It has confirmed nothing for an hour, because nothing was written. */
+    /** The consumer has confirmed nothing for an hour only because nothing was written. */
     @Test
     void timeWithoutWritesDoesNotCountTowardAbandonment() {
         slot(Duration.ZERO, true, "1000", "1000", "0/1");
@@ -196,7 +203,7 @@ class FollowersTest {
                 .isFalse();
     }
 
-    /** Freno may just have started. */
+    /** freno may have just started, and so cannot measure the inactivity itself. */
     @Test
     void inactivityReportedByTheServerCountsTowardAbandonment() {
         assertThat(slot(Duration.ZERO, "orders", "f", "reserved", "1", ROOM, "0", "601", "0/1")
@@ -212,7 +219,7 @@ class FollowersTest {
                 .next());
     }
 
-    /** Writes were refused until the next file was archived, which may take as long as nobody writes. */
+    /** Regression: writes were refused until the next segment was archived, which never happens while nobody writes. */
     @Test
     void archiveBacklogAfterAStatisticsResetCountsFromTheLastKnownPosition() {
         assertThat(toArchive(null, "f", "5000")).isZero();
@@ -222,7 +229,8 @@ class FollowersTest {
     }
 
     /**
-     * After a promotion it may fail with what is no segment. That was nothing to archive, after each start of freno.
+     * Regression: after a promotion, the archiver can fail on a file that is not a WAL segment. After each start, freno
+     * reported this as an empty backlog.
      */
     @Test
     void failingArchiverWithAnUnknownBacklogIsAFailure() {
@@ -235,7 +243,7 @@ class FollowersTest {
                 .isInstanceOf(Failure.class);
     }
 
-    /** It has no time of its own, as a query on a standby. */
+    /** A query on a standby is an example of a snapshot without a start time. */
     @Test
     void snapshotWithoutAStartTimeAgesFromWhenItWasFirstSeen() {
         QueryResult holder = rows("slot standby1", null, "750");
@@ -247,7 +255,10 @@ class FollowersTest {
         assertThat(followers.readOldestSnapshot(QueryResult.EMPTY, START)).isEmpty();
     }
 
-    /** A standby that always reports what it needs was said to have kept the same rows since it was first seen. */
+    /**
+     * Regression: a standby that continuously sends feedback was reported as holding the same snapshot since freno
+     * first saw it.
+     */
     @Test
     void snapshotAgeRestartsWhenItsXminAdvances() {
         followers.readOldestSnapshot(rows("a query on standby standby1", null, "750"), START);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a server does that is not the one that it should be. */
+/** Tests logins to servers that are impostors, are not PostgreSQL, or refuse the connection. */
 class PostgresLoginTest {
     private static final byte[] ASKS_FOR_THE_PASSWORD = {'R', 0, 0, 0, 8, 0, 0, 0, 3};
 
@@ -60,7 +60,7 @@ class PostgresLoginTest {
         }
     }
 
-    /** The defect: it was a failed query, and tried again more than once a second. */
+    /** Regression: this counted as a failed query, and was retried more than once a second. */
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/1.1 400 Bad Request\r\n\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "\0\0\0\0"})
     void nonPostgresServerIsAConnectFailure(String answer) throws Exception {
@@ -72,7 +72,7 @@ class PostgresLoginTest {
         }
     }
 
-    /** The defect: a missing line in pg_hba.conf passed for a demand for TLS. The server says the same of both. */
+    /** PostgreSQL returns the same error for a missing line in pg_hba.conf as for a line that requires TLS. */
     @Test
     void missingPgHbaEntryIsNotReportedAsARequirementForTls() {
         String no = "FATAL: no pg_hba.conf entry for host \"10.0.0.7\", user \"freno\", database \"postgres\"";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
-/** Why a real standby is behind: it was only told by how much. */
+/** Tests the notes that explain why a real standby is lagging. */
 class ReplayIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -87,7 +87,7 @@ class ReplayIT {
         return answer(() -> ((Value) standby.readMetric(0, 0)).value());
     }
 
-    /** The standby may also end the connection: freno makes another one then. */
+    /** Runs a probe. On a failure it reconnects before it throws, because the standby may have ended the session. */
     private static <T> T answer(Callable<T> question) {
         try {
             return question.call();
@@ -149,7 +149,10 @@ class ReplayIT {
         lab.standby(0).alterSystemSetting("recovery_min_apply_delay", "0");
     }
 
-    /** Jobs had to wait each time that a standby ended a question of freno, which sees rows as any query does. */
+    /**
+     * Regression: jobs had to wait whenever a standby cancelled freno's probe, which holds a snapshot like any other
+     * query.
+     */
     @Test
     void probeSurvivesBeingCancelledByARecoveryConflict() throws Exception {
         lab.primary().execute("create table busy as select 0 as n, repeat('x', 1500) as filler");
@@ -185,7 +188,7 @@ class ReplayIT {
         assertThat(refusals).containsExactly("null");
     }
 
-    /** It was said to receive nothing, as if a link were broken. */
+    /** Regression: the standby was reported as receiving nothing, as if its replication link were broken. */
     @Test
     void noteReportsAStandbyThatRestoresWalFromTheArchive() {
         Path archive = lab.directory().resolve("archive");

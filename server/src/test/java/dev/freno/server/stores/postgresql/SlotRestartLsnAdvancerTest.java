@@ -38,14 +38,14 @@ class SlotRestartLsnAdvancerTest {
         assertThat(isDueAt("1000000300", "t", "6", true)).isFalse();
     }
 
-    /** Its log may be shorter than that of the primary before it. */
+    /** The new primary's LSN may be lower than that of the old primary. */
     @Test
     void standbySnapshotIsDueWhenTheLsnDropsAfterAFailover() {
         isDueAt("1000000000", "t");
         assertThat(isDueAt("900000000", "t")).isTrue();
     }
 
-    /** Before version 16 there is no such function. */
+    /** PostgreSQL has {@code pg_log_standby_snapshot()} only from version 16 on. */
     @Test
     void standbySnapshotIsNeverDueWithoutThePrivilegeOrFunction() {
         assertThat(isDueAt("1000000000", "f")).isFalse();

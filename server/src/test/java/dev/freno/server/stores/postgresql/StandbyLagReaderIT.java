@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.PGReplicationStream;
 
-/** What a real primary reports of its standbys, which have names of their own, as those of Patroni do. */
+/** Tests what a real primary reports about standbys with distinct application names, as under Patroni. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StandbyLagReaderIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -84,7 +84,10 @@ class StandbyLagReaderIT {
                                         its -> its != null && its.reading() instanceof Value lag && lag.value() == 0));
     }
 
-    /** Jobs waited for up to 15 seconds: the end of the log is within a record, which no standby can replay. */
+    /**
+     * Regression: jobs waited for up to 15 seconds, because the flushed WAL ended within a record, which no standby can
+     * replay.
+     */
     @Test
     @Order(1)
     void longTransactionWithoutCommitsIsNotLag() throws Exception {
@@ -107,7 +110,10 @@ class StandbyLagReaderIT {
         }
     }
 
-    /** One that had ended its stream and was still connected was a standby, and then one that was lost, for which jobs waited for ten minutes. */
+    /**
+     * Regression: a consumer that had ended its stream but was still connected counted as a standby, and later as a
+     * lost standby, for which jobs waited ten minutes.
+     */
     @Test
     @Order(1)
     void logicalReplicationConsumerIsNotAStandby() throws Exception {

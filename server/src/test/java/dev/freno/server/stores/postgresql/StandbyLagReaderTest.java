@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a primary knows of its standbys; {@code PostgresIT} has real ones. */
+/** Tests the lag of standbys as their primary reports it. {@code PostgresIT} uses real servers. */
 class StandbyLagReaderTest {
     private static final long START = Duration.ofHours(1).toNanos();
 
@@ -30,7 +30,7 @@ class StandbyLagReaderTest {
 
     private boolean wasStandbyOfUnknownName;
 
-    /** Of the primary {@code db1}, with one standby. */
+    /** Reads the primary {@code db1}, which has one standby. */
     private Map<InstanceKey, StandbyOrSlotReading> read(
             int second, String timeline, long written, String name, String address, long replayed) {
         return standbys.computeLags(
@@ -45,7 +45,7 @@ class StandbyLagReaderTest {
         return table("7", timeline, "" + written, "17/main", "10.0.0.1", "" + logEnd, transactions, "200000000.000");
     }
 
-    /** Of the only standby, whose log on disk ends where that of the primary does. */
+    /** Returns the lag of the only standby, which has flushed the same WAL as the primary. */
     private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
         Map<InstanceKey, StandbyOrSlotReading> lags = standbys.computeLags(
                 primary("1", written, logEnd, transactions),
@@ -66,7 +66,7 @@ class StandbyLagReaderTest {
         return new InstanceKey("standby." + name, InstanceKey.NO_PORT);
     }
 
-    /** It counted as up to date for as long as the threshold lasted. */
+    /** Regression: such a standby counted as up to date for the duration of the threshold. */
     @Test
     void standbyHasNoLagValueUntilItReachesAnObservedLsn() {
         assertThat(read(0, "1", 1_000, "db2", "10.0.0.2", 10)
@@ -80,7 +80,10 @@ class StandbyLagReaderTest {
                         Value.class, lag -> assertThat(lag.value()).isEqualTo(1));
     }
 
-    /** Debian gives all standbys such a name, which is none of a host: nothing at all was read of the primary. */
+    /**
+     * Regression: Debian gives all standbys a name like "17/main", which is not a valid host name, so the whole probe
+     * of the primary failed.
+     */
     @Test
     void standbyWithADefaultApplicationNameIsIdentifiedByAddress() {
         assertThat(read(0, "1", 10, "17/main", "10.0.0.2", 10)).containsOnlyKeys(standby("10.0.0.2"));
@@ -104,7 +107,10 @@ class StandbyLagReaderTest {
         assertThat(lag(3_000, 16_384, 16_500, "3:3:", 16_100)).isZero();
     }
 
-    /** With {@code synchronous_commit = off}, standbys seemed to have what was not yet on the disk of the primary. */
+    /**
+     * Regression: with {@code synchronous_commit = off}, standbys seemed to have commits that the primary had not even
+     * flushed.
+     */
     @Test
     void unflushedCommitsCountAsLag() {
         assertThat(lag(0, 1_000, 1_000, "1:1:", 1_000)).isZero();
@@ -112,7 +118,8 @@ class StandbyLagReaderTest {
     }
 
     /**
-     * After ten minutes, no trace was left of a standby that was cut off, although its readers went on to see old rows.
+     * Regression: a disconnected standby vanished from all reports after ten minutes, although its clients still read
+     * stale rows.
      */
     @Test
     void standbyGoneForOverTenMinutesIsReportedButNoLongerRefusesWrites() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Times are in milliseconds, and places in the log in bytes. */
+/** Times are in milliseconds, and LSNs in bytes. */
 class WalFlushTrackerTest {
     private static final long MILLI = 1_000_000;
     private static final long USUAL = 200 * MILLI;
@@ -16,7 +16,10 @@ class WalFlushTrackerTest {
         return commits.commitsFlushedUntilNanos(ended, written, logEnd, delayNanos, millis * MILLI) / MILLI;
     }
 
-    /** Standbys were taken to have what was committed up to 30 seconds after the last thing that they could have. */
+    /**
+     * Regression: standbys were assumed to have commits from up to 30 seconds after the last commit that they could
+     * have received.
+     */
     @Test
     void flushedWalIsCompleteOnlyUpToTheLastFlushedAsynchronousCommit() {
         assertThat(at(100_000, "1:1:", 1_000, 1_000, LONG)).isEqualTo(100_000);
@@ -42,7 +45,9 @@ class WalFlushTrackerTest {
         assertThat(at(150_000, "1:1:", 8_192_000, 20_000_000, LONG)).isEqualTo(150_000);
     }
 
-    /** It may have ended in any way. Nothing stays in memory for longer than that. */
+    /**
+     * The transaction may have committed asynchronously, but no commit stays unflushed for longer than the flush delay.
+     */
     @Test
     void flushedWalIsCompleteAgainOnceTheFlushDelayHasPassed() {
         at(100_000, "1:1:", 1_000, 1_000, USUAL);

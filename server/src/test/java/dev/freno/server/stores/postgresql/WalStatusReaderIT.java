@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a real primary says of whether it takes the writes of a job, and of what standbys can have. */
+/**
+ * Tests whether a real primary is detected as read-only for jobs, and which of its commits standbys can have received.
+ */
 class WalStatusReaderIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SETTING = "default_transaction_read_only";
@@ -45,7 +47,7 @@ class WalStatusReaderIT {
         lab.close();
     }
 
-    /** Sessions that begin after one of these settings cannot change it, unless they say that they write. */
+    /** Runs the statements in a read-write session, even if an earlier statement has made the default read-only. */
     private static void change(String... statements) {
         try (Connection connection = lab.primary().connect()) {
             connection.createStatement().execute("set " + SETTING + " = off");
@@ -88,8 +90,8 @@ class WalStatusReaderIT {
     }
 
     /**
-     * Jobs died in a database that was read-only, while freno let them write: it looked at the server's configuration
-     * file alone.
+     * Regression: freno read only the server's configuration file, so it allowed jobs that then failed in a read-only
+     * database.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -161,8 +163,8 @@ class WalStatusReaderIT {
     }
 
     /**
-     * After commits that do not wait for the disk, a standby lacked what was committed seconds ago, and was said to be
-     * up to date.
+     * Regression: after asynchronous commits, a standby lacked commits that were seconds old, but was reported as up to
+     * date.
      */
     @Test
     void unflushedAsynchronousCommitsBackdateThePosition() throws Exception {
@@ -180,7 +182,7 @@ class WalStatusReaderIT {
         }
     }
 
-    /** What a transaction has written that has not ended stays in memory, and nobody misses it. */
+    /** The WAL of an open transaction may stay unflushed, but no standby needs it yet. */
     @Test
     void openTransactionDoesNotBackdateThePosition() throws Exception {
         try (PostgresSession server = connect("postgres");
@@ -192,7 +194,7 @@ class WalStatusReaderIT {
         }
     }
 
-    /** A commit that waits for the disk takes all with it that was written before. */
+    /** Waits until the WAL is flushed. A synchronous commit flushes all earlier WAL too. */
     private static void awaitLogOnDisk(PostgresSession server) {
         eventually("a log that is on disk", () -> {
             lab.primary().execute("insert into t values (1)");

@@ -37,7 +37,7 @@ class ActiveSessionAverageTest {
         assertThat(mean).isLessThan(0.5);
     }
 
-    /** A store that nobody asks about is asked every few seconds. */
+    /** A dormant store is probed only every few seconds. */
     @Test
     void sampleAfterALongPauseReplacesTheAverage() {
         mean(8, 0);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ProbeScheduleTest {
     private static final long MILLI = 1_000_000;
     private static final long INTERVAL = 50 * MILLI;
-    /** After a second the server has settled. */
+    /** A time well after a server's first second, during which it is probed at every interval. */
     private static final long LATER = 5_000 * MILLI;
 
     private double lowestAsked = Double.POSITIVE_INFINITY;
@@ -28,7 +28,7 @@ class ProbeScheduleTest {
         return new ProbeSchedule(List.of(metric), settings, now -> lowestAsked);
     }
 
-    /** When it is asked next after an answer at once. */
+    /** Returns the delay until the next probe, after a probe that returned this value immediately. */
     private long waits(double value, long atNanos) {
         schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL);
         return schedule.nextProbeDueNanos(0) - atNanos;
@@ -103,7 +103,7 @@ class ProbeScheduleTest {
         assertThat(settledWaits(1.1)).as("another metric").isEqualTo(5_000 * MILLI);
     }
 
-    /** A cached lag was due again before its cache ended, and could not be read until then. */
+    /** Regression: a cached lag needed a refresh before its cache expired, but the cache prevented the probe. */
     @Test
     void cachedLagExpiresBeforeItCouldExceedTheThreshold() {
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ofSeconds(5));

@@ -21,7 +21,10 @@ class ProbeThreadsTest {
         }
     }
 
-    /** With a thousand stores on two cores, those that answered late were asked more often, and never came back. */
+    /**
+     * Regression: with a thousand stores on two cores, servers whose probes were late were probed even more often, and
+     * never recovered.
+     */
     @Test
     void minimumProbeIntervalGrowsWhileManyProbeThreadsWakeLate() {
         CountDownLatch end = new CountDownLatch(1);
@@ -49,7 +52,7 @@ class ProbeThreadsTest {
         }
     }
 
-    /** Each change of the configuration had the stores behind a firewall refuse writes for another minute. */
+    /** Regression: every reload made the stores whose primary is behind a firewall refuse writes for another minute. */
     @Test
     void unreachableSinceIsTheFirstOfConsecutiveTimeouts() {
         InstanceKey db = new InstanceKey("db", 3306);
@@ -65,7 +68,10 @@ class ProbeThreadsTest {
         }
     }
 
-    /** Hundreds of threads that were awake at once took the CPU from the compiler, the answers to checks, and whoever held a lock. */
+    /**
+     * Regression: hundreds of runnable platform threads starved the JIT compiler, the responses to checks, and the
+     * holders of locks.
+     */
     @Test
     void allProbesMoveToVirtualThreadsAboveThePlatformThreadLimit() {
         Queue<Boolean> virtual = new ConcurrentLinkedQueue<>();
@@ -94,7 +100,10 @@ class ProbeThreadsTest {
         }
     }
 
-    /** The primary's own turn came behind those of its replicas, and none of them could be proven to be near it. */
+    /**
+     * Regression: the primary's probe was queued behind those of its replicas, so no replica could be proven to be
+     * close to the primary.
+     */
     @Test
     void primarysProbeMovesToAPlatformThread() throws Exception {
         CompletableFuture<Boolean> virtual = new CompletableFuture<>();

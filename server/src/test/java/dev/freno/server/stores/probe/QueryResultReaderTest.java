@@ -30,7 +30,7 @@ class QueryResultReaderTest {
         return rows(cells.length, cells);
     }
 
-    /** Rows of one width, their cells one after the other. */
+    /** Returns a result with {@code width} columns, whose cells are given row by row. */
     private static QueryResult rows(int width, @Nullable Object... cells) {
         List<String> columns = List.of("a", "b", "c").subList(0, width);
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -93,7 +93,7 @@ class QueryResultReaderTest {
         assertUnusable(QueryResultReader.readShowResult(row("Innodb_status", "ON"), AT), "'ON'");
     }
 
-    /** So the original's manual has it. */
+    /** The manual of the original freno has this wrong query. */
     @Test
     void unknownVariableInShowVariablesSuggestsTheRightQuery() {
         QueryResult none = new QueryResult(List.of("Variable_name", "Value"), List.of(), 0);

@@ -34,7 +34,10 @@ class HostFailureTrackerTest {
         assertThat(events).containsExactly(FAILS, new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
     }
 
-    /** "Host is blocked" was hidden behind the login method that had led to it. */
+    /**
+     * Regression: "Host is blocked" was never published, because the failure of the authentication plugin that caused
+     * it came first.
+     */
     @Test
     void newReasonForARefusedLoginIsPublishedToo() {
         MetricReading.Failure method = new MetricReading.Failure(ProbeFailureKind.LOGIN_METHOD, "ed25519", 1_000_000);
@@ -50,7 +53,9 @@ class HostFailureTrackerTest {
                         new Event.HostRecovered(MAIN, HOST, "default", Duration.ofMillis(3)));
     }
 
-    /** F8: "no answer in time" of the start was all that was ever told of a query that could never work. */
+    /**
+     * Regression: a timeout during startup was the only failure ever published for a query that could never succeed.
+     */
     @Test
     void otherNewFailureReasonsArePublishedAfterAQuietPeriod() {
         long later = HostFailureTracker.INITIAL_QUIET_PERIOD.toNanos();

@@ -68,7 +68,10 @@ class WriteRefusalTrackerTest {
         assertThat(events).isEmpty();
     }
 
-    /** No event and no webhook told of a store that refused writes without end because a metric was never collected. */
+    /**
+     * Regression: no event or webhook reported a store that refused writes forever because a metric was never
+     * collected.
+     */
     @Test
     void metricUncollectedForTenSecondsPublishesARefusal() {
         MetricCheckResult missing = finding(CheckReason.NOT_COLLECTED_YET, 0);
@@ -86,7 +89,7 @@ class WriteRefusalTrackerTest {
         assertThat(events.getLast()).isEqualTo(new Event.StoreAllowsWrites(MAIN, Duration.ofMillis(20_500)));
     }
 
-    /** After that, each tick decided the store again. */
+    /** Regression: an event stayed due, so the store was evaluated again on every tick. */
     @Test
     void republishingWhileARefusalEndsLeavesNoEventPending() {
         observe(BEHIND, 0);

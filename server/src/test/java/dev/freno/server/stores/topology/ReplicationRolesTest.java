@@ -108,8 +108,8 @@ class ReplicationRolesTest {
     }
 
     /**
-     * All nodes were compared with a server outside that one of them follows, and cannot be: the store was refused
-     * forever.
+     * Regression: all nodes were compared with the external source of one node, which is impossible for the others, so
+     * the store refused writes forever.
      */
     @Test
     void onlyTheClusterNodeWithAnExternalSourceIsComparedWithIt() {
@@ -134,7 +134,9 @@ class ReplicationRolesTest {
         assertThat(roles.upstreamServers()).containsExactly(P);
     }
 
-    /** It counted as a replica of itself, and all writes were refused because it does not replicate. */
+    /**
+     * Regression: the primary counted as its own replica, and all writes were refused because it does not replicate.
+     */
     @Test
     void listedServerBehindTheConfiguredServiceAddressIsThePrimary() {
         InstanceKey service = server("service");
@@ -146,7 +148,7 @@ class ReplicationRolesTest {
         assertThat(roles.isPrimaryWithoutLag(P)).isTrue();
     }
 
-    /** The followers know the primary by an address inside, freno by one outside. */
+    /** The replicas reach the primary at an internal address, and freno at an external one. */
     @Test
     void primaryWithAnotherAddressIsIdentifiedByItsServerId() {
         InstanceKey inside = server("10.0.0.1");
@@ -160,7 +162,7 @@ class ReplicationRolesTest {
         assertThat(roles.isPrimaryWithoutLag(P)).isTrue();
     }
 
-    /** People give the number 1 to the primary of each shard. */
+    /** Operators often give {@code server_id} 1 to the primary of every shard. */
     @Test
     void twoPrimariesWithTheSameServerIdAreNeverConfused() {
         InstanceKey inside = server("10.0.0.1");
@@ -171,7 +173,7 @@ class ReplicationRolesTest {
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(inside)));
     }
 
-    /** It counted as the primary, which is never behind. */
+    /** Regression: the other server counted as the primary, and so never had any lag. */
     @Test
     void otherMachineWithThePrimarysServerIdIsNotThePrimary() {
         follows(P);
@@ -184,8 +186,8 @@ class ReplicationRolesTest {
     }
 
     /**
-     * The old primary counted as one, because a new replica was not connected yet to the service behind which freno
-     * still had the old one.
+     * Regression: the old primary still counted as a primary, because a new replica had not yet connected to the
+     * service address at which freno still reached the old primary.
      */
     @Test
     void movedServiceAddressLeadsEveryReplicaToTheNewPrimary() {
@@ -205,7 +207,7 @@ class ReplicationRolesTest {
         }
     }
 
-    /** MariaDB goes on to tell the number of the last source until it is connected to the next one. */
+    /** MariaDB keeps reporting the {@code server_id} of the previous source until it has connected to the new one. */
     @Test
     void sourceIdOfAChannelThatNeverConnectedIsIgnored() {
         InstanceKey next = server("10.0.0.2");
@@ -226,7 +228,7 @@ class ReplicationRolesTest {
                 .isEqualTo(Map.of(R2, Set.of(R1), R3, Set.of(P)));
     }
 
-    /** Of one that knows by itself whether it leads. */
+    /** Sets the status of a PostgreSQL server, which reports its own role and timeline. */
     private void says(InstanceKey server, boolean leads, long term, SourceChannel... sources) {
         says(server, "", leads, term, sources);
     }
@@ -273,8 +275,8 @@ class ReplicationRolesTest {
     }
 
     /**
-     * Terms of a second cluster were compared with those of the first, so that its leader counted as the successor of
-     * the other one.
+     * Regression: the timelines of two clusters were compared, so one cluster's primary counted as the successor of the
+     * other's.
      */
     @Test
     void twoClustersEachHaveTheirOwnPrimary() {
@@ -291,7 +293,10 @@ class ReplicationRolesTest {
         }
     }
 
-    /** The connection to a service's address stayed with the old primary forever, whatever its followers reported. */
+    /**
+     * Regression: freno's connection to a service address stayed with the old primary forever, whatever source the
+     * replicas reported.
+     */
     @Test
     void addressCountsAsMovedUntilFrenoReachesTheSameServerAsTheReplicas() {
         InstanceKey service = server("service");
@@ -315,7 +320,9 @@ class ReplicationRolesTest {
         assertThat(roles().movedAddresses()).containsExactly(service);
     }
 
-    /** The followers know the new primary by its own address: only freno was told the one that moved. */
+    /**
+     * The replicas use the new primary's own address. Only freno is configured with the service address that has moved.
+     */
     @Test
     void configuredPrimaryCountsAsMovedWhenReadOnlyAndWithoutReplicas() {
         InstanceKey service = server("service");
@@ -363,8 +370,8 @@ class ReplicationRolesTest {
     }
 
     /**
-     * It was the primary of all, and is now behind another one: that passed for no news, and it was never counted
-     * again.
+     * Regression: when the only primary became a replica of another server, freno did not treat that as a change of
+     * roles, and never measured its lag.
      */
     @Test
     void primaryGainingASourceIsMoreThanAddingReplicas() {
@@ -377,7 +384,7 @@ class ReplicationRolesTest {
         assertThat(roles(R1).onlyAddsReplicasTo(before)).isTrue();
     }
 
-    /** Its address has changed, as that of a pod does. */
+    /** The primary's address has changed, as that of a Kubernetes pod does. */
     @Test
     void unlistedPrimaryWithoutRemainingStandbysIsDropped() {
         InstanceKey former = server("former");

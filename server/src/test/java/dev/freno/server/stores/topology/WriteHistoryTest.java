@@ -15,7 +15,7 @@ class WriteHistoryTest {
         return GtidSet.parse(text, false);
     }
 
-    /** An old primary that was up again counted as one, until it had reported its position. */
+    /** Regression: an old primary that was back counted as a primary until it had reported its position. */
     @Test
     void positionSurvivesAReconnect() {
         assertThat(HISTORY.recordOutage(2).recordReconnect().position()).isEqualTo(HISTORY.position());

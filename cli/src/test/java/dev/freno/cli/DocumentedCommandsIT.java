@@ -74,7 +74,7 @@ class DocumentedCommandsIT {
 
     /** Commands could hide in others. */
     @Test
-    void blocks_allSayWhatTheyHave() throws IOException {
+    void everyCodeBlockOfTheManualDeclaresItsLanguage() throws IOException {
         assertThat(blocks())
                 .hasSizeGreaterThan(20)
                 .noneMatch(block -> block.language().isEmpty());
@@ -82,7 +82,7 @@ class DocumentedCommandsIT {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void commands_workAsTheyStand(Block block) throws Exception {
+    void documentedCommandsSucceedAsWritten(Block block) throws Exception {
         write("freno", freno());
         write("curl", curl());
         Path file = Path.of("clients/shell/freno-wait");

@@ -40,7 +40,8 @@ class DocumentedDeletesIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "sh"})
-    void job_afterAHold_goesOnWithWhatIsThereNow(String language, @TempDir Path directory) throws IOException {
+    void documentedDeleteJobWaitsOutsideATransactionAndSurvivesALostConnection(String language, @TempDir Path directory)
+            throws IOException {
         try (ChildProcess driver = ChildProcess.start(DRIVERS.get(language), directory.resolve("driver"))) {
             assumeTrue(driver.awaitSuccessfulExit(NodeUnderTest.SOON)
                     && driver.logTail().contains("here"));

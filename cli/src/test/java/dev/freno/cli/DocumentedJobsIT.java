@@ -318,7 +318,7 @@ class DocumentedJobsIT {
 
     @ParameterizedTest
     @MethodSource("allowed")
-    void job_whenItMayWrite_doesAllChunks(Run run) throws IOException {
+    void documentedJobWritesAllChunksWhenPermitted(Run run) throws IOException {
         ChildProcess job = started(run);
         assertThat(job.awaitSuccessfulExit(SOON)).as(job::logTail).isTrue();
         assertThat(written(run)).isEqualTo(CHUNKS);
@@ -330,7 +330,7 @@ class DocumentedJobsIT {
      */
     @ParameterizedTest
     @MethodSource("refused")
-    void job_whenItMustNotWrite_saysWhy_andEndsWhenToldTo(Run run) throws IOException {
+    void refusedJobLogsTheReasonAndCanBeTerminated(Run run) throws IOException {
         ChildProcess job = started(run);
         eventually(
                 "it says why",
@@ -352,7 +352,7 @@ class DocumentedJobsIT {
 
     @ParameterizedTest
     @MethodSource("changing")
-    void job_whenTheReasonChanges_saysEachOnce(Run run) throws IOException {
+    void waitingJobLogsEachNewReasonOnce(Run run) throws IOException {
         ChildProcess job = started(run);
         assertThat(job.awaitSuccessfulExit(SOON)).as(job::logTail).isTrue();
         assertThat(job.logTail().lines().map(line -> line.replaceFirst(".*freno: ", "")))
@@ -365,7 +365,7 @@ class DocumentedJobsIT {
 
     @ParameterizedTest
     @MethodSource("queues")
-    void job_learnsWhenToAskAgain_andGivesUpAfterItsLongestWait(Run run) throws IOException {
+    void queueJobGetsARetryDelayAndGivesUpAfterItsLongestWait(Run run) throws IOException {
         ChildProcess job = started(run);
         eventually("it gives up", SOON, () -> !job.isAlive());
         assertThat(job.logTail()).contains("queue must wait on behind: Threshold exceeded (r1)");

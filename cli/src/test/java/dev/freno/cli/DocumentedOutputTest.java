@@ -143,7 +143,7 @@ class DocumentedOutputTest {
 
     @ParameterizedTest
     @EnumSource
-    void output_onAPage_isWhatTheCommandPrints(Shown shown) throws Exception {
+    void outputInTheManualMatchesWhatTheCommandPrints(Shown shown) throws Exception {
         Sample sample = samples().stream()
                 .filter(each -> each.name().equals(shown.sample()))
                 .findFirst()
@@ -159,7 +159,7 @@ class DocumentedOutputTest {
     }
 
     @Test
-    void output_onEveryPage_isCompared() throws IOException {
+    void everyOutputSampleOfTheManualIsCoveredOrExplicitlyExcluded() throws IOException {
         Set<String> known = new TreeSet<>(OTHERS);
         for (Shown shown : Shown.values()) {
             known.add(shown.sample());

@@ -52,7 +52,7 @@ class DocumentedQueuesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"behind", "fine"})
-    void linesForGems_holdThemWhileTheStoreIsBehind(String store) throws IOException {
+    void rubyGemSnippetsThrottleWhileTheStoreLags(String store) throws IOException {
         List<String> lines = blocks("ruby", "PERMISSION");
         assertThat(lines).hasSize(4);
 
@@ -85,7 +85,7 @@ class DocumentedQueuesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"behind", "fine"})
-    void linesForQueues_bringJobsBackLater(String store) throws IOException {
+    void queueSnippetsRescheduleJobsWhileTheStoreLags(String store) throws IOException {
         List<String> lines = blocks("js", "retryAfter()");
         assertThat(lines).hasSize(2);
         String handlers = lines.stream()
@@ -117,7 +117,7 @@ class DocumentedQueuesIT {
     }
 
     @Test
-    void chunkOfPostgreSql_deletesSoManyRowsAndNoOthers() throws IOException {
+    void documentedPostgresDeleteRemovesOneChunkOfMatchingRows() throws IOException {
         try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
             PostgresServer database = lab.primary();
             database.execute("CREATE TABLE orders (id int PRIMARY KEY, created date)");

@@ -37,7 +37,7 @@ class FirstStepsTest {
 
     /** It was an error of the configuration. */
     @Test
-    void command_withoutArgumentsAndConfiguration_saysWhatItIsAndHowToGoOn() {
+    void frenoWithoutArgumentsOrConfigurationPrintsTheFirstCommandsToTry() {
         assertThat(run()).isZero();
         assertThat(err.toString()).isEmpty();
         assertThat(out.toString()).contains("freno demo ", "freno config init ", "freno serve ");
@@ -45,7 +45,7 @@ class FirstStepsTest {
     }
 
     @Test
-    void missingCommand_saysHowToGetIt() {
+    void commandThatIsNotInstalledPrintsInstallationInstructions() {
         CommandLine missing =
                 new CommandLine(new ExtraCommand.MissingCommandPlaceholder()).setErr(new PrintWriter(err, true));
         assertThat(missing.execute("--keep", "x")).isEqualTo(1);
@@ -57,7 +57,7 @@ class FirstStepsTest {
     }
 
     @Test
-    void configInit_writesWhatCanBeServed() {
+    void configInitWritesAValidConfiguration() {
         Path file = directory.resolve("new").resolve("freno.conf.json");
         assertThat(run("config", "init", file.toString())).isZero();
         assertThat(out.toString()).contains("config check " + file, "serve --config " + file);
@@ -70,7 +70,7 @@ class FirstStepsTest {
     }
 
     @Test
-    void configCheck_whereEverybodyMayThrottle_saysSoAndHowToEndIt() throws Exception {
+    void configCheckNotesThatAnonymousUsersMayThrottleAndHowToPreventIt() throws Exception {
         Path file = Files.writeString(directory.resolve("open.json"), "{}");
         assertThat(run("config", "check", file.toString())).isZero();
         assertThat(out.toString().lines())
@@ -89,7 +89,7 @@ class FirstStepsTest {
     /** One wanted the file as an argument, the other with --config. */
     @ParameterizedTest
     @ValueSource(strings = {"check", "reload"})
-    void config_takesItsFileAsAnArgumentOrWithAFlag(String command) {
+    void configCommandsAcceptTheFileAsAnArgumentOrAFlag(String command) {
         String file = directory.resolve("none.json").toString();
         assertThat(run("config", command, file)).isEqualTo(1);
         String asAnArgument = out.toString() + err;
@@ -103,7 +103,7 @@ class FirstStepsTest {
     }
 
     @Test
-    void configInit_whenTheFileExists_leavesItAsItIs() throws Exception {
+    void configInitDoesNotOverwriteAnExistingFile() throws Exception {
         Path file = Files.writeString(directory.resolve("mine.json"), "mine");
         assertThat(run("config", "init", file.toString())).isEqualTo(1);
         assertThat(err.toString()).contains(file + " exists");
@@ -111,13 +111,13 @@ class FirstStepsTest {
     }
 
     @Test
-    void configInit_toStandardOutput_printsNothingElse() {
+    void configInitToStandardOutputPrintsOnlyTheConfiguration() {
         assertThat(run("config", "init", "-")).isZero();
         assertThat(out.toString()).startsWith("//").endsWith("}\n");
     }
 
     @Test
-    void groupSecret_printsANewOneAndNothingElse() {
+    void groupSecretPrintsOnlyANewSecret() {
         assertThat(run("group", "secret")).isZero();
         assertThat(run("group", "secret")).isZero();
         assertThat(err.toString()).isEmpty();
@@ -125,7 +125,7 @@ class FirstStepsTest {
     }
 
     @Test
-    void stateDirectory_isWhereTheMachineKeepsState() {
+    void stateDirectoryDependsOnXdgStateHomeAndTheUser() {
         assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/home/a"), "a"))
                 .isEqualTo(Path.of("/home/a/.local/state/freno"));
         assertThat(ConfigFileSupport.stateDirectory(Map.of("HOME", "/root"), "root"))

@@ -18,7 +18,7 @@ class HttpApiReferencePageTest {
         """;
 
     @Test
-    void markdown_hasRoutesThatAreAlikeInOneTableAndTheKeysOfBodies() {
+    void referenceGroupsSimilarRoutesAndListsBodyFields() {
         assertThat(new HttpApiReferencePage(JsonMapper.shared().readTree(API)).toMarkdown())
                 .contains(
                         "### `/check/:app` and the like",

@@ -43,7 +43,7 @@ class SiteGeneratorTest {
     }
 
     @Test
-    void links_toOtherDocuments_leadToTheirPages() throws IOException {
+    void linksToOtherDocumentsPointToTheirGeneratedPages() throws IOException {
         assertThat(page("index.html"))
                 .contains(
                         "<a href=\"../docs/security#who-may\">who</a>",
@@ -53,7 +53,7 @@ class SiteGeneratorTest {
     }
 
     @Test
-    void links_toWhatIsNoPage_areText() throws IOException {
+    void linksToUnpublishedFilesBecomePlainText() throws IOException {
         write("pom.xml", "");
         write("docs/http.md", "# HTTP\n\nRead [the *build*](../pom.xml) or [elsewhere](https://example.com/).\n");
 
@@ -62,7 +62,7 @@ class SiteGeneratorTest {
     }
 
     @Test
-    void links_thatLeadNowhere_endTheBuildAndAreAllTold() throws IOException {
+    void brokenLinksFailTheBuildAndAreAllReported() throws IOException {
         write("docs/http.md", "# HTTP\n\n[a](nope.md) [b](security.md#nope) [c](#nope) ![d](nope.png)\n");
 
         assertThatThrownBy(() -> page("index.html"))
@@ -74,14 +74,14 @@ class SiteGeneratorTest {
     }
 
     @Test
-    void document_thatNoListNames_endsTheBuild() throws IOException {
+    void documentMissingFromThePageListFailsTheBuild() throws IOException {
         write("docs/new.md", "# New\n");
 
         assertThatThrownBy(() -> page("index.html")).hasMessageContaining("docs/new.md is on no page");
     }
 
     @Test
-    void page_ofADocumentThatIsGone_isDeleted() throws IOException {
+    void pageOfADeletedDocumentIsRemoved() throws IOException {
         write("docs/lag.md", "# Lag\n");
         assertThat(page("files.txt")).contains("lag.html");
         Files.delete(checkout.resolve("docs/lag.md"));
@@ -90,21 +90,21 @@ class SiteGeneratorTest {
     }
 
     @Test
-    void headings_haveTheAnchorsOfCodeHosts() throws IOException {
+    void headingsGetGitHubStyleAnchors() throws IOException {
         write("docs/http.md", "# HTTP\n\n## `/metrics` (Prometheus)\n\n## Same\n\n## Same\n\n[x](#same-1)\n");
 
         assertThat(page("http.html")).contains("id=\"metrics-prometheus\"", "id=\"same\"", "id=\"same-1\"");
     }
 
     @Test
-    void cells_nameTheirColumns() throws IOException {
+    void tableCellsCarryTheirColumnName() throws IOException {
         write("docs/http.md", "# HTTP\n\n| status | means |\n|---|---|\n| 200 | write |\n");
 
         assertThat(page("http.html")).contains("<td data-column=\"means\">write</td>");
     }
 
     @Test
-    void searchIndex_hasEachSectionWithItsTextAndAddress() throws IOException {
+    void searchIndexContainsTheTextAndUrlOfEachSection() throws IOException {
         JsonNode index = JsonMapper.shared().readTree(page("search.json"));
 
         assertThat(index.valueStream().map(JsonNode::toString))

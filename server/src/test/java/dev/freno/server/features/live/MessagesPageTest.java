@@ -72,7 +72,7 @@ class MessagesPageTest {
 
     @Tag("all-features")
     @Test
-    void page_hasAllReasonsAndFailures() throws IOException {
+    void messagesPageListsEveryRefusalReasonAndProbeFailure() throws IOException {
         String page = Files.readString(PAGE);
         String expected = with(with(with(page, "reasons", reasons()), "failures", failures()), "causes", causes());
         Path written = Path.of("target", "golden", "messages.md");
@@ -84,7 +84,7 @@ class MessagesPageTest {
 
     @Tag("all-features")
     @Test
-    void otherMessages_areInTheProgramsToTheLetter() throws IOException {
+    void otherDocumentedMessagesAppearVerbatimInTheSourceCode() throws IOException {
         String page = Files.readString(PAGE);
         List<String> messages = page.substring(page.lastIndexOf("|---|"))
                 .lines()

@@ -170,7 +170,7 @@ class PageIT {
     }
 
     @Test
-    void page_whenAReplicaStalls_namesItAndStopsAndReleasesApps() throws IOException {
+    void pageNamesAStalledReplicaAndLetsTheOperatorThrottleAndReleaseApps() throws IOException {
         String check = "/check/archiver/mysql/main1";
         try (LocalNode node = configured().start();
                 HttpClient waiter = HttpClient.newHttpClient();
@@ -274,7 +274,7 @@ class PageIT {
 
     /** It restored the rule of an alert that held the same app, and the operator's own was gone. */
     @Test
-    void undo_whileAnAlertHoldsTheApp_restoresTheRuleOfTheOperator() throws Exception {
+    void undoRestoresTheOperatorsRuleWhileAnAlertThrottlesTheSameApp() throws Exception {
         try (LocalNode node = configured().start()) {
             node.get("/throttle-app/archiver/ttl/0/ratio/0.5?reason=half");
             String alert = "{\"groupKey\":\"g\",\"status\":\"firing\",\"alerts\":[{\"status\":\"firing\","
@@ -381,7 +381,7 @@ class PageIT {
     }
 
     @Test
-    void page_atAFollower_goesOnWhenTheLeaderIsGone() throws IOException {
+    void pageOnAFollowerKeepsWorkingWhenTheLeaderStops() throws IOException {
         try (InProcessRaftGroup group = InProcessRaftGroup.start(3, this::configured)) {
             LocalNode leader = group.awaitLeader();
             LocalNode follower = group.nodesOtherThan(leader).getFirst();
@@ -426,7 +426,7 @@ class PageIT {
     }
 
     @Test
-    void configuration_thatIsNotInForce_isToldWithItsReason() {
+    void pageExplainsWhyAConfigurationHasNotBeenApplied() {
         try (LocalNode node = configured().start()) {
             open(node, "");
             String told = browser.evalJavaScript("""
@@ -448,7 +448,7 @@ class PageIT {
 
     /** The first screen offered only to let an app go on, while freno status had the remedy. */
     @Test
-    void overview_whenAReplicaHasStopped_showsTheAdvice() {
+    void overviewShowsAdviceForAStoppedReplica() {
         String store = clusterJson(
                 "main1",
                 "\"MetricQuery\": \"lag\", \"ThrottleThreshold\": 1",
@@ -462,7 +462,7 @@ class PageIT {
 
     /** At ten past three, 01:00 opened the night before. */
     @Test
-    void typedTimes_areTheLastOnesThatFit() {
+    void typedTimeRangeResolvesToItsMostRecentOccurrence() {
         try (LocalNode node = configured().start()) {
             open(node, "");
             browser.awaitText("h1", "stores");
@@ -494,7 +494,7 @@ class PageIT {
 
     /** An app with a rule for one store was not shown as held by the rule for all apps on another store. */
     @Test
-    void ruleForOneStore_doesNotHideTheRuleForAllApps() {
+    void ruleForOneStoreDoesNotHideTheRuleForAllApps() {
         try (LocalNode node = configured().start()) {
             node.get("/throttle-app/all");
             node.get("/throttle-app/archiver?store_name=billing");
@@ -510,7 +510,7 @@ class PageIT {
 
     /** A refusal of the night before looked like one of this night. */
     @Test
-    void events_ofOtherDays_haveTheirDay() {
+    void eventsOfEarlierDaysShowTheirDate() {
         try (LocalNode node = configured().start()) {
             open(node, "");
             browser.awaitText("h1", "stores");
@@ -527,7 +527,7 @@ class PageIT {
 
     /** A link to a recent event ends in ten minutes, and showed for good what was known when it was opened. */
     @Test
-    void store_untilALinkHasEnded_showsWhatHappens() {
+    void storeViewKeepsUpdatingWhileItsTimeRangeEndsInTheFuture() {
         try (LocalNode node = configured().start()) {
             node.awaitCheckStatus("main1", 200);
             Instant now = Instant.now();
@@ -545,7 +545,7 @@ class PageIT {
 
     /** The browser's own question for a password would come before the page's, and could not be answered here. */
     @Test
-    void login_whereLookingTakesOne_isAskedForByThePage() throws IOException {
+    void pageShowsItsOwnLoginFormWhenViewingRequiresALogin() throws IOException {
         String token = Credentials.newToken(new Random(1));
         String keys = "\"Anonymous\": \"ask\", \"tokens\": {\"ops\": {\"sha256\": \"%s\", \"level\": \"operate\"}}"
                 .formatted(Credentials.hashToken(token));
@@ -573,7 +573,7 @@ class PageIT {
     }
 
     @Test
-    void changes_whereTheVisitorMayOnlyLook_areNotOffered() {
+    void readOnlyVisitorSeesNoThrottleOrSkipButtons() {
         try (LocalNode node = configured("\"Anonymous\": \"observe\"").start()) {
             node.awaitCheckStatus("main1", 200);
             open(node, "#/store/mysql/main1");
@@ -588,7 +588,7 @@ class PageIT {
 
     /** By the keyboard from the first page to what somebody looks for. */
     @Test
-    void docs_areFoundByTheirWords() throws IOException {
+    void documentationCanBeSearchedWithTheKeyboard() throws IOException {
         try (LocalNode node = configured().start()) {
             open(node, "");
             // The footer moves when the stores come.

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the commands of the README and the pages in {@code docs} as a reader would, with a node that runs. A block that needs something
- * else, or much time, is marked: {@code sh by hand}.
+ * Runs the commands of the README and the pages in {@code docs} against a running node. A block that is slow or needs
+ * further setup is marked {@code sh by hand}, and is not run.
  */
 class DocumentedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)( by hand)?$\\n(.*?)^ *```$");
@@ -35,7 +35,7 @@ class DocumentedCommandsIT {
     @TempDir
     private Path directory;
 
-    /** Commands between two fences; {@code console} has their output, too. */
+    /** A fenced code block. A {@code console} block contains the output of its commands, too. */
     record Block(String page, String language, boolean isByHand, String text) {
         String script() {
             return language.equals("console")
@@ -72,7 +72,7 @@ class DocumentedCommandsIT {
                 .toList();
     }
 
-    /** Commands could hide in others. */
+    /** Commands in a block without a language would never be run by this test. */
     @Test
     void everyCodeBlockOfTheManualDeclaresItsLanguage() throws IOException {
         assertThat(blocks())

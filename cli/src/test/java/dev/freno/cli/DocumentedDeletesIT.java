@@ -25,7 +25,7 @@ class DocumentedDeletesIT {
     private static final String DEBIAN_PYTHON = "PYTHONPATH=/usr/lib/python3/dist-packages";
     private static final int ROWS = 1500;
 
-    /** Shows whether the driver is there. */
+    /** For each language, a command that tests whether the database driver is installed. */
     private static final Map<String, List<String>> DRIVERS = Map.of(
             "python", List.of("/usr/bin/env", DEBIAN_PYTHON, "python3", "-c", "import pymysql; print('here')"),
             "ruby", List.of("ruby", "-e", "require 'mysql2'; puts 'here'"),
@@ -35,8 +35,8 @@ class DocumentedDeletesIT {
     private final MariaDbTestServer server = SharedTestCluster.cluster().primary();
 
     /**
-     * The lines that people copied held their transaction while they waited, so that an ALTER hung, and ended with an error if the server
-     * had closed their connection meanwhile.
+     * Regression: the documented jobs kept a transaction open while they waited, which blocked an ALTER TABLE. They
+     * also failed if the server had closed their connection during the wait.
      */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "sh"})
@@ -76,7 +76,7 @@ class DocumentedDeletesIT {
         }
     }
 
-    /** The page's lines, with the database here. */
+    /** Returns the documented job, adapted to the test database. */
     private String job(String language, String name) throws IOException {
         DatabaseAccount user = SharedTestCluster.cluster().rootUser();
         String text = DocumentedCommandsIT.blocks().stream()

@@ -37,8 +37,9 @@ class DocumentedJobsIT {
     private static final Duration SOON = NodeUnderTest.SOON;
 
     /**
-     * They ask for two stores when to come back, and then wait for some seconds; and what they print. In Python, a limit that the job had set with an alarm
-     * was mistaken for one of a request, and the job went on waiting. In the shell, a store that is not there was waited for if another one was.
+     * Jobs that request the retry delay of two stores and then wait for a few seconds, with their expected output. They
+     * cover two regressions: the Python client mistook the job's own alarm for a request timeout and kept waiting, and
+     * the shell client waited for an unknown store if another store existed.
      */
     private static final Map<Job, List<String>> QUEUES = Map.of(
             new Job("python", """
@@ -118,7 +119,7 @@ class DocumentedJobsIT {
         }
     }
 
-    /** Who answers a job, and how it is with the store. */
+    /** The server's behaviour and the store's state that a job encounters. */
     enum Situation {
         ALLOWED(""),
         BEHIND("127.0.0.1:\\d+"),
@@ -129,18 +130,18 @@ class DocumentedJobsIT {
         WRONG_PORT("no freno node answers at"),
         WRONG_STORE("there is no such store"),
         NO_LOGIN("log in with a user or token that has the access level ask"),
-        /** A job waited forever if freno was too busy for its first login. */
+        /** Regression: a job waited forever if freno was too busy for its first login. */
         WRONG_LOGIN("wrong password"),
-        /** A job that was suspended while it asked wrote hours later, because of an answer from before. */
+        /** Regression: a job that was suspended during a check wrote hours later, based on the outdated response. */
         SUSPENDED("Threshold exceeded"),
-        /** Allows, then knows no such store, is behind, and allows again. */
+        /** The server allows writes, then reports an unknown store, then reports lag, and then allows writes again. */
         CHANGING(""),
-        /** Says when to come back. */
+        /** The server's refusal includes a retry delay. */
         QUEUE("");
 
         private final Pattern says;
 
-        /** With what a job says at last that must not write. */
+        /** The argument is a pattern for the message that a refused job must log. */
         Situation(String says) {
             this.says = Pattern.compile(says);
         }
@@ -162,7 +163,7 @@ class DocumentedJobsIT {
             };
         }
 
-        /** What stands for the store of the page. */
+        /** Returns the store name that replaces the one in the documented job. */
         String store() {
             return switch (this) {
                 case BEHIND -> "main2";
@@ -171,7 +172,7 @@ class DocumentedJobsIT {
             };
         }
 
-        /** Whether no waiting helps. */
+        /** Whether the refusal is permanent, so that the job must fail instead of waiting. */
         boolean isHopeless() {
             return this == WRONG_STORE || this == NO_LOGIN || this == WRONG_LOGIN;
         }
@@ -245,14 +246,14 @@ class DocumentedJobsIT {
                     run.name(),
                     job.language,
                     job.isArchiver() ? withTable(text, run.name(), url) : text,
-                    // The token as a file from Windows has it: errors about such a header would show it.
+                    // The token as read from a Windows file. An error about the invalid header would reveal it.
                     List.of("FRENO_URL=" + url, "FRENO_TOKEN=" + token + "\r", "FRENO_APP=archiver"));
             STARTED.put(run, program);
             notFreno.registerProcessToSuspend("" + run.number, program);
         }
     }
 
-    /** The page's line for pt-archiver, with a table of its own in the database here. */
+    /** Adapts the documented pt-archiver command to its own table in the test database. */
     private static String withTable(String text, String database, String url) {
         MariaDbTestServer server = SharedTestCluster.cluster().primary();
         DatabaseAccount user = SharedTestCluster.cluster().rootUser();
@@ -325,8 +326,8 @@ class DocumentedJobsIT {
     }
 
     /**
-     * Behind a proxy that redirects, the lines of the pages deleted rows while the store refused; with a wrong port they waited
-     * without a word, and pt-archiver could not be ended.
+     * Regression: behind a redirecting proxy, the documented jobs deleted rows while the store refused writes. With a
+     * wrong port they waited without any message, and pt-archiver could not be terminated.
      */
     @ParameterizedTest
     @MethodSource("refused")

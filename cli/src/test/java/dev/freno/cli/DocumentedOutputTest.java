@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The manual is the golden file: what the README and the pages in {@code docs} show as the output of a command is what
- * that command prints, to the letter. A fake node gives the answers of a real one.
+ * Uses the manual as a golden file: the output that the README and the pages in {@code docs} show for a command must
+ * equal its real output. A fake node supplies the responses.
  */
 class DocumentedOutputTest {
     private static final String OLD = "http://old:8087";
@@ -45,7 +45,7 @@ class DocumentedOutputTest {
     /** A point in time in a table. A column with a date in it is wide enough for one in each row. */
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d|\\d\\d:\\d\\d:\\d\\d {11}";
 
-    /** What no command prints, or what another test compares. */
+    /** The samples that are not the output of a command, or that another test compares. */
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same
@@ -150,7 +150,7 @@ class DocumentedOutputTest {
                 .orElseThrow(() -> new AssertionError("no page has it any more: " + shown.sample()));
         LocalDate today;
         String printed;
-        do { // again if a time of today has become one of yesterday meanwhile
+        do { // repeat if midnight has passed meanwhile
             today = LocalDate.now(ZoneId.systemDefault());
             printed = shown.printing.print(this);
         } while (!today.equals(LocalDate.now(ZoneId.systemDefault())));

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the lines of {@code docs/clients.md} and {@code docs/tools.md} for queues and gems. What stands for these here has their methods, and shows what they
- * are told; the gems themselves are not in Debian.
+ * Runs the snippets for job queues and Ruby gems in {@code docs/clients.md} and {@code docs/tools.md}. Debian does not
+ * package these libraries, so stubs with the same methods stand in for them and print their arguments.
  */
 class DocumentedQueuesIT {
     @TempDir

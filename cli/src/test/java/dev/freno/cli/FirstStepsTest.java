@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What somebody meets who has never used freno. */
+/** Tests the commands that a new user runs first. */
 class FirstStepsTest {
     @TempDir
     private Path directory;
@@ -35,7 +35,7 @@ class FirstStepsTest {
         return line.execute(args);
     }
 
-    /** It was an error of the configuration. */
+    /** Regression: {@code freno} without arguments failed with a configuration error. */
     @Test
     void frenoWithoutArgumentsOrConfigurationPrintsTheFirstCommandsToTry() {
         assertThat(run()).isZero();
@@ -86,7 +86,7 @@ class FirstStepsTest {
         assertThat(out.toString()).endsWith("fine, 0 stores\n");
     }
 
-    /** One wanted the file as an argument, the other with --config. */
+    /** Regression: one command took the file only as an argument, and the other only with {@code --config}. */
     @ParameterizedTest
     @ValueSource(strings = {"check", "reload"})
     void configCommandsAcceptTheFileAsAnArgumentOrAFlag(String command) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A small checkout becomes a site. */
+/** Generates a site from a small sample checkout. */
 class SiteGeneratorTest {
     @TempDir
     private Path checkout;

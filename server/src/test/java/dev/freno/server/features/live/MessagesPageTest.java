@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/messages.md} has each text that a refusal can show, with what to do. */
+/** Verifies that {@code docs/messages.md} lists every message of a refusal, with its remedy. */
 class MessagesPageTest {
     private static final Path PROJECT = Path.of("..");
     private static final Path PAGE = PROJECT.resolve("docs/messages.md");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** The page in a real browser, before a real node that watches real replication. */
+/** Tests the web page in a real browser, against a real node that monitors real replication. */
 @Tag("slow")
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 class PageIT {
@@ -50,11 +50,11 @@ class PageIT {
           one.id + ': ' + one.nodes.map(node => node.html + ' ' + node.failureSummary).join('; ')).join('\\n'))
         """;
 
-    /** What is different in another colour scheme. */
+    /** The axe rules whose result depends on the colour scheme. */
     private static final String RULES_OF_COLOURS = "{ runOnly: ['color-contrast', 'link-in-text-block'] }";
 
     /**
-     * Texts that cover each other, and whether the view is wider than its window. What moves with the pointer may cover
+     * A script that finds overlapping texts and horizontal overflow. Elements that follow the pointer may overlap
      * others.
      */
     private static final String COLLISIONS = """
@@ -127,7 +127,8 @@ class PageIT {
     }
 
     /**
-     * Keeps pictures of the view, which says this in such an element, and has axe look at names, contrast and order.
+     * Waits for the text in the selected element. Then saves screenshots and checks accessibility in both colour
+     * schemes, and checks the layout at several widths.
      */
     private void inspect(String name, String selector, String text) throws IOException {
         browser.setColorScheme("dark").awaitText(selector, text);
@@ -148,8 +149,8 @@ class PageIT {
     }
 
     /**
-     * A click on a wide page did something else than its text said: names ran into the links beside them. A chart takes
-     * its new size with the next frame.
+     * Regression: in a wide window, names overlapped the links beside them, so a click hit the wrong link. This method
+     * retries because a chart is resized only in the next frame.
      */
     private static void awaitNoCollisions(String what) {
         var _ = eventually(
@@ -159,7 +160,7 @@ class PageIT {
                 String::isEmpty);
     }
 
-    /** With further words for axe. */
+    /** Runs the accessibility checker axe with the given options. */
     private void assertAccessible(String what, String rules) throws IOException {
         if (browser.evalJavaScript("!window.axe").asBoolean()) {
             browser.evalJavaScript(Files.readString(AXE) + "; null");
@@ -196,7 +197,7 @@ class PageIT {
                     .as("the stores with a second chart")
                     .contains("billing")
                     .doesNotContain("main1");
-            // An app whose check waits was shown when the check was answered, which may take a minute.
+            // Regression: an app in a long poll appeared only after the response, up to a minute later.
             CompletableFuture<?> waits = waiter.sendAsync(
                     HttpRequest.newBuilder(URI.create(
                                     "http://127.0.0.1:" + node.port() + "/check/backfill/mysql/main1?wait=60"))
@@ -223,7 +224,7 @@ class PageIT {
             browser.awaitText("#result", "archiver is throttled");
             assertThat(node.get(check).status()).isEqualTo(417);
             browser.awaitText(".byhand", "the index is built");
-            // The store looked free, and nobody saw whom the rule held.
+            // Regression: the store looked unrestricted, and the page did not show the throttled app.
             browser.awaitText(".byhand", "It waits now");
             browser.awaitText(".cell .hand", "");
             inspect("throttled");
@@ -272,7 +273,7 @@ class PageIT {
         }
     }
 
-    /** It restored the rule of an alert that held the same app, and the operator's own was gone. */
+    /** Regression: undo restored the rule of an alert for the same app, and the operator's rule was lost. */
     @Test
     void undoRestoresTheOperatorsRuleWhileAnAlertThrottlesTheSameApp() throws Exception {
         try (LocalNode node = configured().start()) {
@@ -308,7 +309,7 @@ class PageIT {
         }
     }
 
-    /** How much it refuses, and until when. */
+    /** Returns the ratio and the expiry of the operator's throttle. */
     private static String operatorRule(LocalNode node) {
         return node.get("/rules")
                 .body()
@@ -328,7 +329,7 @@ class PageIT {
         browser.awaitText(".trial", "archiver would have been held for");
         browser.awaitText(".trial", "These times may be too low");
         browser.awaitText(".trial", "because of " + lab.replica(0).address());
-        // Another colour scheme would begin the view anew, without the trial.
+        // Changing the colour scheme would redraw the view without the trial threshold.
         assertAccessible("trial", "");
         awaitNoCollisions("trial");
         browser.saveScreenshot("trial");
@@ -339,7 +340,7 @@ class PageIT {
                         .asBoolean());
     }
 
-    /** One app for a time, while the others wait. */
+    /** Exempts one app through the dialog, verifies that another app is still refused, and ends the exemption. */
     private void letGoOn(LocalNode node, String check) throws IOException {
         browser.click("li.trouble button", "Exempt an app");
         browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
@@ -366,10 +367,10 @@ class PageIT {
         browser.click("header a", "Stores");
     }
 
-    /** With the keyboard alone, but for the button. */
+    /** Opens the throttle dialog with a click, and completes it with the keyboard. */
     private void throttle(String app, String why) throws IOException {
         browser.click("button", "Throttle an app");
-        // Half was chosen, so that somebody who only pressed Enter had not stopped the app.
+        // Regression: the default ratio was 0.5, so pressing only Enter did not stop the app.
         browser.awaitText("dialog", "Refuses all checks of the app");
         browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
         browser.typeText(app);
@@ -399,7 +400,7 @@ class PageIT {
             browser.awaitText("#result", "archiver is throttled");
             follower.awaitStatus("/check/archiver/mysql/main1", 417);
 
-            // Nodes that were dead were said to follow, and stores to accept writes.
+            // Regression: dead nodes were shown as followers, and stores as accepting writes.
             LocalNode other = group.nodesOtherThan(follower).getFirst();
             String gone = name(other);
             group.stop(other);
@@ -418,7 +419,7 @@ class PageIT {
         }
     }
 
-    /** Whoever that is by now. */
+    /** Waits until the heading names the group's current leader. */
     private static void awaitLeader(InProcessRaftGroup group, String before) {
         eventually(
                 LocalNode.AWAIT_TIMEOUT,
@@ -446,7 +447,7 @@ class PageIT {
         }
     }
 
-    /** The first screen offered only to let an app go on, while freno status had the remedy. */
+    /** Regression: the overview offered only to exempt an app, although {@code freno status} showed the remedy. */
     @Test
     void overviewShowsAdviceForAStoppedReplica() {
         String store = clusterJson(
@@ -460,7 +461,7 @@ class PageIT {
         }
     }
 
-    /** At ten past three, 01:00 opened the night before. */
+    /** Regression: at 03:10, typing 01:00 opened the previous night. */
     @Test
     void typedTimeRangeResolvesToItsMostRecentOccurrence() {
         try (LocalNode node = configured().start()) {
@@ -492,7 +493,10 @@ class PageIT {
         }
     }
 
-    /** An app with a rule for one store was not shown as held by the rule for all apps on another store. */
+    /**
+     * Regression: if an app had a rule for one store, the page did not show that the rule for all apps throttled the
+     * app on another store.
+     */
     @Test
     void ruleForOneStoreDoesNotHideTheRuleForAllApps() {
         try (LocalNode node = configured().start()) {
@@ -508,7 +512,7 @@ class PageIT {
         }
     }
 
-    /** A refusal of the night before looked like one of this night. */
+    /** Regression: events showed only a time, so a refusal of the previous night looked like one of this night. */
     @Test
     void eventsOfEarlierDaysShowTheirDate() {
         try (LocalNode node = configured().start()) {
@@ -525,7 +529,9 @@ class PageIT {
         }
     }
 
-    /** A link to a recent event ends in ten minutes, and showed for good what was known when it was opened. */
+    /**
+     * Regression: a link to a recent event has a time range that ends in the future, but its view was never updated.
+     */
     @Test
     void storeViewKeepsUpdatingWhileItsTimeRangeEndsInTheFuture() {
         try (LocalNode node = configured().start()) {
@@ -543,7 +549,7 @@ class PageIT {
         return node.get("/consensus/status").stringField("ServiceID");
     }
 
-    /** The browser's own question for a password would come before the page's, and could not be answered here. */
+    /** The browser's own login prompt would appear before the page's form, and this test could not answer it. */
     @Test
     void pageShowsItsOwnLoginFormWhenViewingRequiresALogin() throws IOException {
         String token = Credentials.newToken(new Random(1));
@@ -586,12 +592,11 @@ class PageIT {
         }
     }
 
-    /** By the keyboard from the first page to what somebody looks for. */
     @Test
     void documentationCanBeSearchedWithTheKeyboard() throws IOException {
         try (LocalNode node = configured().start()) {
             open(node, "");
-            // The footer moves when the stores come.
+            // The footer moves when the stores have loaded.
             browser.awaitText("h1", "stores");
             browser.click("footer a", "Documentation");
             browser.awaitText("article", "May this app write to this store now?");

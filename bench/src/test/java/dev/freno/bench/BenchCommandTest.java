@@ -21,7 +21,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void bench_ofWhatItCannotMeasure_isRefusedWithExitCode2() {
+    void invalidBenchArgumentsExitWith2() {
         for (String words : List.of(
                 "start --rounds 0",
                 "faults --minutes 0",
@@ -48,7 +48,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void bench_help_listsWhatCanBeMeasuredAndHow() {
+    void benchHelpListsTheBenchmarksAndTheirFlags() {
         assertThat(run("bench", "--help")).isZero();
         assertThat(out.toString()).contains("check ", "probe ", "faults ");
         assertThat(run("bench", "faults", "--help")).isZero();

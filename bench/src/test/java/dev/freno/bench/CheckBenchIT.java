@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CheckBenchIT {
     @Test
-    void check_besideAnother_printsATableInWhichAllIsAnswered() throws Exception {
+    void checkBenchmarkOfTwoNodesPrintsATableWithoutFailedRequests() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CheckBench bench = new CheckBench();
         bench.serveCommandLine = FrenoCommandLines.serveCommand();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DeleteBenchIT {
     @Test
-    void delete_withACommandThatLeavesRows_measuresOursAndNamesIt() {
+    void deleteBenchmarkMeasuresTheBuiltInJobsAndReportsAToolThatLeavesRows() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         DeleteBench bench = new DeleteBench();
         bench.serveCommandLine = FrenoCommandLines.serveCommand();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class OrphanPurgeBenchIT {
     @Test
-    void orphans_ofAFewRows_measuresMemoryAndTransactions() throws Exception {
+    void orphanPurgeBenchmarkReportsMemoryAndTransactions() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         OrphanPurgeBench bench = new OrphanPurgeBench();
         bench.launcher = FrenoCommandLines.launcherCommand();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PostgresBenchIT {
     @Test
-    void postgresql_withFewRows_hasALineForEachJob() throws Exception {
+    void postgresBenchmarkPrintsARowForEachJob() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PostgresBench bench = new PostgresBench();
         bench.serveCommandLine = FrenoCommandLines.serveCommand();

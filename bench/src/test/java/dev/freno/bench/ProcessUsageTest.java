@@ -9,13 +9,13 @@ final class ProcessUsageTest {
     private static final long OWN = ProcessHandle.current().pid();
 
     @Test
-    void ofThisProcess_isThatOfAJvm() throws IOException {
+    void cpuTimeAndMemoryOfTheOwnProcessArePlausible() throws IOException {
         assertThat(ProcessUsage.cpuTime(OWN)).isPositive();
         assertThat(ProcessUsage.readProcStatusField(OWN, "VmRSS")).isGreaterThan(1_000);
     }
 
     @Test
-    void cpuOfOthers_onARunningSystem_isPositive() throws IOException {
+    void cpuTimeOfOtherProcessesIsPositive() throws IOException {
         assertThat(ProcessUsage.cpuTimeOfOtherProcesses()).isPositive();
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PurgeToolsBenchIT {
     @ParameterizedTest
     @ValueSource(strings = {"mariadb", "postgresql"})
-    void change_ofAFewRows_measuresFrenoAndTheOthers(String server) throws Exception {
+    void purgeBenchmarkMeasuresFrenoChangeAndAPlainLoop(String server) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PurgeToolsBench bench = new PurgeToolsBench();
         bench.launcher = FrenoCommandLines.launcherCommand();

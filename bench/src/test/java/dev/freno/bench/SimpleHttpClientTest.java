@@ -34,7 +34,7 @@ class SimpleHttpClientTest {
     }
 
     @Test
-    void get_ofAnAnswer_isItsStatusAndBody() throws Exception {
+    void getReturnsTheStatusAndBodyOfTheResponse() throws Exception {
         TimedResponse answer = whenAnswered("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno");
         assertThat(answer.status()).isEqualTo(404);
         assertThat(answer.body()).isEqualTo("no");
@@ -49,7 +49,7 @@ class SimpleHttpClientTest {
                 "HTTP/1.1 2000000000000 OK\r\n\r\n",
                 "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n{"
             })
-    void get_ofAnythingElse_isNoAnswer(String answer) throws Exception {
+    void malformedResponseCountsAsSentWithStatusZero(String answer) throws Exception {
         assertThat(whenAnswered(answer)).satisfies(none -> {
             assertThat(none.status()).isZero();
             assertThat(none.wasSent()).isTrue();
@@ -58,7 +58,7 @@ class SimpleHttpClientTest {
 
     /** So what was to be done surely is not. */
     @Test
-    void get_whereNobodyListens_isNotSent() throws IOException {
+    void requestToAClosedPortCountsAsNotSent() throws IOException {
         InetSocketAddress closed;
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             closed = (InetSocketAddress) server.getLocalSocketAddress();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UserLatencyBenchIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void users_inOneRound_printsATableAndTheCriterionAndWritesThePicture(boolean postgresql, @TempDir Path directory)
+    void userLatencyBenchmarkPrintsItsTableAndWritesAnSvgChart(boolean postgresql, @TempDir Path directory)
             throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         UserLatencyBench bench = new UserLatencyBench();

@@ -30,7 +30,7 @@ class DemoIT {
     }
 
     @Test
-    void demo_whenTold_showsThatAskingKeepsTheLagLow() throws Exception {
+    void demoShowsLowerLagForTheThrottledJob() throws Exception {
         String out = DemoRunner.runAndCaptureOutput(directory);
         Row without = Row.of("without asking", out);
         Row asking = Row.of("asking freno", out);

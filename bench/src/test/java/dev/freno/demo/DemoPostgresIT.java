@@ -14,7 +14,7 @@ class DemoPostgresIT {
     private Path directory;
 
     @Test
-    void demo_withPostgresql_showsThatAskingKeepsTheReplicationSlot() throws Exception {
+    void postgresDemoShowsThatThrottlingPreservesTheReplicationSlot() throws Exception {
         assertThat(DemoRunner.runAndCaptureOutput(directory, "--postgresql"))
                 .containsPattern("without asking .* 0%  lost changes")
                 .containsPattern("asking freno .*  missed nothing");

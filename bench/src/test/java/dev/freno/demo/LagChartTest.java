@@ -23,12 +23,12 @@ class LagChartTest {
 
     /** The chart went on showing the last lag after the replica had caught up completely. */
     @Test
-    void maxLagPerBucket_whenTheLagFallsToZero_isZero() {
+    void chartShowsZeroAfterTheReplicaHasCaughtUp() {
         assertThat(lags(2, 0, 0).maxLagPerBucket(6, 3)).containsExactly(2, 2, 0, 0, 0, 0);
     }
 
     @Test
-    void plot_showsWhereTheLagIsOverTheThreshold() {
+    void chartDrawsTheLagAndTheThresholdLine() {
         LagChart chart = chart(28);
         List<String> lines = new ArrayList<>(
                 chart.plot(lags(0, 0.1, 0.4, 1, 1.5, 2, 2.5, 3, 3.5, 3.9, 3, 2, 1, 0.6, 0.5, 0.2, 0.1)));
@@ -47,7 +47,7 @@ class LagChartTest {
 
     /** The same lag is as high in each run, however short the run. */
     @Test
-    void plot_ofAnotherRun_hasTheSameScale() {
+    void chartsOfDifferentRunsUseTheSameScale() {
         LagChart chart = chart(28);
         assertThat(chart.plot(lags(0, 3.9)).getFirst().indexOf('▇'))
                 .isEqualTo(chart.plot(lags(0, 3.9, 0.1, 3.9)).getFirst().indexOf('▇'));
@@ -55,7 +55,7 @@ class LagChartTest {
 
     /** One column too few for the frame around the text ended the demo. */
     @Test
-    void stretch_ofAnyWidth_holdsItsText() {
+    void timeRangeLabelKeepsItsTextAtAnyChartWidth() {
         for (int width = 1; width < 130; width++) {
             assertThat(chart(width).drawTimeRangeLabel(2, 14, "replica 2 is slow"))
                     .contains("replica 2 is slow");
@@ -63,7 +63,7 @@ class LagChartTest {
     }
 
     @Test
-    void lines_areNoWiderThanAskedFor() {
+    void chartLinesFitTheRequestedWidth() {
         for (int width : List.of(40, 79, 120)) {
             LagChart chart = chart(width);
             assertThat(chart.plot(lags(0, 1, 2, 3, 4, 5))).allMatch(line -> line.length() <= width);

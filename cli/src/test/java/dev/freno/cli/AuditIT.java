@@ -15,7 +15,7 @@ class AuditIT {
     private Path directory;
 
     @Test
-    void commands_areCarriedOutOnlyWhereTheyCanBeWrittenDown() throws IOException {
+    void commandsAreRefusedWhileTheRequiredAuditLogIsNotWritable() throws IOException {
         Path file = directory.resolve("audit.jsonl");
         String keys = "\"Audit\": {\"File\": \"%s\", \"Required\": true},".formatted(file);
         try (LocalNode node = LocalNode.start(NodeFixture.config(directory, 0, keys, NodeFixture.NO_STORES))) {

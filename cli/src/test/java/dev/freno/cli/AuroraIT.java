@@ -28,7 +28,7 @@ class AuroraIT {
     private Path home;
 
     @Test
-    void onMySql_jobsWaitForTheReadersThatTheWriterReports() throws IOException {
+    void jobsWaitForTheReadersThatAnAuroraMySqlWriterReports() throws IOException {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
                 AuroraMySqlImitation aurora = new AuroraMySqlImitation(lab.primary())) {
             DatabaseServer writer = lab.primary();
@@ -57,7 +57,7 @@ class AuroraIT {
     /** A writer rejects the WAL functions, unless logical replication is switched on. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onPostgreSql_jobsWaitForTheReadersThatTheWriterReports(boolean hasLogicalReplication) {
+    void jobsWaitForTheReadersThatAnAuroraPostgresWriterReports(boolean hasLogicalReplication) {
         try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
             DatabaseServer writer = lab.primary();
             writer.execute(

@@ -103,7 +103,7 @@ final class BackendTakeoverIT {
     }
 
     @Test
-    void leader_thatIsFrozenStoppedOrKilled_isFollowedWithItsRules() throws IOException {
+    void newLeaderKeepsTheRulesAfterTheOldOneIsFrozenStoppedOrKilled() throws IOException {
         int port = FreePorts.allocate();
         try (NodeFixture process = NodeFixture.start(List.of(), port, config(port))) {
             awaitLeading(process, "the start");
@@ -156,7 +156,7 @@ final class BackendTakeoverIT {
     }
 
     @Test
-    void groupStatus_tellsWhoLeadsAndWhatIsWrong() throws IOException {
+    void groupStatusShowsTheLeaderAndProblemsWithTheBackendTables() throws IOException {
         try (LocalNode one = local()) {
             awaitLeading(one, "the start");
             try (LocalNode two = local()) {
@@ -199,7 +199,7 @@ final class BackendTakeoverIT {
     }
 
     @Test
-    void schema_ofAnUnknownCollation_isRefused() {
+    void schemaCommandRejectsAnInvalidCollationName() {
         ExitCodeAndOutput refused = CommandNode.runWithoutServer("schema", "--collation", "x; drop");
         assertThat(refused.exitCode()).isEqualTo(2);
         assertThat(refused.err()).contains("'x; drop' is not the name of a collation");

@@ -85,7 +85,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void change_deletesWhatMatchesAndNothingElse() throws Exception {
+    void jobDeletesExactlyTheMatchingRows() throws Exception {
         try (FrenoProcess job = change("--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).contains("Watching replicas ", "Done: 2,000 rows deleted in ");
@@ -95,7 +95,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void change_withAnAccountThatMayAsk_findsTheReplicas() throws Exception {
+    void jobWithAPrivilegedAccountDiscoversTheReplicas() throws Exception {
         try (FrenoProcess job = deleteOldAsRoot()) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out())
@@ -105,7 +105,7 @@ class ChangeCommandIT {
 
     /** The job logged in to this replica first, and did not start. */
     @Test
-    void change_whenTheIgnoredReplicaDoesNotAnswer_watchesTheOther() throws Exception {
+    void jobRunsAlthoughAnIgnoredReplicaIsUnresponsive() throws Exception {
         lab.freezeReplica(1);
         try (FrenoProcess job = deleteOldAsRoot("--ignore", lab.replica(1).address())) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
@@ -125,7 +125,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void change_whileReplicasAreNotWatched_doesNotBegin() throws Exception {
+    void jobDoesNotStartWithoutThePrivilegeToListReplicas() throws Exception {
         try (FrenoProcess job = start(List.of("--delete-from", "t", "--where", "old"))) {
             assertThat(job.awaitExit()).isEqualTo(1);
             assertThat(job.err())
@@ -139,7 +139,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void change_afterAKill_continuesWhereItWas() throws Exception {
+    void killedJobResumesAndUpdatesEachRowOnce() throws Exception {
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
         lab.primary()
                 .execute("insert into change_it.t (id, old) select seq, seq % 2 from change_it.seq_" + (ROWS + 1)
@@ -168,7 +168,7 @@ class ChangeCommandIT {
      * second time.
      */
     @Test
-    void change_whenAnEarlierRunWasDoneAndHasNotSaidSo_saysSoAndChangesNothing() throws Exception {
+    void rerunOfAFinishedButUnreportedJobReportsItAndChangesNothing() throws Exception {
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
         ChunkedJob.on("t", this::connect, Freno.in(target -> ALLOWED).throttler("job", "mysql/main1"))
                 .withName("once")
@@ -188,7 +188,7 @@ class ChangeCommandIT {
 
     /** Each night's run said that it was done, and did nothing. */
     @Test
-    void change_withAnAccountThatMayNotForgetIt_isDoneEachTime() throws Exception {
+    void accountThatCannotDeleteCheckpointsCanRunTheSameJobAgain() throws Exception {
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
         lab.primary()
                 .execute(
@@ -210,7 +210,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void change_whileAReplicaStandsStill_waitsUntilItIsStopped() {
+    void jobWaitsForAStoppedReplicaUntilSigterm() {
         lab.primary().execute("grant replica monitor on *.* to job@'%'");
         lab.repairAllServers(); // Waits until the replicas have the grant.
         lab.stopReplicaSqlThread(0);
@@ -231,7 +231,7 @@ class ChangeCommandIT {
 
     /** Outside of a terminal there is no console to ask for the password. */
     @Test
-    void change_withAWrongPassword_saysWherePasswordsComeFrom() {
+    void wrongPasswordErrorNamesTheSourceOfThePassword() {
         String[] job = {
             "change",
             "--database",
@@ -248,7 +248,7 @@ class ChangeCommandIT {
     }
 
     @Test
-    void dryRun_changesNothing() throws Exception {
+    void dryRunChangesNoRows() throws Exception {
         try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out()).containsPattern(DRY_RUN_RESULT).contains("2,000 rows match");
@@ -258,7 +258,7 @@ class ChangeCommandIT {
 
     /** It gave up after a second, though the job itself waits. */
     @Test
-    void dryRun_whileTheRowsAreLocked_waits() throws Exception {
+    void dryRunWaitsForLockedRows() throws Exception {
         try (Connection other = lab.primary().connect();
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);

@@ -25,7 +25,7 @@ class ChangeFaultsIT {
 
     @ParameterizedTest
     @EnumSource(names = "MYSQL", mode = EnumSource.Mode.EXCLUDE)
-    void change_thatIsDisturbed_changesEachRowOnce(TwinDatabases.ServerProduct kind) throws Exception {
+    void killedOrDuplicatedJobChangesEachRowOnce(TwinDatabases.ServerProduct kind) throws Exception {
         disturb(kind, directory);
     }
 

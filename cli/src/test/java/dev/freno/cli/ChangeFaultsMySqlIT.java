@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("mysql")
 class ChangeFaultsMySqlIT {
     @Test
-    void change_thatIsDisturbed_changesEachRowOnce(@TempDir Path directory) throws Exception {
+    void killedOrDuplicatedJobChangesEachRowOnce(@TempDir Path directory) throws Exception {
         ChangeFaultsIT.disturb(TwinDatabases.ServerProduct.MYSQL, directory);
     }
 }

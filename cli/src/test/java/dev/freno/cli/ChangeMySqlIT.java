@@ -49,7 +49,7 @@ class ChangeMySqlIT {
 
     /** MySQL limits only the time of a SELECT, and went on with a statement for hours after the job was gone. */
     @Test
-    void change_ofAStatementThatTakesTooLong_endsItOnTheServer() {
+    void chunkThatExceedsItsTimeoutIsKilledOnTheServer() {
         try (FrenoProcess job = change("--ignore-replicas", "UPDATE t SET n = 1 WHERE sleep(3600) = 0 AND {chunk}")) {
             Eventually.eventually(
                     "the statement is ended",
@@ -60,7 +60,7 @@ class ChangeMySqlIT {
 
     /** The search for its rows was ended after seconds, as if it was a chunk, and began again and again. */
     @Test
-    void change_thatLooksForItsRowsForLong_isNotEnded() {
+    void slowSearchForMatchingKeysIsNotKilledByTheChunkTimeout() {
         server.execute("create table shop.found (id int primary key)", "insert into shop.found values (1)");
         try (FrenoProcess job = FrenoProcess.start(
                 List.of("env", "MYSQL_PWD=secret"),
@@ -80,7 +80,7 @@ class ChangeMySqlIT {
 
     /** The job began, and was held forever. */
     @Test
-    void change_withoutTheRightToReadPositions_doesNotBegin() {
+    void jobDoesNotStartWithoutTheReplicationClientPrivilege() {
         try (MySqlServer replica = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 2)) {
             replica.execute(
                     "create database shop",

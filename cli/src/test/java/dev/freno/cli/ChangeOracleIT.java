@@ -22,7 +22,7 @@ class ChangeOracleIT {
 
     @ParameterizedTest
     @EnumSource(names = "MYSQL", mode = EnumSource.Mode.EXCLUDE)
-    void change_ofAnyKind_leavesWhatThePlainStatementLeaves(TwinDatabases.ServerProduct kind) throws Exception {
+    void generatedJobsLeaveTheSameRowsAsThePlainStatement(TwinDatabases.ServerProduct kind) throws Exception {
         compare(kind);
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 @Tag("mysql")
 class ChangeOracleMySqlIT {
     @Test
-    void change_ofAnyKind_leavesWhatThePlainStatementLeaves() throws Exception {
+    void generatedJobsLeaveTheSameRowsAsThePlainStatement() throws Exception {
         ChangeOracleIT.compare(TwinDatabases.ServerProduct.MYSQL);
     }
 }

@@ -88,7 +88,7 @@ class ChangePostgresIT {
     }
 
     @Test
-    void change_whileTheStandbyStandsStill_waitsForIt(@TempDir Path directory) {
+    void jobWaitsWhileTheStandbysReplayIsPaused(@TempDir Path directory) {
         // Chunks of 1 ms have at most 100 rows, so the lag passes the limit long before the job reaches the last row.
         int rows = 60_000;
         growTableTo(rows);
@@ -110,7 +110,7 @@ class ChangePostgresIT {
 
     /** Rows that became old enough while the job ran counted as too many, and it ended halfway. */
     @Test
-    void change_whenRowsBecomeOldEnoughMeanwhile_goesOn(@TempDir Path directory) throws SQLException {
+    void jobSucceedsWhenMoreRowsBecomeOldEnoughWhileItRuns(@TempDir Path directory) throws SQLException {
         String isOld = "created < now() - interval '1 hour'";
         lab.primary()
                 .execute(
@@ -130,7 +130,7 @@ class ChangePostgresIT {
     }
 
     @Test
-    void change_withoutTheRightToSeeStandbys_saysWhatToGrantOrIgnoresThem(@TempDir Path directory) {
+    void jobWithoutPgMonitorPrintsTheGrantAndRunsOnlyWithIgnoreReplicas(@TempDir Path directory) {
         lab.primary().execute("revoke pg_monitor from job");
         try (FrenoProcess job = change(directory, "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).isEqualTo(1);
@@ -151,7 +151,7 @@ class ChangePostgresIT {
 
     /** Any missing right made the job begin again, and it changed the rows before a second time. */
     @Test
-    void change_whenATriggerIsRefused_doesNotBeginAgain(@TempDir Path directory) {
+    void permissionErrorInATriggerStopsTheJobWithoutRestartingIt(@TempDir Path directory) {
         lab.primary()
                 .execute(
                         "create or replace function refuse() returns trigger language plpgsql as"
@@ -173,7 +173,7 @@ class ChangePostgresIT {
      * found. And a job that was suspended in a chunk locked its rows indefinitely.
      */
     @Test
-    void change_readsTimesAsTheServerDoes_andLocksNothingForLong(@TempDir Path directory) {
+    void jobSessionUsesTheServersTimeZoneAndAnIdleTransactionTimeout(@TempDir Path directory) {
         lab.primary().execute("alter table t add session text");
         String settings =
                 "current_setting('TimeZone') || ' ' || current_setting('idle_in_transaction_session_timeout')";
@@ -186,7 +186,8 @@ class ChangePostgresIT {
 
     /** It said that the same command continues, and then that this would be wrong. */
     @Test
-    void change_whenThePositionIsLost_saysOnlyToLookAtTheTable(@TempDir Path directory) throws SQLException {
+    void jobThatLosesItsCheckpointAdvisesInspectingTheTableInsteadOfResuming(@TempDir Path directory)
+            throws SQLException {
         try (Connection _ = lockRow(ROWS);
                 FrenoProcess job =
                         change(directory, "--max-lag", "10s", "UPDATE t SET times = times + 1 WHERE {chunk}")) {
@@ -200,7 +201,7 @@ class ChangePostgresIT {
 
     /** The address was printed as it was given, with the password. */
     @Test
-    void change_thatAsksAService_doesNotShowItsPassword(@TempDir Path directory) {
+    void jobDoesNotPrintThePasswordOfTheFrenoService(@TempDir Path directory) {
         try (FakeFreno freno =
                         FakeFreno.ofThisImplementation().respondToCheck("change", "postgresql/main1", 200, 0.1, 1, "");
                 FrenoProcess job = change(
@@ -220,7 +221,7 @@ class ChangePostgresIT {
 
     /** It ended without a word about the number of rows. */
     @Test
-    void dryRun_whenTheRowsCannotBeCounted_saysSo(@TempDir Path directory) {
+    void dryRunReportsWhyTheMatchingRowsCannotBeCounted(@TempDir Path directory) {
         try (FrenoProcess job =
                 change(directory, "--dry-run", "--delete-from", "t", "--where", "1 / (id - 7000) = 0")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
@@ -229,7 +230,7 @@ class ChangePostgresIT {
     }
 
     @Test
-    void change_afterAKill_continuesWhereItWas(@TempDir Path directory) throws SQLException {
+    void killedJobResumesAndUpdatesEachRowOnce(@TempDir Path directory) throws SQLException {
         int rows = 20_000;
         growTableTo(rows);
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";

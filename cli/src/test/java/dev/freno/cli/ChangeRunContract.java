@@ -99,7 +99,7 @@ abstract class ChangeRunContract {
 
     /** Regression: the job ignored SIGTERM while it collected keys, and that query ran on for up to an hour. */
     @Test
-    void sigterm_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
+    void sigtermCancelsASlowKeySearchOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job =
                 startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
             awaitSleepingStatement(true);
@@ -114,7 +114,7 @@ abstract class ChangeRunContract {
     }
 
     @Test
-    void sigterm_duringASlowCount_endsItOnTheServer(@TempDir Path directory) {
+    void sigtermCancelsASlowRowCountOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job = startChangeCommand(directory, "--delete-from", "orders", "--where", slowCondition())) {
             awaitSleepingStatement(true);
             job.terminate();
@@ -125,7 +125,7 @@ abstract class ChangeRunContract {
     }
 
     @Test
-    void runTime_duringASlowDryRun_endsItOnTheServer(@TempDir Path directory) {
+    void runTimeLimitCancelsASlowDryRunOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job = startChangeCommand(
                 directory,
                 "--dry-run",
@@ -146,7 +146,7 @@ abstract class ChangeRunContract {
 
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
-    void severalStatements_areReportedForEachTable(@TempDir Path directory) {
+    void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {
         String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
         String orders = "DELETE FROM orders WHERE total < 35 AND {chunk}";
         try (FrenoProcess job = startChangeCommand(directory, "--dry-run", items, orders)) {
@@ -166,7 +166,7 @@ abstract class ChangeRunContract {
 
     /** Regression: the job exited with status 1 if it had changed more rows than its initial count had found. */
     @Test
-    void rowsThatBeginToMatch_areNoError_andAreExplained(@TempDir Path directory) throws SQLException {
+    void rowsThatBeginToMatchDuringAJobAreReportedWithoutAnError(@TempDir Path directory) throws SQLException {
         execute(IntStream.rangeClosed(5, 300)
                 .mapToObj(id -> "(" + id + ", 50)")
                 .collect(Collectors.joining(", ", "insert into orders values ", "")));

@@ -16,7 +16,7 @@ class ChangeRunMariaDbIT extends ChangeRunContract {
     }
 
     @Test
-    void quiet_whenTheJobFails_printsTheLinesThatItHeldBack(@TempDir Path directory) throws SQLException {
+    void quietJobPrintsItsBufferedLogWhenItFails(@TempDir Path directory) throws SQLException {
         execute("alter table orders add check (total < 100)");
         try (FrenoProcess job = startChangeCommand(
                 directory, "--quiet", "--json", "--update=orders", "--set=total = total * 3", "--where=true")) {
@@ -28,7 +28,7 @@ class ChangeRunMariaDbIT extends ChangeRunContract {
 
     /** While the job removes duplicates, the application deletes the one copy of an address that was to stay. */
     @Test
-    void keptRows_giveStatus1_andACommandThatChangesThem(@TempDir Path directory) throws SQLException {
+    void jobThatKeepsRowsExitsWith1AndPrintsACommandThatChangesThem(@TempDir Path directory) throws SQLException {
         execute("create table users (id int primary key, mail int, key (mail))");
         execute("insert into users select seq, seq % 200 from seq_1_to_400");
         execute("begin");

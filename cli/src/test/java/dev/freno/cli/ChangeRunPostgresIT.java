@@ -14,7 +14,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
     }
 
     @Test
-    void kill_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
+    void serverEndsTheSlowKeySearchOfAKilledJob(@TempDir Path directory) {
         try (FrenoProcess job =
                 startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
             awaitSleepingStatement(true);
@@ -25,7 +25,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
 
     /** It ended with status 1, and a retry changed all rows a second time. */
     @Test
-    void backfill_ofATableThatGetsInserts_succeeds(@TempDir Path directory) throws SQLException {
+    void backfillSucceedsDespiteConcurrentInserts(@TempDir Path directory) throws SQLException {
         execute("begin");
         execute("select * from orders for update"); // the job waits for these locks
         try (FrenoProcess job =

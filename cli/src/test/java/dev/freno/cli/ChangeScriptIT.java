@@ -52,7 +52,7 @@ class ChangeScriptIT {
     }
 
     @Test
-    void script_afterItsLastStatementFailedAndWasCorrected_repeatsNoOtherOne() throws Exception {
+    void correctedScriptResumesWithoutRepeatingFinishedStatements() throws Exception {
         String script = "\uFEFF-- counts\r\nSET @step = 2;\r\nUPDATE t SET n = n + @step WHERE true;\r\n"
                 + "UPDATE t SET note = '%s' WHERE id <= 100;\r\n";
         Path file = Files.writeString(directory.resolve("fill.sql"), script.formatted("far too long"));
@@ -88,7 +88,7 @@ class ChangeScriptIT {
     }
 
     @Test
-    void refusal_printsACommandThatAShellCanRun() throws Exception {
+    void commandSuggestedByARefusalRunsInAShell() throws Exception {
         String command;
         try (FrenoProcess job = change(
                 List.of(),
@@ -111,7 +111,7 @@ class ChangeScriptIT {
     }
 
     @Test
-    void childrenFirst_deletesChildrenWithoutAKeyOrACascade_andCountsEachTable() throws Exception {
+    void childrenFirstDeletesKeylessChildRowsWithoutACascadeAndCountsEachTable() throws Exception {
         server.execute(
                 "create table script_it.c (t int, foreign key (t) references script_it.t (id))",
                 "insert into script_it.c select seq % 3 + 1 from script_it.seq_1_to_900");

@@ -58,7 +58,7 @@ class CommandLineIT {
     }
 
     @Test
-    void version_whenAskedForInAnyWay_isOneLine() {
+    void versionCommandAndFlagsPrintOneLine() {
         String line = "freno version \\S+, git commit ([0-9a-f]{40}|unknown)\n";
         assertThat(ended(0, "version").out()).matches(line);
         assertThat(outcome(0, "-version").out()).matches(line);
@@ -66,45 +66,45 @@ class CommandLineIT {
     }
 
     @Test
-    void flag_whenUnknown_isRefusedWithTheUsage() {
+    void unknownFlagIsRejectedWithTheUsage() {
         FrenoProcess process = ended(MISUSED, "--http", "--nonsense");
         assertThat(process.err()).contains("'--nonsense'", "Usage: freno");
         assertThat(process.out()).isEmpty();
     }
 
     @Test
-    void command_withoutHttp_checksTheConfigurationAndPrintsTheUsage() throws IOException {
+    void frenoWithoutTheHttpFlagValidatesTheConfigurationAndPrintsTheUsage() throws IOException {
         assertThat(outcome(0, "--config", fine()).out()).contains("Usage: freno", "serve");
         assertThat(outcome(1, "--config", wrong()).err()).contains("ListenPort");
     }
 
     @Test
-    void serve_whenTheConfigurationIsWrong_saysEverythingThatIs() throws IOException {
+    void serveReportsAllErrorsOfAnInvalidConfiguration() throws IOException {
         assertThat(outcome(1, "--http", "--config", wrong()).err())
                 .contains("99999", "drop table t", "Clusters.a", "h:x");
     }
 
     @Test
-    void configCheck_always_saysWhetherTheFileCanBeUsed() throws IOException {
+    void configCheckAcceptsAValidFileAndListsTheErrorsOfAnInvalidOne() throws IOException {
         assertThat(outcome(0, "config", "check", fine()).out()).contains("fine, 1 store");
         assertThat(outcome(1, "config", "check", wrong()).out()).contains("99999", "drop table t", "Clusters.a", "h:x");
     }
 
     /** It demanded a file, though serve finds the usual ones by itself. */
     @Test
-    void configCheck_withoutAFile_checksThoseThatServeTakes() {
+    void configCheckWithoutAFileChecksTheDefaultFiles() {
         ended(0, "config", "init");
         assertThat(ended(0, "config", "check").out()).contains("fine, 1 store");
     }
 
     @Test
-    void serve_whenTheFileIsMissing_fails() {
+    void serveFailsIfTheConfigurationFileIsMissing() {
         Path missing = directory.resolve("missing.json");
         assertThat(outcome(1, "-http", "-config", missing.toString()).err()).contains(missing.toString());
     }
 
     @Test
-    void serve_whenFlagsSupplyWhatTheFileLacks_serves() throws IOException {
+    void flagsOfServeSupplySettingsThatTheFileLacks() throws IOException {
         String config = file("{\"RaftBind\": \"127.0.0.1:" + FreePorts.allocate() + "\"}")
                 .toString();
         int port = FreePorts.allocate();
@@ -138,7 +138,7 @@ class CommandLineIT {
      * Without a data directory it ended with an error. Without a temporary one, too: Vert.x made a directory there at each start.
      */
     @Test
-    void serve_withoutADataOrTemporaryDirectory_keepsItsStateWhereTheMachineDoes() throws IOException {
+    void serveUsesTheDefaultStateDirectoryAndNeedsNoTemporaryDirectory() throws IOException {
         int port = FreePorts.allocate();
         String config = file("{\"ListenPort\": %d, \"RaftBind\": \"127.0.0.1:%d\"}"
                         .formatted(port, FreePorts.allocate()))
@@ -157,7 +157,7 @@ class CommandLineIT {
     }
 
     @Test
-    void serve_whenDataOrPortAreTaken_failsAtOnceAndDisturbsNobody() throws IOException {
+    void secondNodeOnTheSameDataDirectoryOrPortFailsWithoutAffectingTheFirst() throws IOException {
         Path config = NodeFixture.config(directory, FreePorts.allocate(), "", NodeFixture.NO_STORES);
         try (LocalNode node = LocalNode.start(config)) {
             node.awaitLeadership();
@@ -185,7 +185,7 @@ class CommandLineIT {
 
     /** What is not a {@code StartException} ended with exit code 0, or left a process that did not serve. */
     @Test
-    void serve_whenTheStartFailsInAnUnforeseenWay_ends() throws IOException {
+    void serveExitsWith1AfterAnUnexpectedStartupError() throws IOException {
         String config = file("""
                     {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s"}
                     """.formatted(FreePorts.allocate(), directory.resolve("raft")))
@@ -199,7 +199,7 @@ class CommandLineIT {
     }
 
     @Test
-    void serve_withStack_tellsWhereItFailed() throws IOException {
+    void stackFlagPrintsTheStackTraceOfAFailedStart() throws IOException {
         Path noDirectory = Files.createFile(directory.resolve("no-directory"));
         String config = file("""
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s"}
@@ -210,7 +210,7 @@ class CommandLineIT {
 
     /** As the launcher does it after a build: with a whole node, and then with the commands that ask one, which lack most libraries. */
     @Test
-    void train_withTheCommandsJar_archivesTheClassesOfBoth() throws IOException {
+    void trainingRunWritesAllClassArchivesWithoutErrors() throws IOException {
         assumeThat(System.getProperty("freno.jar")).as("only a build has jars").isNotNull();
         Path program = InstalledProgram.installDirectory();
         assertThat(program.resolve("lib/freno.jsa")).isNotEmptyFile();

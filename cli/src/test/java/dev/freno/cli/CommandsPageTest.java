@@ -166,7 +166,7 @@ class CommandsPageTest {
     }
 
     @Test
-    void everyCommand_hasATopic() {
+    void everyVisibleCommandBelongsToAHelpTopic() {
         CommandLine all = Freno.commandLine();
         assertThat(Stream.of(HelpTopic.values()).flatMap(topic -> topic.commands().stream()))
                 .containsExactlyInAnyOrderElementsOf(all.getSubcommands().entrySet().stream()
@@ -180,7 +180,7 @@ class CommandsPageTest {
 
     /** Wider lines are broken in a usual terminal. */
     @Test
-    void listOfCommands_fitsIntoATerminal() {
+    void helpFitsInto80Columns() {
         String help = Freno.commandLine().getUsageMessage(CommandLine.Help.Ansi.OFF);
         assertThat(help.lines()).allMatch(line -> line.length() <= 80);
     }

@@ -40,7 +40,7 @@ class ConfigReloadIT {
     }
 
     @Test
-    void hangup_always_hasTheNodeReadItsFileAndGoOn() throws IOException, InterruptedException {
+    void sighupAndConfigReloadApplyTheChangedConfiguration() throws IOException, InterruptedException {
         try (NodeFixture node = NodeFixture.start(directory, """
             {"ThrottleThreshold": 1, "Clusters": {"one": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}
             """)) {
@@ -65,7 +65,7 @@ class ConfigReloadIT {
 
     /** It said "reloaded" for a file that is not valid JSON: another node had it reloaded, which was where a node usually is. */
     @Test
-    void reload_ofAFileThatTheNodeDoesNotHave_isAnError() throws IOException {
+    void configReloadFailsForAFileThatTheNodeDoesNotUse() throws IOException {
         try (NodeFixture node = NodeFixture.start(directory, "{\"Clusters\": {}}")) {
             node.awaitLeadership();
             Path other = directory.resolve("other.json");
@@ -90,7 +90,7 @@ class ConfigReloadIT {
     }
 
     @Test
-    void reload_ofANodeWithTlsAndLogins_needsATokenWhereItsFilesMayNotBeRead() throws IOException {
+    void configReloadNeedsATokenIfTheNodesLocalLoginIsUnavailable() throws IOException {
         LabCertificates certificates = LabCertificates.create(directory);
         String token = Credentials.newToken(new Random());
         AccessFile access = AccessFile.read(directory.resolve("access.json"));

@@ -121,7 +121,7 @@ class CostOfAskingIT {
     /** A job with short chunks spent a fifth of its time on asking, and on new connections for that. */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void job_whenTheStoreIsFine_asksSeldom(String language) throws IOException {
+    void clientSendsFewChecksWhileTheStoreIsHealthy(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "fine", freno);
 
@@ -131,7 +131,7 @@ class CostOfAskingIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void job_whenTheStoreIsNearItsThreshold_asksEachTimeOverTheSameConnection(String language) throws IOException {
+    void clientChecksEveryChunkOnAReusedConnectionNearTheThreshold(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "near", freno);
 
@@ -142,7 +142,7 @@ class CostOfAskingIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void job_whenARequiredStoreIsNearItsThreshold_asksEachTime(String language) throws IOException {
+    void clientChecksEveryChunkWhileARequiredStoreIsNearItsThreshold(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             askOften(language, "requires", freno);
 
@@ -152,7 +152,7 @@ class CostOfAskingIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void job_whenItsConnectionIsClosed_asksOnceMoreOverANewOne(String language) throws IOException {
+    void clientRetriesOnANewConnectionAfterTheServerClosesOne(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.closingAfterResponses(10)) {
             askOften(language, "near", freno);
 
@@ -166,7 +166,7 @@ class CostOfAskingIT {
     /** Jobs in Node.js and Go kept their connection to a node without a leader, and waited forever. */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void job_whenTheNodeBehindItsConnectionHasNoLeader_findsAnother(String language) throws IOException {
+    void clientReconnectsWhenItsConnectionLeadsToALeaderlessNode(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.withLeaderlessFirstNode()) {
             askOften(language, "fine", freno);
 
@@ -177,7 +177,7 @@ class CostOfAskingIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby"})
-    void job_thatForks_sharesNoConnectionWithItsChild(String language) throws IOException {
+    void forkedClientSharesNoConnectionWithItsParent(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
             run(language, FORKS.get(language), freno);
 

@@ -26,7 +26,7 @@ class FlagWordsTest {
     }
 
     @Test
-    void switches_inAnyOfTheOriginalsWords_areTaken() {
+    void booleanFlagsAcceptAllSpellingsOfTheOriginalFreno() {
         for (String word : List.of("1", "t", "T", "true", "TRUE", "True", "0", "f", "F", "false", "FALSE", "False")) {
             assertThat(run("--stack=" + word, "-quiet=" + word, "-version"))
                     .as(word)
@@ -38,14 +38,14 @@ class FlagWordsTest {
     }
 
     @Test
-    void switches_inOtherWords_areRefusedWithExitCode2() {
+    void invalidBooleanFlagValueExitsWith2() {
         assertThat(run("--stack=yes", "--version")).isEqualTo(2);
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString()).contains("'yes' is not true or false");
     }
 
     @Test
-    void words_afterTheFlags_areRefusedWithExitCode2() {
+    void unexpectedArgumentAfterTheFlagsExitsWith2() {
         assertThat(run("--version", "nonsense")).isEqualTo(2);
         assertThat(run("--stack", "-http-port", "80", "serve-all")).isEqualTo(2);
         assertThat(run("version", "now")).isEqualTo(2);
@@ -54,7 +54,7 @@ class FlagWordsTest {
     }
 
     @Test
-    void numbers_areDecimal() {
+    void numericFlagsAcceptOnlyDecimalIntegers() {
         assertThat(run("-http-port=8087", "--version")).isZero();
         for (String port : List.of("0x50", "0b11", "8_087", "80.5", "")) {
             assertThat(run("-http-port=" + port, "--version")).as(port).isEqualTo(2);
@@ -63,7 +63,7 @@ class FlagWordsTest {
     }
 
     @Test
-    void help_askedForInAnyWay_isOnStdout() {
+    void eachSpellingOfHelpPrintsToStandardOutput() {
         for (String word : List.of("-help", "--help", "-h", "help")) {
             assertThat(run(word)).as(word).isZero();
             assertThat(out.toString()).as(word).contains("Usage: freno COMMAND", "demo");
@@ -75,7 +75,7 @@ class FlagWordsTest {
     }
 
     @Test
-    void help_ofFreno_endsWithAnExampleAndTheManual() {
+    void mainHelpEndsWithAnExampleAndTheUrlOfTheManual() {
         assertThat(run("--help")).isZero();
 
         assertThat(out.toString())
@@ -91,7 +91,7 @@ class FlagWordsTest {
     }
 
     @Test
-    void help_ofServe_listsTheFlagsOfTheOriginal() {
+    void helpOfServeListsTheFlagsOfTheOriginalFreno() {
         assertThat(run("serve", "--help")).isZero();
 
         assertThat(out.toString()).contains("-raft-bind, --raft-bind", "-http-port", "--quiet  ", "freno --http FLAGS");
@@ -99,7 +99,7 @@ class FlagWordsTest {
 
     /** One had none, and sent its users there. */
     @Test
-    void help_ofEachCommand_isThere() {
+    void everyCommandAcceptsTheHelpFlag() {
         Freno.commandLine().getSubcommands().forEach((name, command) -> {
             boolean isHere =
                     !(command.getCommand() instanceof ExtraCommand.MissingCommandPlaceholder) && !name.equals("help");
@@ -111,20 +111,20 @@ class FlagWordsTest {
     }
 
     @Test
-    void commandsOfTheMachine_areNotInTheHelp() {
+    void helpHidesTheInternalTrainCommand() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString()).contains("version").doesNotContain("train");
     }
 
     @Test
-    void config_withoutACommand_isRefusedWithExitCode2() {
+    void configWithoutASubcommandExitsWith2() {
         assertThat(run("config")).isEqualTo(2);
         assertThat(out.toString()).isEmpty();
         assertThat(err.toString()).contains("Usage: freno config");
     }
 
     @Test
-    void configCheck_ofAFileThatIsMissing_isExitCode1() {
+    void configCheckOfAMissingFileExitsWith1() {
         assertThat(run("config", "check", directory.resolve("none.json").toString()))
                 .isEqualTo(1);
         assertThat(out.toString()).startsWith("error: ").contains("none.json");

@@ -70,14 +70,14 @@ final class GroupCommandIT {
     }
 
     @Test
-    void group_whenMisused_isRefusedWithTheUsage() {
+    void groupCommandRejectsWrongArgumentsWithTheUsage() {
         assertThat(ended(MISUSED, "group", "add").err()).contains("HOST:PORT", "Usage: freno group add");
         assertThat(ended(MISUSED, "group", "nonsense").err()).contains("'nonsense'");
         assertThat(ended(0, "group", "remove", "--help").out()).contains("Remove a member");
     }
 
     @Test
-    void status_whenNothingRuns_failsAndSaysWhy() throws IOException {
+    void groupStatusFailsWhenAllNodesAreUnreachable() throws IOException {
         List<GroupMember> group = three();
 
         ExitCodeAndOutput status = ended(
@@ -92,7 +92,7 @@ final class GroupCommandIT {
     }
 
     @Test
-    void add_withAMySqlBackend_saysHowMembersComeThere() throws IOException {
+    void groupAddFailsWithAMySqlBackendAndNamesTheBackend() throws IOException {
         Path config = Files.writeString(directory.resolve("backend.json"), """
             {"BackendMySQLHost": "backend.example", "BackendMySQLSchema": "freno", "BackendMySQLUser": "u",
              "Stores": {"MySQL": {"Clusters": {}}}}
@@ -105,7 +105,7 @@ final class GroupCommandIT {
 
     /** The disk of one is lost, and a fourth comes. */
     @Test
-    void group_always_takesInWhoComesAndReturns() throws IOException {
+    void groupKeepsItsRulesWhenANodeLosesItsDiskAndAFourthNodeJoins() throws IOException {
         List<GroupMember> group = three();
         for (GroupMember member : group) {
             member.start(group);

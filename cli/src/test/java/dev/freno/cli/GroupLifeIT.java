@@ -35,7 +35,7 @@ class GroupLifeIT {
     }
 
     @Test
-    void nodes_whenRestartedOneAfterTheOtherUnderClients_loseNothing() {
+    void rollingRestartUnderLoadLosesNoAcknowledgedRule() {
         group.startAll();
         AtomicBoolean goesOn = new AtomicBoolean(true);
         CompletableFuture<Void> client = group.throttleAppsWhile("rolling-", goesOn::get);
@@ -50,7 +50,7 @@ class GroupLifeIT {
 
     /** A limit on the size of files stands for a disk of its own: any user can set one. */
     @Test
-    void node_whenItsDiskIsFull_endsAndHasAllRulesOnceThereIsRoom() {
+    void nodeExitsOnAFullDiskAndKeepsItsAcknowledgedRulesAfterARestart() {
         List<String> limited = List.of("/bin/sh", "-c", "ulimit -f 160; exec \"$@\"", "sh");
         int port = FreePorts.allocate();
         Path config = NodeFixture.config(directory, port, "", NodeFixture.NO_STORES);

@@ -145,7 +145,7 @@ final class HaProxyFrontIT {
     /** HAProxy sent a check that died with the leader again, but to that leader only: no answer, or its own 503. */
     @ParameterizedTest
     @EnumSource
-    void client_whenTheLeaderGoes_isAnsweredByTheNextWithTheSameRules(Departure departure) throws InterruptedException {
+    void haProxyRoutesChecksToTheNewLeaderWhichHasTheSameRules(Departure departure) throws InterruptedException {
         await("/throttle-app/held", 200);
         // A voter without any entry does not count once there are some: until all have one, the leader cannot be
         // spared.

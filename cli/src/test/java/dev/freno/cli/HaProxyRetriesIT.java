@@ -86,13 +86,13 @@ final class HaProxyRetriesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/throttle-app/a/ttl/5", "/unthrottle-app/a", "/skip-host/h", "/recover-host/h"})
-    void command_thatWasTaken_isNotSentAgain(String command) {
+    void haProxyDoesNotRetryACommandThatANodeHasReceived(String command) {
         assertThat(statusOf(command)).isEqualTo(502);
         assertThat(taken).hasSize(1);
     }
 
     @Test
-    void check_thatWasTaken_isSentToOtherNodes() {
+    void haProxyRetriesAnUnansweredCheckOnOtherNodes() {
         assertThat(statusOf("/check/app/mysql/main1")).isEqualTo(502);
         assertThat(taken.stream().distinct()).hasSizeGreaterThan(1);
     }

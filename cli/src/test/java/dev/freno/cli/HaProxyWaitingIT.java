@@ -36,7 +36,7 @@ final class HaProxyWaitingIT {
 
     /** HAProxy gave up on a check after one and a half seconds. */
     @Test
-    void check_thatWaits_isAnsweredWhenItIsAllowedAndDelaysNoOther() throws IOException {
+    void longPollingChecksPassThroughHaProxyWithoutDelayingOtherChecks() throws IOException {
         assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         String template = Files.readString(HaProxyFrontIT.CONFIG);
         try (LocalNode node = startNode();

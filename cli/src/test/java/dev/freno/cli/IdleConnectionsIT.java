@@ -31,7 +31,7 @@ class IdleConnectionsIT {
     private static final int OTHER_FILES = 2_000;
 
     @Test
-    void connections_whenThousandsAreIdle_costLittleAndNoCheckIsRefused(@TempDir Path directory) throws IOException {
+    void thousandsOfIdleConnectionsUseLittleMemoryAndBlockNoCheck(@TempDir Path directory) throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         List<SocketChannel> idle = new ArrayList<>();
         // Patient with the database: this is about clients.

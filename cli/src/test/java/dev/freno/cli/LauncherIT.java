@@ -86,7 +86,7 @@ class LauncherIT {
 
     /** The defect: what a node wrote could be read by every account of the machine. */
     @Test
-    void launch_ofANode_keepsWhatItWritesToItsUser() throws Exception {
+    void launcherSetsUmask077OnlyForANode() throws Exception {
         for (String arguments : List.of("serve --config f", "--http", "version")) {
             assertThat(launch("umask", arguments)).as(arguments).endsWith(arguments.equals("version") ? "022" : "077");
         }
@@ -97,7 +97,7 @@ class LauncherIT {
      * Java.
      */
     @Test
-    void launch_ofRun_changesNothingForItsCommand() throws Exception {
+    void launcherPreservesTheUmaskAndLocaleForTheCommandOfFrenoRun() throws Exception {
         assertThat(launch("echo $(umask) \"$@\"", "run -a a -s main1 -- rails serve --http"))
                 .contains("022 ", "-Dfreno.lc_all=C ");
     }
@@ -107,12 +107,12 @@ class LauncherIT {
      * ever.
      */
     @Test
-    void launch_withoutALocale_hasJavaReadVariablesAsUtf8() throws Exception {
+    void launcherUsesUtf8WhenNoLocaleIsSet() throws Exception {
         assertThat(launch("locale charmap", "serve")).endsWith("UTF-8");
     }
 
     @Test
-    void findJdk_whenJavaHomeIsTooOld_looksFurther() throws Exception {
+    void jdkSearchSkipsAnOutdatedJavaHome() throws Exception {
         Path old = jdk("jdk-17", "17.0.15", true);
         jdk("home/.sdkman/candidates/java/25.0.1-tem", "25.0.1", true);
         Outcome found = find(Map.of("JAVA_HOME", old.toString()));
@@ -122,14 +122,14 @@ class LauncherIT {
     }
 
     @Test
-    void findJdk_whenJavaHomeSuits_takesIt() throws Exception {
+    void jdkSearchPrefersASuitableJavaHome() throws Exception {
         Path suits = jdk("with a blank/jdk", "99.0.1", true);
         jdk("home/.jdks/other", FUTURE, true);
         assertThat(find(Map.of("JAVA_HOME", suits.toString()), FUTURE).out()).isEqualTo(suits.toString());
     }
 
     @Test
-    void findJdk_whenOneIsOnThePath_followsItsLink() throws Exception {
+    void jdkSearchFollowsTheSymlinkOfJavaOnThePath() throws Exception {
         Path suits = jdk("real", "100-ea", true).toRealPath();
         Path links = Files.createDirectory(directory.resolve("links"));
         Files.createSymbolicLink(links.resolve("java"), suits.resolve("bin/java"));
@@ -137,7 +137,7 @@ class LauncherIT {
     }
 
     @Test
-    void findJdk_whenThereAreRuntimesAndOldOnesOnly_advises() throws Exception {
+    void jdkSearchFailsWithAdviceIfOnlyJresAndOldJdksExist() throws Exception {
         Path runtime = jdk("jre", FUTURE, false);
         jdk("home/.jdks/old", "98.0.9", true);
         Outcome none = find(Map.of("JAVA_HOME", runtime.toString()), FUTURE);
@@ -147,7 +147,7 @@ class LauncherIT {
     }
 
     @Test
-    void findJdk_whereASystemHasPackages_saysTheCommandThatBringsOne() throws Exception {
+    void failedJdkSearchPrintsTheAptCommandThatInstallsAJdk() throws Exception {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Files.writeString(bin.resolve("apt-cache"), "#!/bin/sh\necho Package: \"$2\"\n");
         executable(bin.resolve("apt-get"));
@@ -157,7 +157,7 @@ class LauncherIT {
     }
 
     @Test
-    void findJdk_withANewest_takesNoneThatIsNewer() throws Exception {
+    void jdkSearchSkipsJdksAboveTheMaximumVersion() throws Exception {
         Path suits = jdk("home/.jdks/old", "97.0.1", true);
         Path newer = jdk("newer", FUTURE, true);
         Map<String, String> environment = Map.of("JAVA_HOME", newer.toString());
@@ -166,7 +166,7 @@ class LauncherIT {
     }
 
     @Test
-    void findJdk_whenItIsWhereVersionManagersPutIt_findsIt() throws Exception {
+    void jdkSearchFindsAJdkInstalledByAVersionManager() throws Exception {
         Path suits = jdk("home/.local/share/mise/installs/java/temurin-99", FUTURE, true);
         assertThat(find(Map.of(), FUTURE).out()).isEqualTo(suits.toString());
     }

@@ -134,7 +134,7 @@ class LoginsIT {
 
     /** The only account of a new server on Debian could not log in, and a replica had to accept the job's account. */
     @Test
-    void change_byMariaDbsSocket_watchesTheReplicaWithAnotherAccount() throws IOException {
+    void jobOnMariaDbsSocketWatchesTheReplicaWithASeparateAccount() throws IOException {
         linkMariaDbSocket(mariaDb.primary());
         mariaDb.primary().execute("insert into shop.log values (1), (2), (3)");
         logins.writeMyCnf(
@@ -149,7 +149,7 @@ class LoginsIT {
     }
 
     @Test
-    void change_byPostgresSocketWithPeerAuthentication_deletes() throws IOException, SQLException {
+    void jobLogsInOnThePostgresSocketWithPeerAuthentication() throws IOException, SQLException {
         linkPostgresSocket();
         logins.writeMyCnf("socket=" + logins.mySqlSocket());
         Database database = logins.logIn("shop");
@@ -161,7 +161,7 @@ class LoginsIT {
     }
 
     @Test
-    void find_ofANameAlone_refusesToGuessBetweenTwoServers() throws IOException, SQLException {
+    void bareDatabaseNameIsRejectedIfBothLocalServersCouldHaveIt() throws IOException, SQLException {
         linkMariaDbSocket(mariaDb.primary());
         linkPostgresSocket();
         assertThatIllegalArgumentException()
@@ -184,7 +184,7 @@ class LoginsIT {
 
     /** A tunnel or a container has the port, and another server of the same machine has the socket. */
     @Test
-    void logIn_whenSocketAndPortAreTwoServers_neverTakesTheSocketForThePort() throws IOException, SQLException {
+    void socketOfOneServerIsNeverUsedForThePortOfAnother() throws IOException, SQLException {
         linkMariaDbSocket(mariaDb.primary());
         DatabaseServer other = mariaDb.replica(0);
         Eventually.eventually(
@@ -202,7 +202,7 @@ class LoginsIT {
 
     /** Addresses without a host meant TCP in earlier releases. */
     @Test
-    void logIn_whenTheSocketRefusesAUrlWithoutHost_usesTcp() throws IOException, SQLException {
+    void urlWithoutAHostFallsBackToTcpIfTheSocketLoginFails() throws IOException, SQLException {
         linkPostgresSocket();
         logins.environment.put("PGPASSWORD", "secret");
         assertThat(query(logins.logIn("postgresql://job@/shop"), "SELECT host(inet_client_addr())"))
@@ -214,7 +214,7 @@ class LoginsIT {
 
     /** The usual result of sudo without -u postgres. freno asked for a password. */
     @Test
-    void logIn_asASystemUserWithoutARole_asksForNoPassword() throws IOException {
+    void missingRoleOnASocketLoginCausesNoPasswordPrompt() throws IOException {
         linkPostgresSocket();
         assertThat(logins.errorMessageOf("user=missing dbname=shop"))
                 .contains("role \"missing\" does not exist", "sudo -u postgres")
@@ -224,7 +224,8 @@ class LoginsIT {
     /** Ctrl-C interrupts the job's thread, and a channel of the JDK would close in the middle of a commit. */
     @ParameterizedTest
     @CsvSource({"mysql:///shop, SELECT SLEEP(600)", "postgresql:///shop, SELECT pg_sleep(600)"})
-    void session_onASocket_survivesAnInterruptAndCanBeCancelled(String address, String longQuery) throws Exception {
+    void socketConnectionSurvivesAThreadInterruptAndCanCancelAStatement(String address, String longQuery)
+            throws Exception {
         linkMariaDbSocket(mariaDb.primary());
         linkPostgresSocket();
         try (Connection session = logins.logIn(address).connect();
@@ -254,7 +255,7 @@ class LoginsIT {
 
     /** The session was not encrypted, and a server with the certificate of another authority was accepted. */
     @Test
-    void logIn_toMariaDb_usesTlsAsMysqlDoes() throws IOException, SQLException, ServerException {
+    void mariaDbLoginPrefersTlsAndVerifiesAConfiguredAuthority() throws IOException, SQLException, ServerException {
         LabCertificates certificates = mariaDb.certificates().orElseThrow();
         String address = "mysql://" + mariaDb.primary().address() + "/shop";
         logins.writeMyCnf("user=job", "password=secret");
@@ -278,7 +279,8 @@ class LoginsIT {
     }
 
     @Test
-    void logIn_toMariaDbWithoutTls_isPlainUnlessAnAuthorityIsNamed() throws IOException, SQLException, ServerException {
+    void serverWithoutTlsIsAcceptedOnlyIfNoCertificateAuthorityIsConfigured()
+            throws IOException, SQLException, ServerException {
         MariaDbCluster plain = SharedTestCluster.reset();
         String address = "mysql://" + plain.primary().address() + "/information_schema";
         logins.writeMyCnf(
@@ -295,7 +297,7 @@ class LoginsIT {
 
     /** The job got in with a key store, and the node that watches for it did not. */
     @Test
-    void logIn_toMariaDbWithAClientCertificate_worksForJobAndNode() throws IOException, SQLException, ServerException {
+    void mariaDbClientCertificateWorksForJobsAndProbes() throws IOException, SQLException, ServerException {
         LabCertificates certificates = mariaDb.certificates().orElseThrow();
         String address = "mysql://certified@" + mariaDb.primary().address() + "/shop";
         assertThat(logins.errorMessageOf(address)).contains("Access denied");
@@ -311,7 +313,7 @@ class LoginsIT {
     }
 
     @Test
-    void logIn_toPostgresWithAClientCertificate_worksForJobAndNode() throws IOException, SQLException, ServerException {
+    void postgresClientCertificateWorksForJobsAndProbes() throws IOException, SQLException, ServerException {
         LabCertificates certificates = postgres.certificates().orElseThrow();
         Path directory = Files.createDirectory(home.resolve(".postgresql"));
         Files.copy(certificates.authority(), directory.resolve("root.crt"));
@@ -324,7 +326,7 @@ class LoginsIT {
 
     /** The account may only log in without TLS, and with the password in clear, as with LDAP. */
     @Test
-    void nodeSession_onPostgres_acceptsWhatTheJobAccepted() throws SQLException, ServerException {
+    void postgresProbeAcceptsTheSameCleartextLoginAsTheJob() throws SQLException, ServerException {
         logins.environment.put("PGPASSWORD", "secret");
         try (DatabaseSession _ = openProbeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
             assertThat(postgres.primary()
@@ -452,7 +454,7 @@ class LoginsIT {
     }
 
     @Test
-    void explain_onMariaDb_printsGrantsThatWork() throws IOException, SQLException {
+    void grantsSuggestedForMariaDbAreSufficient() throws IOException, SQLException {
         linkMariaDbSocket(mariaDb.primary());
         mariaDb.primary()
                 .execute(
@@ -474,7 +476,7 @@ class LoginsIT {
     }
 
     @Test
-    void explain_onPostgres_printsGrantsThatWork() throws IOException, SQLException {
+    void grantsSuggestedForPostgresAreSufficient() throws IOException, SQLException {
         linkPostgresSocket();
         Database superuser = logins.logIn("postgresql:///shop");
         try (Connection session = superuser.connect()) {
@@ -495,7 +497,7 @@ class LoginsIT {
     /** A job that began with WITH, and found no rows, ended with "invalid name syntax" on PostgreSQL 15. */
     @ParameterizedTest
     @CsvSource({"''", "two words", "a.b.c.d"})
-    void hiddenRows_ofATextThatIsNoName_isEmpty(String table) throws IOException, SQLException {
+    void rowSecurityHintIsEmptyForAnInvalidTableName(String table) throws IOException, SQLException {
         linkPostgresSocket();
         Database database = logins.logIn("shop");
         try (Connection session = database.connect()) {

@@ -60,8 +60,7 @@ class LoginsMySqlIT {
 
     /** For the first login after a restart, caching_sha2_password wants the password itself. */
     @Test
-    void logIn_byTheSocketWithAnUncachedPassword_worksForJobAndNode()
-            throws IOException, SQLException, ServerException {
+    void uncachedSha2PasswordWorksOnTheSocketForJobsAndProbes() throws IOException, SQLException, ServerException {
         logins.writeMyCnf("user=job", "password=secret");
         server.execute("flush privileges");
         Database database = logins.logIn("shop");
@@ -72,8 +71,7 @@ class LoginsMySqlIT {
 
     /** MySQL generates these files itself, with the key in PKCS #1. */
     @Test
-    void logIn_withTheCertificatesThatMySqlGenerates_worksForJobAndNode()
-            throws IOException, SQLException, ServerException {
+    void certificatesGeneratedByMySqlWorkForJobsAndProbes() throws IOException, SQLException, ServerException {
         String data = server.queryText("select @@datadir");
         logins.writeMyCnf(
                 "ssl-ca=" + data + "ca.pem",
@@ -86,7 +84,7 @@ class LoginsMySqlIT {
 
     /** The end of a job was never committed, and a list of keys ended after sql_select_limit rows. */
     @Test
-    void connect_whateverTheGlobalSettings_commitsAndReadsAllRows() throws IOException, SQLException {
+    void sessionOverridesGlobalAutocommitCompletionTypeAndSelectLimit() throws IOException, SQLException {
         logins.writeMyCnf("password=secret");
         try (Connection administrator = server.connect()) {
             Sql.execute(
@@ -106,14 +104,14 @@ class LoginsMySqlIT {
 
     /** MySQL also asks some unknown accounts for this method, and the message did not sound like a refusal. */
     @Test
-    void logIn_withSha256Password_isRefusedWithTheWayOut() {
+    void sha256PasswordLoginIsRefusedWithAdviceToUseCachingSha2() {
         server.execute("create user old identified with sha256_password by 'secret'");
         assertThat(logins.errorMessageOf(byTcp("old"))).contains("Access denied", "caching_sha2_password works");
     }
 
     /** The server picks one of three methods for each unknown name, so twenty names meet all of them. */
     @Test
-    void logIn_withAnUnknownAccount_isAlwaysAccessDenied() {
+    void unknownAccountIsAlwaysReportedAsAccessDenied() {
         logins.environment.put("MYSQL_PWD", "secret");
         for (int i = 0; i < 20; i++) {
             assertThat(logins.errorMessageOf(byTcp("unknown" + i)))
@@ -122,7 +120,7 @@ class LoginsMySqlIT {
     }
 
     @Test
-    void explain_printsGrantsThatWork() throws SQLException {
+    void grantsSuggestedForMySqlAreSufficient() throws SQLException {
         server.execute("create user reader", "grant select on shop.t to reader");
         String delete = "DELETE FROM t WHERE id = 0";
         String grant = "GRANT SELECT, DELETE ON `shop`.`t` TO 'reader'@'%';";

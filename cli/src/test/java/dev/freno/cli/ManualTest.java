@@ -17,7 +17,7 @@ class ManualTest {
     private Path directory;
 
     @Test
-    void man_ofEachCommand_saysWhatItsHelpSays() throws IOException {
+    void manPageHasTheSynopsisOptionsAndExitStatusesOfItsCommand() throws IOException {
         assertThat(Freno.commandLine().execute("man", directory.toString())).isZero();
         assertThat(directory.resolve("freno-group-add.1")).exists();
         assertThat(directory.resolve("freno-train.1")).doesNotExist();
@@ -31,7 +31,7 @@ class ManualTest {
     }
 
     @Test
-    void completion_knowsCommandsAndOptions() {
+    void shellCompletionListsVisibleCommandsAndOptions() {
         StringWriter out = new StringWriter();
         assertThat(Freno.commandLine().setOut(new PrintWriter(out)).execute("completion"))
                 .isZero();
@@ -42,7 +42,7 @@ class ManualTest {
 
     /** These have their own jar, which lacks what others need. */
     @Test
-    void launcher_startsThoseFastThatAskANode() throws IOException {
+    void launcherUsesTheFastStartExactlyForVersionAndCommandsThatQueryANode() throws IOException {
         String launcher = Files.readString(FrenoProcess.PROJECT.resolve("packaging/tree/lib/launch"));
         String quick = launcher.substring(launcher.indexOf("is_quick() {"), launcher.indexOf("*) return 1"));
         Freno.commandLine()

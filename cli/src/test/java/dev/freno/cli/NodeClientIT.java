@@ -26,7 +26,7 @@ class NodeClientIT {
 
     /** In Node.js 18, a job asked only ::1 for localhost, while freno listens on 127.0.0.1, and waited forever. */
     @Test
-    void wait_whenFrenoIsAtTheSecondAddressOfItsName_findsIt(@TempDir Path directory) throws IOException {
+    void nodeJsClientTriesTheSecondIpAddressOfAHostName(@TempDir Path directory) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage("js"));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         try (MisbehavingServer freno = new MisbehavingServer();

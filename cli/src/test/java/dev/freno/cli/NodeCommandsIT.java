@@ -54,7 +54,7 @@ class NodeCommandsIT {
                 what-if -s main2 --suggest           | 0 | instead of 1, in the last 24 h
                 health                               | 0 | ''
                 """)
-    void command_thatAsks_tellsInWordsAndByItsExitCode(String line, int exitCode, String says) {
+    void queryCommandsReportTheirResultAsTextAndExitCode(String line, int exitCode, String says) {
         // A node that has just started has read each store soon, and has a past after a second or two.
         Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             ExitCodeAndOutput outcome = node.runAsOperator(words(line));
@@ -65,7 +65,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void commands_thatChangeRules_sayWhatIsDoneAndShowIt() {
+    void ruleCommandsConfirmTheChangeAndThrottledListsIt() {
         assertThat(node.runAsOperator("throttle", "batch", "--ratio", "0.5", "-s", "mysql/main1", "--reason", "a & b")
                         .out())
                 .startsWith("batch is throttled")
@@ -85,7 +85,7 @@ class NodeCommandsIT {
 
     /** Commands said that all was done, and the name was of nothing. */
     @Test
-    void commands_aboutNamesThatNothingHas_warn() {
+    void ruleCommandsReportAnUnknownStoreAndAMissingRule() {
         ExitCodeAndOutput throttled = node.runAsOperator("throttle", "batch2", "-s", "man1");
         assertThat(throttled.out()).startsWith("batch2 is throttled on man1");
         assertThat(throttled.err()).isEqualTo("warning: There is no store man1. Did you mean main1?\n");
@@ -96,7 +96,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void exempt_letsAnAppWriteThatHadToWaitAndIsShownEverywhere() {
+    void exemptionLetsAWaitingAppWriteAndAppearsInReports() {
         assertThat(checkMain2("urgent")).isEqualTo(1);
         assertThat(node.runAsOperator("exempt", "urgent", "-s", "main2", "--for", "10m", "--reason", "invoices")
                         .out())
@@ -138,7 +138,7 @@ class NodeCommandsIT {
                 "skip-host json",
                 "recover-host json"
             })
-    void command_forPrograms_printsOneLineOfJson(String line) {
+    void jsonFlagPrintsOneLineOfJson(String line) {
         ExitCodeAndOutput outcome = runUntilAnswered(() -> node.runAsOperator(words(line + " --json")));
         assertThat(outcome.out().lines()).hasSize(1);
         assertThat(JsonFields.parseOrNull(outcome.out())).isNotNull();
@@ -181,14 +181,14 @@ class NodeCommandsIT {
                 exempt .                             | '.' is no name
                 skip-host 10.0.0.0/8                 | '10.0.0.0/8' is no name
                 """)
-    void command_withANameThatNothingCanHave_isCalledWrongly(String line, String says) {
+    void invalidNameInACommandExitsWith2(String line, String says) {
         ExitCodeAndOutput outcome = node.runAsOperator(words(line.replaceAll(" +", " ")));
         assertThat(outcome.err()).contains(says).doesNotContain("no freno node");
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
     @Test
-    void command_withoutTheLoginThatItNeeds_saysSo() throws IOException {
+    void commandWithoutARequiredLoginExplainsHowToLogIn() throws IOException {
         ExitCodeAndOutput outcome = node.runAnonymously("stores");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err())
@@ -207,7 +207,7 @@ class NodeCommandsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"check -a job -s main1", "stores", "watch", "health", "wait -a job -s main1 --for 0"})
-    void command_whereNoNodeAnswers_namesTheAddress(String line) {
+    void unreachableNodeIsReportedWithItsUrlAndExitCode3(String line) {
         ExitCodeAndOutput outcome = CommandNode.runWithoutServer(words(line + " --server http://127.0.0.1:1"));
         assertThat(outcome.exitCode()).isEqualTo(3);
         assertThat(outcome.err()).contains("no freno node answers at http://127.0.0.1:1 (nothing listens there)");
@@ -215,7 +215,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void command_whereOneOfTwoNodesAnswers_asksThatOne() {
+    void commandFallsBackToTheSecondNodeIfTheFirstIsUnreachable() {
         String both = "http://127.0.0.1:1," + node.url();
         ExitCodeAndOutput outcome = runUntilAnswered(
                 () -> CommandNode.runWithoutServer("check", "-a", "job", "-s", "main1", "--server", both));
@@ -223,7 +223,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void commandsThatMoveFromAnotherNode_knowThisOneForTheSame() throws IOException {
+    void compareAndImportRulesFindNoDifferenceBetweenANodeAndItself() throws IOException {
         node.runAsOperator("throttle", "moving", "--ratio", "0.5", "--for", "2h");
         String same = node.url()
                 .replace("//", "//ops:" + Files.readString(node.tokenFile()).strip() + "@");
@@ -238,7 +238,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void run_thatCannotStart_saysWhy() {
+    void runReportsWhyItDidNotStartTheCommand() {
         ExitCodeAndOutput none = node.runAnonymously("run", "-a", "job", "-s", "main1", "no-such-command");
         assertThat(none.exitCode()).isEqualTo(126);
         assertThat(none.err()).contains("no-such-command");
@@ -249,7 +249,7 @@ class NodeCommandsIT {
     }
 
     @Test
-    void wait_ofAnAppThatIsThrottled_endsWithTheRuleOrItsTime() {
+    void waitEndsWhenTheThrottleIsRemovedOrTheTimeoutExpires() {
         node.runAsOperator("throttle", "patient");
         ExitCodeAndOutput late = node.runAnonymously("wait", "-a", "patient", "-s", "main1", "--for", "1s");
         assertThat(late.exitCode()).isEqualTo(1);

@@ -46,7 +46,7 @@ class PrintedTextTest {
         "/rules,                 throttled",
         "/throttle-app/b,        throttle b"
     })
-    void command_thatIsToldHostileTexts_printsThemPlain(String path, String command) {
+    void commandsRemoveControlCharactersFromTheTextOfAResponse(String path, String command) {
         ExitCodeAndOutput outcome = run(path, command);
         assertThat(outcome.out() + outcome.err())
                 .contains(PLAIN)
@@ -55,14 +55,14 @@ class PrintedTextTest {
     }
 
     @Test
-    void json_isTheNodesOwnAnswer() {
+    void jsonFlagPrintsTheNodesResponseUnchanged() {
         assertThat(run("/now", "stores --json").out()).isEqualTo(ANSWER + "\n");
     }
 
     /** Java quotes a header that it refuses, so a token with a control character was in the command's error. */
     @ParameterizedTest
     @CsvSource({"sec\u0001ret", "sec ret", "sec\u00e9ret"})
-    void token_thatCannotBeOne_isRefusedWithoutShowingIt(String token) {
+    void tokenWithInvalidCharactersIsRejectedWithoutBeingPrinted(String token) {
         ExitCodeAndOutput outcome =
                 CommandNode.runWithoutServer("stores", "--server", "http://127.0.0.1:1", "--token", token);
         assertThat(outcome.exitCode()).isEqualTo(2);

@@ -93,13 +93,13 @@ class PublishedValuesIT {
     }
 
     @Test
-    void entry_whenItsNodeIsKilled_expiresInTime() {
+    void memcachedEntryExpiresAfterItsNodeIsKilled() {
         node.process().kill();
         awaitGone();
     }
 
     @Test
-    void entry_whenItsNodeIsFrozen_expiresInTimeAndDoesNotComeBackOldAfterwards() {
+    void memcachedEntryExpiresWhileItsNodeIsFrozenAndNeverReturnsStale() {
         node.process().sendSignal("STOP");
         awaitGone();
         node.process().sendSignal("CONT");
@@ -107,7 +107,7 @@ class PublishedValuesIT {
     }
 
     @Test
-    void entry_whenItsNodeIsStopped_isGoneWhenTheProcessIs() {
+    void cleanShutdownDeletesTheMemcachedEntry() {
         node.process().terminate();
         assertThat(node.process().awaitExit()).isZero();
         assertThat(memcached.readValue(KEY)).isEmpty();

@@ -63,7 +63,7 @@ class RunCommandIT {
     }
 
     @Test
-    void run_withPause_stopsAndContinuesAllThatTheCommandHasStarted() throws Exception {
+    void runWithPauseStopsAndResumesTheCommandAndItsChildProcesses() throws Exception {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {
             awaitTicks();
             node.runAsOperator("throttle", "job");
@@ -86,7 +86,7 @@ class RunCommandIT {
 
     /** Else it would stand still for ever, with all that it has locked. */
     @Test
-    void run_whenKilled_endsTheCommandThatItHolds() throws Exception {
+    void killingFrenoRunEndsItsPausedCommand() throws Exception {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {
             awaitTicks();
             node.runAsOperator("throttle", "job");
@@ -106,7 +106,7 @@ class RunCommandIT {
     }
 
     @Test
-    void run_ofACommandThatEnds_hasItsOutputAndExitCode() {
+    void runPassesOnTheOutputAndExitCodeOfItsCommand() {
         try (FrenoProcess run = start("run", "sh", "-c", "echo done -s; exit 7")) {
             assertThat(run.awaitExit()).isEqualTo(7);
             assertThat(run.out()).isEqualTo("done -s\n");
@@ -114,7 +114,7 @@ class RunCommandIT {
     }
 
     @Test
-    void wait_andWatch_endAtOnceOnASignal() {
+    void waitAndWatchExitOnSigterm() {
         node.runAsOperator("throttle", "job");
         try (FrenoProcess wait = start("wait");
                 FrenoProcess watch = FrenoProcess.start(

@@ -118,7 +118,7 @@ class ServeDatabaseIT {
 
     /** One process serves all of these steps, because each start takes seconds. */
     @Test
-    void serve_onMariaDb_followsTheReplicasAndRefusesWhileOneCannotBeWatched() throws IOException {
+    void serveDiscoversMariaDbReplicasAndRefusesWritesWhileOneCannotBeProbed() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         MariaDbTestServer first = lab.replica(0);
         MariaDbTestServer second = lab.replica(1);
@@ -181,7 +181,7 @@ class ServeDatabaseIT {
     }
 
     @Test
-    void serve_printsFiveLinesAndNoLog_andStartsAgainWhileItsAddressIsDown() throws IOException {
+    void servePrintsAShortSummaryAndRestartsWhileItsDatabaseUrlIsUnreachable() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         lab.primary()
                 .execute(
@@ -221,7 +221,7 @@ class ServeDatabaseIT {
     }
 
     @Test
-    void configInit_onMariaDb_writesAFileThatFindsTheReplicasAndHasNoPassword() throws IOException {
+    void configInitWritesAWorkingDiscoveryConfigurationWithoutThePassword() throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         lab.primary()
                 .execute(
@@ -304,7 +304,7 @@ class ServeDatabaseIT {
     }
 
     @Test
-    void serve_withFlagsThatDoNotFit_namesThemBeforeItConnects() {
+    void conflictingDatabaseFlagsAreRejectedBeforeConnecting() {
         assertThat(CommandNode.runWithoutServer("serve", "--max-lag", "2s").err())
                 .contains("--max-lag: only with --database");
         assertThat(CommandNode.runWithoutServer("config", "init", "--ignore", "db2", "-")

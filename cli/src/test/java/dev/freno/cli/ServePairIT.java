@@ -46,7 +46,7 @@ class ServePairIT {
     }
 
     @Test
-    void switchoverToASkippedReplica_makesJobsWaitForTheOldPrimary() {
+    void switchoverToASkippedReplicaMakesJobsWaitForTheDemotedPrimary() {
         try (ServedDatabase freno = serve(first.address())) {
             freno.awaitAllowed();
             lab.stopReplicaSqlThread(0);
@@ -70,7 +70,7 @@ class ServePairIT {
     }
 
     @Test
-    void primaryWithoutReplicas_allowsWritesOnlyWhileItIsWritable() {
+    void primaryWithoutReplicasAllowsWritesOnlyWhileReadOnlyIsOff() {
         second.execute("stop slave", "reset slave all");
         try (ServedDatabase freno = serve(second.address())) {
             freno.awaitRefusalAndNoApproval("READ_ONLY", second.address());
@@ -83,7 +83,7 @@ class ServePairIT {
     }
 
     @Test
-    void failoverBehindAFloatingAddress_endsOnceTheOldPrimaryIsSkipped() {
+    void writesResumeAfterAVirtualIpFailoverOnceTheOldPrimaryIsSkipped() {
         try (FaultProxy floating = FaultProxy.startForPort(first.port());
                 ServedDatabase freno = serve("127.0.0.1:" + floating.port())) {
             freno.awaitAllowed();
@@ -98,7 +98,7 @@ class ServePairIT {
     }
 
     @Test
-    void failoverOfAPrimaryThatIsKnownOnlyByItsFloatingAddress_needsNoOperator() {
+    void failoverOfAPrimaryKnownOnlyByItsVirtualIpNeedsNoOperator() {
         try (FaultProxy floating = FaultProxy.startForPort(first.port())) {
             lab.changeReplicationSource(0, floating.port());
             eventually(
@@ -118,7 +118,7 @@ class ServePairIT {
     }
 
     @Test
-    void failoverWithoutReset_endsOnceTheOldPrimaryIsSkipped() {
+    void writesResumeAfterAFailoverWithoutResetSlaveOnceTheOldPrimaryIsSkipped() {
         try (ServedDatabase freno = serve(first.address())) {
             freno.awaitAllowed();
             lab.killPrimary();
@@ -132,7 +132,7 @@ class ServePairIT {
     }
 
     @Test
-    void replicaThatAlsoCollectsFromAServerThatIsDown_holdsJobsOnlyByItsOwnLag() {
+    void brokenSecondChannelOfAMultiSourceReplicaDoesNotBlockJobs() {
         second.execute(
                 "change master 'billing' to master_host = '127.0.0.1', master_port = " + FreePorts.allocate()
                         + ", master_user = 'warehouse'",

@@ -54,7 +54,7 @@ class ServeStandbysIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void promotedStandbyWhoseNameIsLost_holdsNoJob(boolean isFrenoStoppedMeanwhile) {
+    void promotedStandbyThatLostItsApplicationNameDoesNotBlockJobs(boolean isFrenoStoppedMeanwhile) {
         try (FaultProxy floating = FaultProxy.startForPort(primary.port());
                 ServedDatabase freno = serve(floating.port())) {
             freno.awaitAllowed();
@@ -74,7 +74,7 @@ class ServeStandbysIT {
     }
 
     @Test
-    void deadWalSenderOfAStandbyThatHasReconnected_holdsNoJob() {
+    void deadWalSenderOfAReconnectedStandbyDoesNotBlockJobs() {
         try (FaultProxy link = FaultProxy.startForPort(primary.port())) {
             String direct = primary.queryText("select pid from pg_stat_replication");
             standby.replicateFrom(link.port());
@@ -105,7 +105,7 @@ class ServeStandbysIT {
     }
 
     @Test
-    void standbyThatIsGone_holdsJobsAcrossARestartUntilItIsForgotten() {
+    void vanishedStandbyBlocksJobsAcrossARestartUntilForgetHost() {
         try (ServedDatabase freno = serve(primary.port())) {
             freno.awaitAllowed();
             standby.stop();
@@ -118,7 +118,7 @@ class ServeStandbysIT {
     }
 
     @Test
-    void inactivePhysicalSlot_holdsJobsUntilItsStandbyIsBackOrTheSlotIsDropped() {
+    void inactivePhysicalSlotBlocksJobsUntilItsStandbyReturnsOrTheSlotIsDropped() {
         primary.execute("select pg_create_physical_replication_slot('db2', true)");
         standby.alterSystemSetting("primary_slot_name", "db2");
         standby.stop();

@@ -82,7 +82,7 @@ class SharedPermissionIT {
     /** Each thread went on to the next node, and of two that is the first again. */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
-    void wait_whenTwoThreadsFindANodeWithoutALeader_bothAskTheNextOne(String language) throws IOException {
+    void twoClientThreadsBothSwitchFromALeaderlessNodeToTheNextNode(String language) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage(language));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         HttpServer lost = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

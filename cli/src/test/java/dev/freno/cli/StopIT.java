@@ -28,7 +28,7 @@ class StopIT {
 
     /** A shell that starts the build in the background has SIGINT ignored, and a JVM inherits that. */
     @Test
-    void sigint_whenRequestsAreInFlightAndConnectionsIdle_endsWithSuccess() throws Exception {
+    void sigintUnderLoadShutsTheNodeDownWithExitCode0() throws Exception {
         try (NodeFixture node = NodeFixture.startWithDefaultSignals(directory)) {
             interruptUnderLoad(node);
         }
@@ -36,7 +36,7 @@ class StopIT {
 
     /** Until everything had started, a stop in order looked like a death by the signal: exit code 143. */
     @Test
-    void sigterm_whileTheNodeIsStarting_endsWithSuccess() {
+    void sigtermDuringStartupShutsTheNodeDownWithExitCode0() {
         try (NodeFixture node = NodeFixture.start(directory)) {
             Eventually.eventually("the start is under way", () -> Files.exists(node.dataDirectory()));
             node.process().terminate();

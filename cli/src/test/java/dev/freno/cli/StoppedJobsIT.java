@@ -24,7 +24,7 @@ class StoppedJobsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void jobThatAnEarlierReleaseWasStoppedIn_isResumedAndChangesEachRowOnce(ServerProduct product) throws Exception {
+    void jobStoppedUnderAnEarlierReleaseResumesAndChangesEachRowOnce(ServerProduct product) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(product)) {
             for (String release : List.of("1.1.0", "1.2.0", "1.3.0")) {
                 List<StoppedJob> jobs = StoppedJob.listFor(release, product);

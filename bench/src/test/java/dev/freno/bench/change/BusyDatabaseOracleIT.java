@@ -25,7 +25,7 @@ class BusyDatabaseOracleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void jobs_withEventsBetweenTheirChunks_breakNoProperty(DatabaseProduct kind) throws SQLException {
+    void jobsDisturbedBetweenChunksViolateNoGuarantee(DatabaseProduct kind) throws SQLException {
         runJobs(kind, JOBS);
     }
 

@@ -10,7 +10,7 @@ class BusyDatabaseOracleMySqlIT {
     private static final int JOBS = 20;
 
     @Test
-    void jobs_withEventsBetweenTheirChunks_breakNoProperty() throws SQLException {
+    void jobsDisturbedBetweenChunksViolateNoGuarantee() throws SQLException {
         BusyDatabaseOracleIT.runJobs(DatabaseProduct.MYSQL, JOBS);
     }
 }

@@ -19,7 +19,7 @@ class QuickChangeOracleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void generatedJobsOfEachKind_breakNoGuarantee(DatabaseProduct product) throws SQLException {
+    void generatedJobsOfEachKindViolateNoGuarantee(DatabaseProduct product) throws SQLException {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
             runEachKind(oracle);
         }

@@ -25,7 +25,7 @@ class SyntaxCoverageIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void eachClauseAndFunction_givesThePlainResultOrIsRefused(DatabaseProduct product) throws Exception {
+    void eachSqlClauseAndFunctionGivesThePlainStatementsResultOrIsRefused(DatabaseProduct product) throws Exception {
         runCases(product);
     }
 

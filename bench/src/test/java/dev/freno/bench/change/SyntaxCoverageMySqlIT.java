@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 @Tag("mysql")
 class SyntaxCoverageMySqlIT {
     @Test
-    void eachClauseAndFunction_givesThePlainResultOrIsRefused() throws Exception {
+    void eachSqlClauseAndFunctionGivesThePlainStatementsResultOrIsRefused() throws Exception {
         SyntaxCoverageIT.runCases(DatabaseProduct.MYSQL);
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FaultSuiteTest {
     @Test
-    void differences_whenEveryStateIsPossible_areNone() {
+    void rulesThatTheRequestHistoryAllowsAreNotReported() {
         assertThat(FaultSuite.findUnexpectedThrottleRules(
                         Map.of("a", 1.0, "c", 0.0),
                         Map.of(
@@ -22,7 +22,7 @@ class FaultSuiteTest {
     }
 
     @Test
-    void differences_nameLostRulesAndThoseThatAreBack() {
+    void lostAndReappearedThrottleRulesAreReported() {
         assertThat(FaultSuite.findUnexpectedThrottleRules(
                         Map.of("back", 1.0), Map.of("lost", Set.of(RequestKind.DENY))))
                 .containsExactly("back", "lost");

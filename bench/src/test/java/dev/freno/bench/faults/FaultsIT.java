@@ -24,7 +24,7 @@ class FaultsIT {
     private Path directory;
 
     @Test
-    void group_whenHurtAgainAndAgain_keepsItsPromises() throws Exception {
+    void groupOfThreeViolatesNoGuaranteeUnderRepeatedFaults() throws Exception {
         List<List<String>> nodes = Collections.nCopies(3, FrenoCommandLines.serveCommand());
         try (FaultSuite suite = new FaultSuite(SharedTestCluster.reset(), nodes, SEED, directory, System.out)) {
             var _ = suite.run(TIME);

@@ -21,7 +21,7 @@ class JournalTest {
     private Path directory;
 
     @Test
-    void judge_whenAnAcknowledgedRuleIsNotSeen_keepsTheViolationWithItsCalls() throws IOException {
+    void ignoredAcknowledgedThrottleIsRecordedAsAViolationWithItsRequests() throws IOException {
         Path file = directory.resolve("calls.log");
         try (RequestJournal journal = new RequestJournal(file)) {
             List<RecordedRequest> history = List.of(THROTTLE, ALLOWED);
@@ -36,7 +36,7 @@ class JournalTest {
     }
 
     @Test
-    void judge_whenARuleStays_remembersWhatMayBeInForce() throws IOException {
+    void journalRemembersWhichThrottlesMayStillBeActive() throws IOException {
         try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
             journal.verifyHistory("app", List.of(THROTTLE));
             journal.verifyHistory("gone", List.of());
@@ -46,7 +46,7 @@ class JournalTest {
     }
 
     @Test
-    void journal_whenItGoesOnForHours_staysBounded() throws IOException {
+    void journalMemoryAndLogFilesStayBoundedInALongRun() throws IOException {
         Path file = directory.resolve("calls.log");
         try (RequestJournal journal = new RequestJournal(file)) {
             for (int i = 0; i < 2_000; i++) {
@@ -69,7 +69,7 @@ class JournalTest {
     }
 
     @Test
-    void attempt_whenAToolFailsAgainAndAgain_keepsTheFirstAndCountsTheOthers() throws IOException {
+    void journalStoresTheFirstSuiteErrorsAndCountsAllOfThem() throws IOException {
         try (RequestJournal journal = new RequestJournal(directory.resolve("calls.log"))) {
             journal.runAndRecordErrors("do what works", () -> {});
             for (int i = 0; i < 2 * RequestJournal.MAX_KEPT; i++) {

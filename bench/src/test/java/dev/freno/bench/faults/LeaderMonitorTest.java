@@ -17,13 +17,13 @@ class LeaderMonitorTest {
     }
 
     @Test
-    void answers_ofOneNodeAfterTheOther_areLegal() {
+    void consecutiveLeadersAreNotReportedAsSplitBrain() {
         assertThat(found(answer(1, 0, 1), answer(1, 1, 2), answer(2, 2, 3), answer(2, 3, 4)))
                 .isEmpty();
     }
 
     @Test
-    void answer_betweenTwoOfAnotherNode_isFoundWithAllThree() {
+    void leaderResponseBetweenTwoResponsesOfAnotherLeaderIsReported() {
         LeadershipClaim first = answer(1, 0, 1);
         LeadershipClaim middle = answer(2, 1.2, 1.4);
         LeadershipClaim second = answer(1, 2, 3);
@@ -31,7 +31,7 @@ class LeaderMonitorTest {
     }
 
     @Test
-    void singleAnswer_ofAWokenLeader_isFound() {
+    void singleResponseOfAFormerLeaderAfterAFreezeIsReported() {
         Stream<LeadershipClaim> ofNew = Stream.iterate(0, i -> i + 1).limit(100).map(i -> answer(2, i, i + 0.5));
         List<LeadershipClaim> all =
                 Stream.concat(Stream.of(answer(1, 50.5, 50.9)), ofNew).toList();
@@ -39,18 +39,18 @@ class LeaderMonitorTest {
     }
 
     @Test
-    void answers_thatOverlap_proveNoOrder() {
+    void overlappingLeaderResponsesAreNotReportedAsSplitBrain() {
         assertThat(found(answer(1, 0, 1), answer(2, 0.5, 2.5), answer(1, 2, 3))).isEmpty();
     }
 
     @Test
-    void lateAnswer_toAQuestionFromBeforeAFreeze_isLegal() {
+    void lateResponseToARequestSentBeforeAFreezeIsNotReported() {
         assertThat(found(answer(1, 0, 1), answer(2, 900, 901), answer(2, 9_999, 10_000), answer(1, 1, 10_000)))
                 .isEmpty();
     }
 
     @Test
-    void leadership_thatComesBackAfterASecond_isLegal() {
+    void leadershipThatReturnsAfterASecondIsNotReportedAsSplitBrain() {
         assertThat(found(answer(1, 0, 1), answer(2, 600, 601), answer(1, 1_300, 1_301)))
                 .isEmpty();
     }

@@ -18,12 +18,12 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void history_whenEmpty_leavesNothingInForce() {
+    void emptyHistoryLeavesTheAppUnthrottled() {
         assertThat(ends()).containsExactly(RequestKind.LIFT);
     }
 
     @Test
-    void history_whenInOrder_endsAsTheLastCommandSays() {
+    void sequentialHistoryEndsInTheStateOfItsLastCommand() {
         assertThat(ends(
                         allowedCheck(0, 1),
                         acknowledgedThrottle(2, 3),
@@ -40,7 +40,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void acknowledgedRule_whenLaterNotSeen_isAViolation() {
+    void checkThatIgnoresAnAcknowledgedThrottleIsAViolation() {
         assertThat(ends(acknowledgedThrottle(0, 1), allowedCheck(2, 3))).isEmpty();
         assertThat(ends(acknowledgedThrottle(0, 1), deniedCheck(2, 3), allowedCheck(4, 5)))
                 .isEmpty();
@@ -51,7 +51,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void liftedRule_whenItComesBack_isAViolation() {
+    void throttleThatReappearsAfterItsRemovalIsAViolation() {
         assertThat(ends(acknowledgedThrottle(0, 1), acknowledgedUnthrottle(2, 3), deniedCheck(4, 5)))
                 .isEmpty();
         assertThat(ends(
@@ -63,14 +63,14 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void ruleNeverSent_whenSeen_isAViolation() {
+    void deniedCheckWithoutAnyThrottleIsAViolation() {
         assertThat(ends(deniedCheck(0, 1))).isEmpty();
         assertThat(ends(request(RequestKind.DENY, 0, 1, RequestOutcome.NOTHING), deniedCheck(2, 3)))
                 .isEmpty();
     }
 
     @Test
-    void callsAtOneTime_mayActInAnyOrder_butInOne() {
+    void concurrentRequestsMayApplyInAnySingleOrder() {
         assertThat(ends(acknowledgedThrottle(0, 10), allowedCheck(1, 2), deniedCheck(3, 4)))
                 .containsExactly(RequestKind.DENY);
         assertThat(ends(acknowledgedThrottle(0, 10), deniedCheck(1, 2), allowedCheck(3, 4)))
@@ -80,7 +80,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void unknownCommand_mayActLateOrNever_butOnce() {
+    void commandWithUnknownOutcomeMayApplyLateOrNeverButNotTwice() {
         RecordedRequest lost = request(RequestKind.LIFT, 2, 3, RequestOutcome.UNKNOWN);
         assertThat(ends(acknowledgedThrottle(0, 1), lost))
                 .containsExactlyInAnyOrder(RequestKind.DENY, RequestKind.LIFT);
@@ -108,7 +108,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void uninformativeCalls_areLeftOut() {
+    void failedRequestsWithoutEffectAreIgnored() {
         assertThat(ends(
                         acknowledgedThrottle(0, 1),
                         request(RequestKind.CHECK_STEADY, 2, 3, RequestOutcome.NOTHING_LEARNED),

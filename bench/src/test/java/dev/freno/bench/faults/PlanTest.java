@@ -12,12 +12,12 @@ class PlanTest {
     }
 
     @Test
-    void plans_ofTheSameSeed_areTheSame() {
+    void sameSeedGeneratesTheSameFaultPlans() {
         assertThat(plans(42, 100)).isEqualTo(plans(42, 100)).isNotEqualTo(plans(43, 100));
     }
 
     @Test
-    void plans_ofAnySeed_haveEveryKindBeforeOneComesAgain() {
+    void faultPlansUseEveryKindOfFaultBeforeRepeatingOne() {
         int kinds = FaultPlan.FaultKind.values().length;
         List<FaultPlan.FaultKind> first = plans(7, kinds).stream()
                 .flatMap(plan -> plan.faults().stream())
@@ -28,7 +28,7 @@ class PlanTest {
     }
 
     @Test
-    void plans_haveFaultsThatOverlap() {
+    void someFaultPlansHaveOverlappingFaults() {
         assertThat(plans(7, 40)).anyMatch(plan -> plan.faults().size() == 2);
     }
 }

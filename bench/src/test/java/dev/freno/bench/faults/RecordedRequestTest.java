@@ -20,7 +20,7 @@ class RecordedRequestTest {
     }
 
     @Test
-    void ofCommand_isSureOnlyWhereTheAnswerSaysSo() {
+    void commandOutcomeIsUnknownUnlessTheResponseConfirmsOrRulesOutAChange() {
         assertThat(command(200, "")).isEqualTo(RequestOutcome.ACKNOWLEDGED);
         assertThat(command(503, "No leader: nothing has changed")).isEqualTo(RequestOutcome.NOTHING);
         assertThat(command(503, "Outcome unknown, the command may or may not have been applied: …"))
@@ -31,14 +31,14 @@ class RecordedRequestTest {
     }
 
     @Test
-    void ofCommand_whenItWasNeverSent_isNothing() {
+    void commandThatWasNeverSentHasNoEffect() {
         assertThat(RecordedRequest.of(1, "app", RequestKind.DENY, new TimedResponse(0, "refused", false, 0, 1))
                         .outcome())
                 .isEqualTo(RequestOutcome.NOTHING);
     }
 
     @Test
-    void ofCheck_tellsRulesFromStores() {
+    void checkOutcomeDistinguishesThrottleRulesFromStoreRefusals() {
         assertThat(check(200, "OK")).isEqualTo(RequestOutcome.ALLOWED);
         assertThat(check(417, "APP_DENIED")).isEqualTo(RequestOutcome.DENIED);
         assertThat(check(429, "THRESHOLD_EXCEEDED")).isEqualTo(RequestOutcome.HELD_BY_STORE);
@@ -48,7 +48,7 @@ class RecordedRequestTest {
     }
 
     @Test
-    void badPeriod_forbidsAllowedChecksFromTheThresholdOnUntilItIsHealed() {
+    void checkAllowedWhileAReplicaIsStalledBeyondTheThresholdIsWrong() {
         long threshold = FaultSuite.THRESHOLD.toNanos();
         ReplicaStallPeriod period = new ReplicaStallPeriod(100, threshold + 200);
         assertThat(period.wasCheckWronglyAllowed(shaky(threshold + 101, RequestOutcome.ALLOWED)))

@@ -24,7 +24,7 @@ class SimulationTest {
     }
 
     @Test
-    void run_whateverHappensToTheServers_findsNoWrongAnswer() throws InterruptedException {
+    void randomServerFailuresCauseNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(0)) {
             assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));
             assertThat(simulation.completedRuns()).isEqualTo(HISTORIES);
@@ -34,7 +34,7 @@ class SimulationTest {
 
     /** Just after a freeze of freno, a stopped relay with a heartbeat passed for the primary, and a check got 200. */
     @Test
-    void run_whenARelayStopsWhileFrenoIsFrozen_findsNoWrongAnswer() throws InterruptedException {
+    void relayThatStopsWhileFrenoIsFrozenCausesNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(4553)) {
             assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
         }
@@ -42,7 +42,7 @@ class SimulationTest {
 
     /** The primary's virtual IP address moved while a replica was down: 500 until that replica was back. */
     @Test
-    void run_whenThePrimarysAddressMovesWhileAReplicaIsDown_findsNoWrongAnswer() throws InterruptedException {
+    void virtualIpThatMovesWhileAReplicaIsDownCausesNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(10136)) {
             assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
         }
@@ -50,7 +50,7 @@ class SimulationTest {
 
     /** The promoted server still counted as read-only when it became reachable again, and a check got 200. */
     @Test
-    void run_whenAnUnreachableReplicaIsPromoted_findsNoWrongAnswer() throws InterruptedException {
+    void promotionOfAnUnreachableReplicaCausesNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(49281)) {
             assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
         }
@@ -58,7 +58,7 @@ class SimulationTest {
 
     /** The host was dropped because of a failed probe from before the freeze, so its lag no longer counted. */
     @Test
-    void run_whenAnOmittedHostReturnsAroundAFreezeOfFreno_findsNoWrongAnswer() throws InterruptedException {
+    void unlistedHostThatReturnsAroundAFreezeOfFrenoCausesNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(47916)) {
             assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
         }
@@ -66,8 +66,7 @@ class SimulationTest {
 
     /** freno stayed connected to the old primary at the virtual IP address, saw a circle, and refused all checks. */
     @Test
-    void run_whenTheOldPrimaryReplicatesFromItsFormerAddressThroughARelay_findsNoWrongAnswer()
-            throws InterruptedException {
+    void oldPrimaryReplicatingFromItsFormerAddressViaARelayCausesNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(45475)) {
             assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
         }
@@ -82,7 +81,7 @@ class SimulationTest {
 
     /** The node and the world shared a random generator, so that one more probe turned a seed into another history. */
     @Test
-    void history_whenTheNodeBehavesDifferently_hasTheSameEvents() {
+    void simulatedServerEventsDoNotDependOnTheNodesRandomSeed() {
         Vertx vertx = Vertx.vertx();
         List<String> events = new ArrayList<>();
         try (HttpFetcher fetcher = new HttpFetcher(vertx)) {
@@ -109,7 +108,7 @@ class SimulationTest {
 
     /** The oracle must catch a node that reports only three quarters of each lag. */
     @Test
-    void run_whenMoreIsDemandedThanTheNodePromises_reportsTheWrongAnswer() throws InterruptedException {
+    void simulationDetectsANodeThatUnderreportsLag() throws InterruptedException {
         Simulation.WrongCheckResponse failure;
         try (Simulation simulation = new Simulation(0, 0.75)) {
             failure = simulation.run(HISTORIES, NO_LIMIT);

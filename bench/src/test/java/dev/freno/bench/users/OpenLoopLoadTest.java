@@ -31,7 +31,7 @@ class OpenLoopLoadTest {
 
     /** One transaction every 10 ms takes 1 ms, but the third takes 50. */
     @Test
-    void latencies_afterAStall_countFromThePlannedBegin() throws SQLException {
+    void latencyAfterAStallIsMeasuredFromTheScheduledStart() throws SQLException {
         MovableClock clock = new MovableClock();
         OpenLoopLoad load = new OpenLoopLoad(
                 LongStream.range(0, 10).map(i -> i * 10 * MILLI).toArray(), clock);
@@ -48,7 +48,7 @@ class OpenLoopLoadTest {
     }
 
     @Test
-    void plan_withASurge_hasTwiceAsManyInTheMiddle() {
+    void surgeScheduleDoublesTheTransactionRateInTheMiddle() {
         long[] steady = OpenLoopLoad.generateSchedule(1_000, Duration.ofSeconds(24), false, new SplittableRandom(1));
         long[] surge = OpenLoopLoad.generateSchedule(1_000, Duration.ofSeconds(24), true, new SplittableRandom(1));
         assertThat(steady).isSorted().hasSizeBetween(23_000, 25_000);

@@ -29,7 +29,7 @@ class PacingComparisonTest {
     }
 
     @Test
-    void besideSleeps_isTheRatioToASleepWithAsManyRows() {
+    void latencyIsComparedWithAFixedSleepOfEqualThroughput() {
         assertThat(new PacingComparison(results(20_000, 12))
                         .latencyRelativeToFixedSleep(BUSY)
                         .median())
@@ -51,7 +51,7 @@ class PacingComparisonTest {
     }
 
     @Test
-    void lines_sayInWordsWhetherASleepIsBetter() {
+    void reportStatesWhetherAFixedSleepIsBetter() {
         assertThat(new PacingComparison(results(20_000, 12, 13, 14)).formatReportLines())
                 .anyMatch(line -> line.contains("no fixed"));
         assertThat(new PacingComparison(results(20_000, 16, 17, 18)).formatReportLines())

@@ -22,7 +22,7 @@ class SvgReportTest {
     }
 
     @Test
-    void of_twoScenes_isAnSvgWithAllTheirWays() throws Exception {
+    void svgReportLabelsEachScenarioAndPacingMethod() throws Exception {
         JobPacing busy = new JobPacing("busy < 1 & more", JobPacing.PacingKind.BUSY, _ -> {});
         String svg = SvgReport.render(
                 "MariaDB",

@@ -11,7 +11,7 @@ class TextChartTest {
     }
 
     @Test
-    void lines_haveALetterForEachWay() {
+    void textChartMarksEachPacingMethodWithALetter() {
         assertThat(TextChart.renderLines(List.of(point(50_000, 3), point(25_000, 2), point(25_000, 2), point(0, 0.9))))
                 .containsExactly(
                         "  × 3.00 │                                                                 a",

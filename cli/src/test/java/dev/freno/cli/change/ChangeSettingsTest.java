@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ChangeSettingsTest {
     /** What was saved by earlier versions is found by this name. */
     @Test
-    void name_ofTheSameWork_staysTheSame() {
+    void checkpointNamesAreTheSameAsInEarlierReleases() {
         assertThat(name(new ChangeTask.Statements(
                         null, List.of("UPDATE orders SET n = n + 1 WHERE a = 0 AND {chunk}"))))
                 .isEqualTo("freno change f20938cd76aa");
@@ -18,7 +18,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void name_ofAJobOfAScript_dependsOnTheScriptAndOnTheGivenName() {
+    void checkpointNameDependsOnTheScriptAndTheNameFlag() {
         ChangeSettings change =
                 change(new ChangeTask.Statements(null, List.of("DELETE FROM t WHERE a = @a")), "nightly");
         assertThat(change.checkpointName("", "")).isEqualTo("nightly");

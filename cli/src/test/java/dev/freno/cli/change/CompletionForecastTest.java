@@ -13,7 +13,7 @@ class CompletionForecastTest {
     }
 
     @Test
-    void rest_isThatOfThePaceOfTheSecondHalf() {
+    void remainingTimeUsesTheRateOfTheSecondHalfOfTheRun() {
         for (int second = 0; second <= 200; second++) {
             add(second, second <= 100 ? second : 100 + 10L * (second - 100));
         }
@@ -23,7 +23,7 @@ class CompletionForecastTest {
 
     /** The pace was that of the second half, so a single hold there, or none, spoilt the forecast. */
     @Test
-    void rest_ofAJobThatIsHeldNowAndThen_expectsAsManyHoldsAsSoFar() {
+    void remainingTimeAssumesTheSameShareOfWaitingAsSoFar() {
         forecast.addSample(Duration.ofSeconds(50), Duration.ofSeconds(50), 0);
         forecast.addSample(Duration.ofSeconds(75), Duration.ofSeconds(50), 250);
         forecast.addSample(Duration.ofSeconds(100), Duration.ofSeconds(50), 500);
@@ -32,7 +32,7 @@ class CompletionForecastTest {
     }
 
     @Test
-    void rest_inTheFirstMinuteAndOfNextToNothing_isUnknown() {
+    void remainingTimeIsUnknownInTheFirstMinuteOrWithTooLittleProgress() {
         add(0, 0);
         assertThat(forecast.remainingTime(100)).isNull();
         add(59, 50);
@@ -43,7 +43,7 @@ class CompletionForecastTest {
     }
 
     @Test
-    void add_forADay_remembersALimitedNumberOfSamples() {
+    void rateStaysAccurateAfterAMillionSamples() {
         for (int tick = 0; tick < 1_000_000; tick++) {
             forecast.addSample(Duration.ofMillis(86L * tick), Duration.ZERO, 7L * tick);
         }

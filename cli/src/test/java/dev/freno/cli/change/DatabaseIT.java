@@ -74,7 +74,7 @@ class DatabaseIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "?sslmode=disable", "?sslmode=require"})
-    void connect_hasTheSettingsThatPsqlHas(String options) throws SQLException {
+    void sessionHasTheSameDateStyleAndTimeZoneAsPsql(String options) throws SQLException {
         lab.primary().execute("alter database shop set datestyle = 'ISO, DMY'");
         try (Connection session = job(lab.primary().address(), options).connect()) {
             assertThat(Sql.queryString(session, "SHOW DateStyle")).isEqualTo("ISO, DMY");
@@ -85,7 +85,7 @@ class DatabaseIT {
     }
 
     @Test
-    void connect_whenDatesHaveAnotherStyle_saysWhatToSet() {
+    void nonIsoDateStyleIsRejectedWithAdviceToSetPgDateStyle() {
         assertThatExceptionOfType(SQLException.class)
                 .isThrownBy(() -> job(lab.primary().address(), "?options=-c%20datestyle%3DGerman")
                         .connect())
@@ -96,7 +96,7 @@ class DatabaseIT {
     /** Other applications behind the same pooler lost statements after 1.5 s, even when the job was over. */
     @Test
     @EnabledIf("isPoolerInstalled")
-    void begin_behindAPooler_limitsNobodyElse() throws IOException, SQLException {
+    void timeoutsOfAJobDoNotLeakToOtherPgBouncerClients() throws IOException, SQLException {
         int port = FreePorts.allocate();
         try (ChildProcess pooler = startPooler(port, 1)) {
             Database database = job("127.0.0.1:" + port, "");
@@ -118,7 +118,7 @@ class DatabaseIT {
     /** The backend of a transaction differs from the process id that the pooler reports at login. */
     @Test
     @EnabledIf("isPoolerInstalled")
-    void stopJob_behindAPooler_cancelsTheSearch_andForbidsItsCommit() throws IOException, SQLException {
+    void stoppingAJobBehindPgBouncerCancelsItsQueryAndPreventsItsCommit() throws IOException, SQLException {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
         List<String> warnings = new CopyOnWriteArrayList<>();
@@ -143,7 +143,7 @@ class DatabaseIT {
 
     /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */
     @Test
-    void cancel_duringACommit_leavesTheCommitAlone() throws Exception {
+    void cancellationDoesNotInterruptACommit() throws Exception {
         Database database = job(lab.primary().address(), "");
         CancellableSession session = CancellableSession.of(database.connect(), true);
         try (Connection writer = session.proxyConnection();
@@ -191,7 +191,7 @@ class DatabaseIT {
 
     /** With --replica, a job took a primary for its own replica, and went on while the real one was behind. */
     @Test
-    void require_ofServersWithAnotherRole_namesThem() throws IOException, SQLException {
+    void replicaFlagRejectsServersThatDoNotReplicateFromThePrimary() throws IOException, SQLException {
         Database primary = job(lab.primary().address(), "");
         InstanceKey itself = InstanceKey.parse(lab.primary().address(), 0);
         InstanceKey standby = InstanceKey.parse(lab.standby(0).address(), 0);
@@ -217,7 +217,7 @@ class DatabaseIT {
 
     /** It took a minute to fail, without the reason. */
     @Test
-    void require_whenTransactionsAreReadOnly_namesTheSetting() {
+    void readOnlySessionIsRejectedWithTheNameOfTheSetting() {
         assertThatIOException()
                 .isThrownBy(
                         () -> require(job(lab.primary().address(), "?options=-c%20default_transaction_read_only%3Don")))
@@ -226,7 +226,7 @@ class DatabaseIT {
 
     /** Only the address of the primary alone could be given. */
     @Test
-    void loggedIn_ofSeveralServers_takesThePrimary() throws SQLException {
+    void urlWithSeveralHostsConnectsToThePrimary() throws SQLException {
         Database found = job(lab.standby(0).address() + "," + lab.primary().address(), "")
                 .verifyLogin();
         assertThat(found.url().server()).hasToString(lab.primary().address());
@@ -234,7 +234,7 @@ class DatabaseIT {
 
     /** The watcher also compared the name in the certificate, unlike the job. */
     @Test
-    void watch_withTheCertificateOfAnotherName_logsInAsTheJobDoes() throws SQLException {
+    void probesWithVerifyCaAcceptACertificateForAnotherHostName() throws SQLException {
         Database database = job(
                 "127.0.0.2:" + lab.primary().port(),
                 "?sslmode=verify-ca&sslrootcert="
@@ -254,7 +254,7 @@ class DatabaseIT {
 
     /** GRANT pg_monitor TO job was the advice, but job had it. */
     @Test
-    void find_whenTheRoleSetsAnother_namesThatOne() throws SQLException {
+    void suggestedGrantNamesTheSessionsCurrentRole() throws SQLException {
         lab.primary().execute("create role owner");
         Database database = new Database(DatabaseUrl.parse(
                 "postgresql://" + lab.rootUser().name() + ":" + lab.rootUser().password() + "@"
@@ -268,7 +268,7 @@ class DatabaseIT {
 
     /** "0 rows match" and "Done" were all that it said. */
     @Test
-    void hiddenRows_withRowLevelSecurity_saysSo() throws SQLException {
+    void hintMentionsRowLevelSecurityIfItAppliesToTheAccount() throws SQLException {
         Database database = job(lab.primary().address(), "?schema=tenants");
         try (Connection session = database.connect()) {
             Sql.execute(session, "CREATE SCHEMA tenants");
@@ -284,7 +284,7 @@ class DatabaseIT {
 
     /** Nothing was changed for minutes, without a reason. */
     @Test
-    void commit_withoutTheSynchronousStandby_saysWhatItWaitsFor() throws Exception {
+    void commitThatWaitsForASynchronousStandbyIsReportedWithItsName() throws Exception {
         Database database = job(lab.primary().address(), "");
         try (Connection other = database.connect();
                 Connection session = database.connect()) {

@@ -74,7 +74,7 @@ class ProgressPrinterTest {
 
     /** The job only said "access denied (standbys)". */
     @Test
-    void heldBecause_whenTheAccountMaySeeNoStandby_saysWhatToGrant() {
+    void missingRightToSeeStandbysIsReportedWithTheGrant() {
         assertThat(WaitReasons.describeRefusal(answer("standbys", "standbys"))).contains("GRANT pg_monitor");
     }
 
@@ -99,7 +99,7 @@ class ProgressPrinterTest {
 
     /** With --gentle, the job rested for --chunk-time after each chunk, however short that was. */
     @Test
-    void rest_isAsLongAsTheChunkWithoutItsWait_upToALimit() {
+    void gentlePauseEqualsTheChunksWorkingTimeUpToALimit() {
         Duration most = Duration.ofMillis(50);
         now += 10;
         assertThat(view.pauseAfterChunk(most)).isEqualTo(Duration.ofMillis(10));
@@ -113,7 +113,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void line_hasTheShareThePaceAndTheEnd() {
+    void progressLineShowsPercentageRateAndEstimatedEnd() {
         begin();
         progressed(0, false);
         view.onRowsCounted(2_000, 0, "");
@@ -124,7 +124,7 @@ class ProgressPrinterTest {
 
     /** Jobs on new tables of PostgreSQL stood at 0 % until they were done. */
     @Test
-    void line_ofATableOfUnknownSize_hasNoShare() {
+    void progressLineHasNoPercentageIfTheTableSizeIsUnknown() {
         begin();
         view.onChunkCommitted(chunk(600, 0, 600, false));
         assertThat(line()).startsWith("600 deleted  ");
@@ -135,7 +135,7 @@ class ProgressPrinterTest {
 
     /** It is on the pages, too. */
     @Test
-    void bar_isWhatTheManualShows() throws IOException {
+    void progressBarMatchesTheManual() throws IOException {
         ProgressPrinter drawn = view(liveTerminal());
         drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
         drawn.onChunkCommitted(chunk(0, 2_000_000, 0, false));
@@ -151,7 +151,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void line_whileTheJobIsHeld_saysBecauseOfWhatAndForHowLong() {
+    void progressLineShowsWhyAndForHowLongTheJobIsWaiting() {
         begin();
         progressed(600, false);
         view.refused(answer("db3:3306", "lag"));
@@ -164,7 +164,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void counted_whenMoreRowsArriveThanLeave_saysSo() {
+    void recountWarnsIfRowsBeginToMatchFasterThanTheyAreDeleted() {
         begin();
         progressed(0, false);
         view.onRowsCounted(1_000, 0, "");
@@ -182,7 +182,7 @@ class ProgressPrinterTest {
      * than its forecast.
      */
     @Test
-    void counted_whileRowsAreDeleted_hasEachOnce() {
+    void rowsDeletedDuringTheCountAreNotCountedTwice() {
         begin();
         view.onChunkCommitted(chunk(0, 2_000, 0, false));
         long before = view.changedRows();
@@ -193,7 +193,7 @@ class ProgressPrinterTest {
 
     /** The rows of the run before were missing in the total if the count had begun before the first chunk. */
     @Test
-    void counted_inAContinuedJob_addsWhatTheRunBeforeHasDone() {
+    void totalOfAResumedJobIncludesTheRowsOfEarlierRuns() {
         view.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
         long before = view.changedRows();
         progressed(1_000, false);
@@ -203,7 +203,7 @@ class ProgressPrinterTest {
 
     /** The end was shown as now for as long as the job read the rows after the last one that matches. */
     @Test
-    void line_afterTheLastRowThatMatches_forecastsByTheRowsThatWereRead() {
+    void forecastUsesScannedRowsAfterTheLastMatchingRow() {
         begin();
         view.onChunkCommitted(chunk(0, 4_000, 0, false));
         view.onRowsCounted(1_000, 0, "");
@@ -214,7 +214,7 @@ class ProgressPrinterTest {
 
     /** The error that followed said to look at the table first. */
     @Test
-    void end_beforeAnErrorThatSaysWhatToDo_saysNothingOfTheNextRun() {
+    void stopSummaryWithoutAdviceDoesNotMentionResuming() {
         begin();
         progressed(600, false);
         view.printStoppedSummary("");
@@ -222,7 +222,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void end_tellsHoldsFromRests() {
+    void finalSummaryReportsTheWaitingTimeAndItsCause() {
         begin();
         progressed(600, false);
         progressed(1_200, true);
@@ -235,7 +235,7 @@ class ProgressPrinterTest {
 
     /** It was the total of all runs, with the time of the last one. */
     @Test
-    void end_ofAContinuedJob_hasTheRowsOfThisRun() {
+    void summaryOfAResumedJobSeparatesThisRunFromEarlierRuns() {
         view.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
         assertThat(said())
                 .isEqualTo(
@@ -247,7 +247,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void end_whenAnEarlierRunHadDoneAll_saysSo() {
+    void summaryReportsThatAnEarlierRunFinishedTheJob() {
         view.onJobStarted("orders", "deleted", ready("", "", 1_200, 1_200, true));
         view.printFinishedSummary();
         assertThat(said()).contains("An earlier run finished this job: 1,200 rows deleted.");
@@ -255,7 +255,7 @@ class ProgressPrinterTest {
 
     /** The manual's own example said "0 rows changed" after it had deleted 432 orders. */
     @Test
-    void end_ofSeveralStatements_countsEachTable() {
+    void summaryOfSeveralStatementsHasARowCountForEachTable() {
         view.onJobStarted(
                 "orders",
                 "changed",
@@ -272,7 +272,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void end_ofAScript_addsUpItsJobs() {
+    void summaryOfAScriptAddsUpItsJobs() {
         for (long rows : List.of(2L, 3L)) {
             begin();
             progressed(rows, true);
@@ -288,7 +288,7 @@ class ProgressPrinterTest {
 
     /** "1,027 rows match" was followed by "1,068 rows deleted", which looks like the accident that people fear. */
     @Test
-    void end_afterMoreRowsThanWereCounted_explainsTheDifference() {
+    void summaryExplainsWhyMoreRowsWereChangedThanCounted() {
         begin();
         view.onRowsCounted(1_027, 0, "");
         out.reset();
@@ -300,7 +300,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void counted_afterTheFirstChunk_saysThatTheNumberIsFromTheStart() {
+    void lateRowCountIsLabelledAsTheCountAtTheStart() {
         begin();
         progressed(149, false);
         view.onRowsCounted(2_000, 0, "");
@@ -308,7 +308,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void counted_afterTheLastChunk_printsNothing() {
+    void rowCountThatArrivesAfterTheLastChunkIsNotPrinted() {
         begin();
         progressed(5, true);
         view.onRowsCounted(5, 0, "");
@@ -317,7 +317,7 @@ class ProgressPrinterTest {
 
     /** A purge that a delayed replica held all night ended with status 0, and did not name the replica. */
     @Test
-    void end_ofAHeldJob_saysWhatHeldIt() {
+    void stopSummaryNamesTheReplicaThatTheJobWasWaitingFor() {
         begin();
         view.refused(answer("db3:3306", "lag"));
         now += 12_000;
@@ -341,7 +341,7 @@ class ProgressPrinterTest {
     }
 
     @Test
-    void onlyALargeUpdateGetsTheNoteOnTableSize_andOnlyOnce() {
+    void onlyALargeUpdatePrintsTheBloatWarningAndOnlyOnce() {
         begin();
         for (long rows : List.of(20L, DiskSpaceNotes.MANY_ROWS, 2 * DiskSpaceNotes.MANY_ROWS)) {
             assertThat(said().isEmpty()).isEqualTo(rows <= DiskSpaceNotes.MANY_ROWS);
@@ -371,7 +371,7 @@ class ProgressPrinterTest {
 
     /** In 80 columns, the line ended with "is 6.0 s behi…". */
     @Test
-    void statusLine_widerThanTheWindow_isWrapped() {
+    void statusLineWiderThanTheTerminalIsWrapped() {
         ProgressPrinter drawn = view(liveTerminal());
         drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
         drawn.refused(answer("replica-2.eu-central.db.example.com:3306", "lag"));

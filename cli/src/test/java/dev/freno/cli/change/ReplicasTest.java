@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ReplicasTest {
     /** The job showed 2001:db8::1, and --ignore with this name changed nothing. */
     @Test
-    void name_ofAStandbyWithoutOne_isThatOfChecks() {
+    void standbyWithoutAnApplicationNameIsNamedAfterItsAddress() {
         assertThat(Replicas.standbyName(Map.of("application_name", "walreceiver", "address", "2001:db8::1")))
                 .isEqualTo("2001-db8--1");
         assertThat(Replicas.standbyName(Map.of("application_name", "berlin", "address", "10.0.0.7")))
@@ -26,7 +26,7 @@ class ReplicasTest {
 
     /** While the slot of a dead consumer filled the disk, the job went on without a word. */
     @Test
-    void warn_whenTheJobNoLongerWaitsForASlot_saysSo() {
+    void jobWarnsWhenItStopsWaitingForAnAbandonedReplicationSlot() {
         List<String> warnings = new ArrayList<>();
         InstanceKey slot = new InstanceKey("slot.cdc", InstanceKey.NO_PORT);
         WatchedDatabase.warnAboutMonitoringEvent(
@@ -37,7 +37,7 @@ class ReplicasTest {
 
     /** The job was held with "access denied", and nothing named the right that its account lacked. */
     @Test
-    void warn_whenAServerRefusesTheAccount_namesTheRemedy() {
+    void probeThatIsDeniedAccessCausesAWarningWithTheGrant() {
         List<String> warnings = new ArrayList<>();
         StoreKey store = new StoreKey("postgresql", "main");
         InstanceKey server = new InstanceKey("db1", 5432);

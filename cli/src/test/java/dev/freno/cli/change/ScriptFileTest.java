@@ -19,13 +19,13 @@ class ScriptFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void read_withAByteOrderMark_returnsTheTextWithoutIt(String charset) {
+    void byteOrderMarkIsRemovedFromAScript(String charset) {
         assertThat(read(("\uFEFF" + SCRIPT).getBytes(Charset.forName(charset)))).isEqualTo(SCRIPT);
     }
 
     /** A replacement character in a string would make the statement match, or write, other values. */
     @Test
-    void read_ofAnotherEncoding_isRefused() {
+    void scriptInLatin1IsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(SCRIPT.getBytes(StandardCharsets.ISO_8859_1)))
                 .withMessageContaining("not in UTF-8");

@@ -66,7 +66,7 @@ class ServerRolesIT {
 
     /** The rows were deleted on the replica alone, and its replication stopped at the next change of one of them. */
     @Test
-    void require_ofAReplica_namesThePrimary() throws IOException, SQLException {
+    void jobOnAReplicaIsRejectedWithTheAddressOfThePrimary() throws IOException, SQLException {
         String primary = lab.primary().address();
         assertThatIOException()
                 .isThrownBy(() -> require(root(lab.replica(0)), List.of()))
@@ -79,7 +79,7 @@ class ServerRolesIT {
     }
 
     @Test
-    void require_withAnOrdinaryAccount_noticesAReplica() throws IOException, SQLException {
+    void replicaIsDetectedEvenWithAnUnprivilegedAccount() throws IOException, SQLException {
         Eventually.eventually(
                 "the replica has the account",
                 Duration.ofSeconds(20),
@@ -92,7 +92,7 @@ class ServerRolesIT {
 
     /** The driver made each session strict, so that a job failed where mysql cuts a text. */
     @Test
-    void connect_hasTheModeOfTheServer() throws SQLException {
+    void sessionUsesTheServersSqlMode() throws SQLException {
         String mode = lab.primary().queryText("select @@global.sql_mode");
         lab.primary().execute("set global sql_mode = ''");
         try (Connection session = database("job:secret", lab.primary()).connect()) {
@@ -103,7 +103,7 @@ class ServerRolesIT {
     }
 
     @Test
-    void begin_changesTheSessionOnlyForOtherLimits() throws SQLException {
+    void sessionTimeoutsAreSetAgainOnlyWhenTheyChange() throws SQLException {
         Database job = database("job:secret", lab.primary());
         try (Connection session = job.connect();
                 JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {

@@ -11,7 +11,7 @@ class StopSwitchTest {
 
     /** An interrupt would close a Unix socket in the middle of a commit. */
     @Test
-    void request_outsideOfAWait_interruptsNoThread_andEndsTheNextWait() {
+    void stopRequestOutsideAWaitInterruptsNoThreadButEndsTheNextWait() {
         stop.requestStop(StopSwitch.StopCause.DEADLINE);
         stop.requestStop(StopSwitch.StopCause.SIGNAL);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
@@ -21,7 +21,7 @@ class StopSwitchTest {
     }
 
     @Test
-    void request_duringAWait_endsIt() {
+    void stopRequestEndsTheCurrentWait() {
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(() -> {
                     Thread.ofVirtual().start(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL));
@@ -30,7 +30,7 @@ class StopSwitchTest {
     }
 
     @Test
-    void request_justAsAWaitEnds_leavesNoInterruptBehind() {
+    void stopRequestAtTheEndOfAWaitLeavesTheInterruptFlagClear() {
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL)));
         assertThat(Thread.currentThread().isInterrupted()).isFalse();

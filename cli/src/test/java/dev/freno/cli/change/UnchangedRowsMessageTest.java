@@ -13,7 +13,7 @@ class UnchangedRowsMessageTest {
     }
 
     @Test
-    void message_withALongStatement_namesAFileThatHoldsIt() throws IOException {
+    void longSuggestedStatementIsWrittenToAFile() throws IOException {
         String statement = "DELETE FROM logins WHERE id IN (" + "123456, ".repeat(20_000) + "1)";
         String command = message(20_001, statement).lines().toList().getLast();
         Path file = Path.of(command.substring("  freno change --file ".length()));
@@ -25,7 +25,7 @@ class UnchangedRowsMessageTest {
     }
 
     @Test
-    void message_withoutAStatement_offersNoCommand() {
+    void keptRowsMessageHasNoCommandIfThereIsNoStatement() {
         assertThat(message(1, "")).startsWith("freno kept 1 row of logins").hasLineCount(1);
     }
 }

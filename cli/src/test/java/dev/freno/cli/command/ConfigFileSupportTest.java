@@ -15,7 +15,7 @@ class ConfigFileSupportTest {
 
     /** What systemd 252 made of the same text. */
     @Test
-    void variables_takesValuesAsSystemdDoes() throws IOException {
+    void environmentFileIsParsedAsSystemdParsesIt() throws IOException {
         Path file = Files.writeString(directory.resolve("freno"), """
                 # COMMENT=1
                 ;ALSO=1
@@ -50,7 +50,7 @@ class ConfigFileSupportTest {
 
     /** The password was changed in the service's file, and 'config reload' and 'config check' said that all was in force. */
     @Test
-    void outdated_whenTheServiceRunsWithOtherValues_namesTheirVariablesOnly() throws IOException {
+    void variablesChangedSinceTheServiceStartedAreReportedByName() throws IOException {
         Path file =
                 Files.writeString(directory.resolve("freno"), "FRENO_DB_PASSWORD='new = secret'\nSAME=1\nADDED=2\n");
         Path process = Files.createDirectory(directory.resolve("4201"));
@@ -67,7 +67,7 @@ class ConfigFileSupportTest {
     }
 
     @Test
-    void variables_whereThereIsNone_isEmpty() {
+    void missingEnvironmentFileYieldsNoVariables() {
         assertThat(ConfigFileSupport.environmentVariables(directory.resolve("none")))
                 .isEmpty();
     }

@@ -14,7 +14,7 @@ class SignalsTest {
     private static final int ENDED_BY_SIGHUP = 128 + 1;
 
     @Test
-    void hangUp_toAProcess_reachesIt() throws IOException, InterruptedException {
+    void sighupReachesTheProcess() throws IOException, InterruptedException {
         // Under nohup, and so under some test runs, the signal would be ignored.
         Process process = new ProcessBuilder("env", "--default-signal=HUP", "cat").start();
         try {
@@ -36,7 +36,7 @@ class SignalsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, 0, 1L << 32})
-    void hangUp_toManyAtOnce_isRefused(long process) {
+    void sighupToAProcessGroupOrAllProcessesIsRefused(long process) {
         assertThatThrownBy(() -> Signals.sendSighup(process)).hasMessageContaining("no process " + process);
     }
 }

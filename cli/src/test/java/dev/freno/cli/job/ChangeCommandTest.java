@@ -26,13 +26,13 @@ class ChangeCommandTest {
                 "purge.sql | write --file before it",
                 "--at-most -1 DELETE | cannot be negative",
             })
-    void change_withPartsOfAForm_saysWhatIsMissing(String options, String message) {
+    void incompleteOrConflictingFlagsOfChangeAreExplained(String options, String message) {
         String[] arguments = ("change --database mysql://job@127.0.0.1:1/shop " + options).split(" ");
         assertThat(CommandNode.runWithoutServer(arguments).toString()).contains(message);
     }
 
     @Test
-    void change_withALoginPath_saysWhatToUseInstead() {
+    void loginPathFlagIsRejectedWithAdviceToUseDefaultsFile() {
         assertThat(run(new String[] {"change", "--login-path=purge"}, "DELETE FROM t WHERE {chunk}"))
                 .contains("--login-path is not supported", "--defaults-file");
     }
@@ -45,7 +45,7 @@ class ChangeCommandTest {
 
     /** The message had the password of the service in it. */
     @Test
-    void change_withoutAStore_asksForItWithoutThePassword() {
+    void missingStoreErrorDoesNotContainTheServicePassword() {
         String[] job = {
             "change",
             "--database",
@@ -64,7 +64,7 @@ class ChangeCommandTest {
 
     /** The job watched the replicas instead, and did not say so. */
     @Test
-    void change_withAStoreButNoService_isRefused() {
+    void storeFlagWithoutTheFrenoFlagIsRejected() {
         String[] job = {"change", "--database", "mysql://job@db1/shop", "--store", "main1"};
         assertThat(run(job, "DELETE FROM t WHERE {chunk}")).contains("--store: only with --freno");
     }

@@ -16,7 +16,7 @@ class PausableProcessTest {
 
     /** After Ctrl-C, psql went on writing however far the replicas were behind. */
     @Test
-    void hold_ofACommandThatSurvivesAnInterrupt_worksAgainAfterAWhile() throws Exception {
+    void commandThatSurvivesCtrlCCanBePausedAgainAfterAGracePeriod() throws Exception {
         try (PausableProcess process = PausableProcess.start(List.of("sleep", "600"), clock::get, "/bin/sh")) {
             process.pause();
             process.resumeForCtrlC();
@@ -32,7 +32,7 @@ class PausableProcessTest {
 
     /** If freno was killed just after it had paused its command, the command stayed stopped with all of its locks. */
     @Test
-    void pause_whenFrenoIsKilledBeforeTheSignalIsConfirmed_endsTheCommand() throws Exception {
+    void commandIsTerminatedIfFrenoIsKilledWhilePausingIt() throws Exception {
         String shell = FrenoProcess.PROJECT
                 .resolve("cli/src/test/resources/dev/freno/cli/job/shell-of-killed-freno")
                 .toString();
@@ -46,7 +46,7 @@ class PausableProcessTest {
 
     /** It left its command running without a guard, and reported that the command could not be run. */
     @Test
-    void start_withoutAShell_doesNotReachTheCommand() {
+    void commandIsNotStartedIfTheGuardShellIsMissing() {
         assertThatThrownBy(() -> PausableProcess.start(List.of("/none/command"), clock::get, "/none/sh"))
                 .as("of two programs that cannot be started, the first")
                 .hasMessageContaining("/none/sh");
@@ -54,7 +54,7 @@ class PausableProcessTest {
 
     /** A command had the locale that the launcher sets for Java, and wrote in another encoding. */
     @Test
-    void restoreLocale_givesTheCommandWhatTheUserHasSet() {
+    void childCommandGetsTheUsersOriginalLocale() {
         Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "C.UTF-8"));
         PausableProcess.restoreLocale(environment, null);
         assertThat(environment).as("the launcher has changed nothing").containsEntry("LC_ALL", "C.UTF-8");

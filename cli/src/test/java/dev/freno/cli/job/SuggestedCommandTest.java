@@ -16,7 +16,7 @@ class SuggestedCommandTest {
     }
 
     @Test
-    void of_keepsTheLoginAndTheReplicas_andReplacesTheWork() {
+    void suggestedCommandKeepsLoginAndReplicaFlagsAndReplacesTheSql() {
         assertThat(advised(
                         "change --database=mysql://job@db1/shop --replica db2 --replica db3 --gentle --name nightly"
                                 + " --delete-from t --where true",
@@ -33,13 +33,13 @@ class SuggestedCommandTest {
     }
 
     @Test
-    void of_leavesOutThePasswordOfAService() {
+    void suggestedCommandOmitsThePasswordOfTheFrenoService() {
         assertThat(advised("change --freno http://job:hidden@freno1 --store main1", "x"))
                 .isEqualTo("freno change --freno http://freno1 --store main1 x");
     }
 
     @Test
-    void of_quotesSqlSoThatAShellPassesItOn() throws IOException {
+    void suggestedCommandQuotesSqlForTheShell() throws IOException {
         String sql = "DELETE FROM `t` WHERE a = '$HOME' AND \"b\" != 'it''s \\\\'";
         Process shell =
                 new ProcessBuilder("/bin/sh", "-c", "freno() { printf %s \"$2\"; }; " + advised("change", sql)).start();

@@ -21,7 +21,7 @@ class ThrottleWaitingCommandTest {
 
     /** "job must wait on main1", with exit code 0. */
     @Test
-    void check_ofAnExemptApp_saysThatItMayWrite() {
+    void checkCommandReportsThatAnExemptAppMayWrite() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/check/job/mysql/main1", """
                 {"StatusCode":200,"Value":5.5,"Threshold":1,"Message":"","Reason":"EXEMPT","Host":"replica-1:3306",
                  "Rule":"job/main1","RuleReason":"invoices"}""")) {
@@ -34,7 +34,7 @@ class ThrottleWaitingCommandTest {
 
     /** It asked the first node forever, which had no leader, while the second one had. */
     @Test
-    void wait_whenANodeHasNoLeader_asksTheNextOne() {
+    void waitCommandTriesTheNextNodeIfOneHasNoLeader() {
         try (FakeFreno lost =
                         FakeFreno.ofThisImplementation().respondToCheck("job", "mysql/main1", 404, 0, 0, "No leader");
                 FakeFreno fine =
@@ -48,7 +48,7 @@ class ThrottleWaitingCommandTest {
 
     /** It ended with an error, and the job with it, while an operator replaced the configuration. */
     @Test
-    void wait_whenTheStoreIsMissingForAMoment_goesOnWaiting() {
+    void waitCommandKeepsWaitingIfTheStoreIsBrieflyUnknown() {
         String unknown = "{\"StatusCode\":404,\"Reason\":\"NO_SUCH_STORE\"}";
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondToCheck("job", "mysql/main1", 200, 0.1, 1, "")) {
             node.queueResponses(
@@ -64,7 +64,7 @@ class ThrottleWaitingCommandTest {
 
     /** It kept its connection to a node without a leader, though the balancer knew others. */
     @Test
-    void wait_whenTheNodeBehindItsConnectionHasNoLeader_opensAnother() throws IOException {
+    void waitCommandReconnectsWhenItsConnectionLeadsToALeaderlessNode() throws IOException {
         try (ConnectionCountingFreno balancer = ConnectionCountingFreno.withLeaderlessFirstNode()) {
             assertThat(run("wait", "fine", balancer.url(), "--for", "1m").exitCode())
                     .isZero();
@@ -73,7 +73,7 @@ class ThrottleWaitingCommandTest {
 
     /** While a node was frozen, a command that should have been paused wrote for 6 s. */
     @Test
-    void limit_ofACheck_isShort() {
+    void checksHaveAShorterRequestTimeoutThanOtherRequests() {
         assertThat(NodeClient.requestTimeout("/check/job/mysql/main1", Duration.ZERO))
                 .isEqualTo(Duration.ofSeconds(2));
         assertThat(NodeClient.requestTimeout("/check/job/mysql/main1?wait=30000ms", Duration.ofSeconds(30)))

@@ -56,7 +56,7 @@ class LogLevelsTest {
     }
 
     @Test
-    void serve_byItsFlags_logsSoMuch() {
+    void quietVerboseAndDebugFlagsSetTheLogLevel() {
         serve();
         assertThat(OURS.getLevel()).isEqualTo(Level.INFO);
         assertThat(ROOT.getLevel()).isEqualTo(Level.WARN);
@@ -72,7 +72,7 @@ class LogLevelsTest {
 
     /** Lines were written by the threads that log them: a reader of the log that stopped reading stopped the checks. */
     @Test
-    void log_whenNobodyReadsIt_blocksNobody() {
+    void logAppenderIsAsynchronousAndNeverBlocks() {
         List<Appender<ILoggingEvent>> appenders = new ArrayList<>();
         ROOT.iteratorForAppenders().forEachRemaining(appenders::add);
         assertThat(appenders)

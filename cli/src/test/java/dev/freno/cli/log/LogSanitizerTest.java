@@ -31,7 +31,7 @@ class LogSanitizerTest {
     /** Any client could write forged lines and escape characters into the log. */
     @ParameterizedTest
     @ValueSource(strings = {"%m", "%msg", "%message"})
-    void message_withTextFromOutside_isOneLineWithoutControlCharacters(String word) {
+    void untrustedTextIsLoggedAsOneLineWithoutControlCharacters(String word) {
         assertThat(written(word + "%nopex%n", "it sent {}", new IOException()))
                 .isEqualTo("it sent " + PLAIN + System.lineSeparator());
     }
@@ -39,7 +39,7 @@ class LogSanitizerTest {
     /** The messages of exceptions came into the log as they were, too. */
     @ParameterizedTest
     @ValueSource(strings = {"%ex", "%xEx", "%rEx", "%throwable"})
-    void exception_withTextFromOutside_hasOnlyTheLinesOfItsStack(String word) {
+    void untrustedExceptionMessagesCannotAddLogLines(String word) {
         IOException failure = new IOException(HOSTILE, new IllegalStateException(HOSTILE));
         failure.addSuppressed(new IllegalStateException(HOSTILE));
         assertThat(written(word, "", failure).lines())
@@ -49,7 +49,7 @@ class LogSanitizerTest {
     }
 
     @Test
-    void shortException_isItsFirstLines() {
+    void shortExceptionFormatStartsWithTheSanitizedMessage() {
         assertThat(written("%msg%n%ex{short}", "failed", new IOException(HOSTILE))
                         .lines())
                 .startsWith("failed", "java.io.IOException: " + PLAIN);

@@ -45,7 +45,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void fromFiles_readsDerAndTheTraditionalFormat() throws IOException {
+    void privateKeyIsReadFromDerAndTraditionalPem() throws IOException {
         byte[] pkcs8 = key.getEncoded();
         assertThat(read(Files.write(directory.resolve("client.pk8"), pkcs8), ""))
                 .isEqualTo(key);
@@ -56,7 +56,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void fromFiles_readsOneFileWithKeyAndCertificate() throws IOException {
+    void keyAndCertificateCanShareOneFile() throws IOException {
         Path both = Files.writeString(
                 directory.resolve("both.pem"),
                 Files.readString(files.serverKey()) + Files.readString(files.serverCertificate()));
@@ -65,7 +65,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void fromFiles_ofAnEncryptedKey_needsItsPassphrase() throws IOException, GeneralSecurityException {
+    void encryptedKeyNeedsTheCorrectPassphrase() throws IOException, GeneralSecurityException {
         String algorithm = "PBEWithSHA1AndDESede";
         Cipher cipher = Cipher.getInstance(algorithm);
         cipher.init(
@@ -80,7 +80,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void fromFiles_ofAnotherKey_namesBothFiles() throws IOException {
+    void keyOfAnotherCertificateIsRejectedWithBothFileNames() throws IOException {
         Path otherKey = LabCertificates.create(Files.createDirectory(directory.resolve("other")))
                 .serverKey();
         assertThatIOException()

@@ -33,7 +33,8 @@ class DatabaseUrlTest {
         "jdbc:postgresql://db1/shop, POSTGRESQL, db1, 5432",
         "mysql2://db1/shop?reconnect=true&pool=5, MYSQL, db1, 3306"
     })
-    void parse_takesWhatPeopleWrite(String text, DatabaseUrl.DatabaseProduct kind, String host, int port) {
+    void commonUrlFormsYieldProductHostPortAndDatabase(
+            String text, DatabaseUrl.DatabaseProduct kind, String host, int port) {
         DatabaseUrl url = DatabaseUrl.parse(text);
         assertThat(url.kind()).isEqualTo(kind);
         assertThat(url.server()).isEqualTo(new InstanceKey(host, port));
@@ -41,7 +42,7 @@ class DatabaseUrlTest {
     }
 
     @Test
-    void parse_readsTheAccountAndTheOptions() {
+    void userPasswordAndOptionsAreDecodedFromTheUrl() {
         DatabaseUrl url =
                 DatabaseUrl.parse("postgresql://a%3Ab:p%40s+s@db1/shop?sslmode=verify-full&sslrootcert=/ca.pem");
         assertThat(url.user()).isEqualTo("a:b");
@@ -57,14 +58,14 @@ class DatabaseUrlTest {
         "postgresql://job@db0:5431/shop?host=db1&port=5433, db1:5433",
         "postgresql://db0/?host=::1&dbname=shop, [::1]:5432"
     })
-    void parse_goesWhereTheOptionsLead(String text, String server) {
+    void hostAndPortOptionsOverrideTheServerOfTheUrl(String text, String server) {
         DatabaseUrl url = DatabaseUrl.parse(text);
         assertThat(url.server()).hasToString(server);
         assertThat(url.database()).isEqualTo("shop");
     }
 
     @Test
-    void parse_ofSeveralServers_hasAll() {
+    void urlCanListSeveralServers() {
         assertThat(DatabaseUrl.parse("postgresql://db1:5433,db2/shop").servers())
                 .containsExactly(new InstanceKey("db1", 5433), new InstanceKey("db2", 5432));
         assertThat(DatabaseUrl.parse("postgresql://db1,db2:5433/shop?target_session_attrs=read-write")
@@ -83,7 +84,7 @@ class DatabaseUrlTest {
         "?options=-c%20search_path%3Dshop, options, -c search_path=shop",
         "?connect_timeout=3&connection_limit=1, connectTimeout, 3"
     })
-    void parse_takesOptionsOfOtherPrograms(String options, String name, String value) {
+    void urlOptionsOfOtherProgramsAreTranslated(String options, String name, String value) {
         assertThat(optionsOf(DatabaseUrl.parse("postgresql://db1/shop" + options)))
                 .isEqualTo(Map.of(name, value));
     }
@@ -98,7 +99,7 @@ class DatabaseUrlTest {
                 "postgresql://db1/shop?PGHOST=db2",
                 "mysql://db1/shop?schema=other"
             })
-    void parse_ofAnOptionWithoutEffect_namesIt(String text) {
+    void unsupportedUrlOptionIsRejectedByName(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DatabaseUrl.parse(text))
                 .withMessageContaining(
@@ -115,14 +116,14 @@ class DatabaseUrlTest {
         "jdbc:mariadb://localhost/shop?localSocket=/run/my.sock, /run/my.sock",
         "mysql://job@%2Frun%2Fmy.sock/shop, /run/my.sock"
     })
-    void parse_ofASocket_usesItForThePrimaryOnly(String text, Path socket) {
+    void socketIsUsedOnlyForThePrimary(String text, Path socket) {
         DatabaseUrl url = DatabaseUrl.parse(text);
         assertThat(url.forServer(url.server()).socket()).isEqualTo(socket);
         assertThat(url.forServer(new InstanceKey("localhost", 7)).socket()).isNull();
     }
 
     @Test
-    void parse_takesTheKeywordsOfLibpq() {
+    void libpqKeywordValueStringIsParsed() {
         DatabaseUrl url = DatabaseUrl.parse(
                 "host=db0 host = db1  port=5433 dbname='my shop' user=job password='it\\'s' options=-cgeqo=off");
         assertThat(url).hasToString("postgresql://job@db1:5433/my shop");
@@ -132,14 +133,14 @@ class DatabaseUrlTest {
 
     /** The driver took the seconds for milliseconds. */
     @Test
-    void parse_ofMySqlsConnectTimeout_takesSeconds() {
+    void mySqlConnectTimeoutIsInSeconds() {
         assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3")))
                 .isEqualTo(Map.of("connectTimeout", "3000"));
     }
 
     /** The replicas were asked with another account, and held the job forever. */
     @Test
-    void parse_takesTheLoginFromTheOptions() {
+    void userAndPasswordCanBeGivenAsUrlOptions() {
         DatabaseUrl url = DatabaseUrl.parse("postgresql://db1/shop?user=job&password=p%40s&sslmode=require");
         assertThat(url.user()).isEqualTo("job");
         assertThat(url.password()).isEqualTo("p@s");
@@ -148,7 +149,7 @@ class DatabaseUrlTest {
 
     /** The driver ignored the word of MySQL's own programs, and the session was not encrypted. */
     @Test
-    void parse_takesTheModesOfMySql() {
+    void mySqlSslModesAreTranslatedForTheDriver() {
         assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED")))
                 .isEqualTo(Map.of("sslMode", "trust"));
         assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=PREFERRED")))
@@ -171,7 +172,7 @@ class DatabaseUrlTest {
         "mysql://db1/shop?socket=/run/my.sock, both a host and a socket",
         "mysql://db1/shop?ssl-mode=REQUIERD, is no TLS mode",
     })
-    void parse_ofSomethingElse_saysWhatToWrite(String text, String problem) {
+    void invalidUrlIsExplainedWithoutPrintingItsPassword(String text, String problem) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DatabaseUrl.parse(text))
                 .withMessageContaining(problem)

@@ -51,7 +51,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void postgres_isReadFromTheEnvironmentAndThePasswordFile() throws IOException {
+    void postgresLoginComesFromTheEnvironmentAndPgpass() throws IOException {
         Files.writeString(home.resolve(".pgpass"), """
                 # a comment
                 db2:*:*:job:other
@@ -70,7 +70,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void mySql_isReadFromTheEnvironmentAndTheOptionFile() throws IOException {
+    void mySqlLoginComesFromTheEnvironmentAndMyCnf() throws IOException {
         assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("me/");
         assertThat(account("mysql://other@db1/shop", Map.of("MYSQL_PWD", "given")))
                 .isEqualTo("other/given");
@@ -86,7 +86,7 @@ class LoginResolverTest {
 
     /** Only variables for the account had an effect. With PGOPTIONS, another table was changed than psql shows. */
     @Test
-    void postgres_obeysTheVariablesOfPsql() {
+    void postgresLoginHonoursTheEnvironmentVariablesOfPsql() {
         Map<String, String> variables = Map.of(
                 "PGHOST",
                 "db1",
@@ -109,14 +109,14 @@ class LoginResolverTest {
     }
 
     @Test
-    void postgres_whenAVariableCannotBeHonoured_namesIt() {
+    void pgRequirePeerIsRejectedByName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> complete("postgresql://db1/shop", Map.of("PGREQUIREPEER", "postgres")))
                 .withMessageContaining("PGREQUIREPEER");
     }
 
     @Test
-    void postgres_findsAService() throws IOException {
+    void serviceIsLookedUpInPgServiceConf() throws IOException {
         Files.writeString(home.resolve(".pg_service.conf"), """
                 [test]
                 host=db9
@@ -136,7 +136,7 @@ class LoginResolverTest {
 
     /** libpq looks at the certificate if it finds an authority, and shows its own certificate if there is one. */
     @Test
-    void postgres_usesTheFilesForTls() throws IOException {
+    void postgresLoginUsesTheDefaultTlsFilesOfLibpq() throws IOException {
         Path folder = Files.createDirectory(home.resolve(".postgresql"));
         Path authority = Files.createFile(folder.resolve("root.crt"));
         Path key = Files.createFile(folder.resolve("postgresql.key"));
@@ -147,7 +147,7 @@ class LoginResolverTest {
 
     /** The job could not log in where mariadb can. */
     @Test
-    void mySql_readsTheOptionFileAsMariaDbDoes() throws IOException {
+    void optionFileIsParsedAsTheMariaDbClientParsesIt() throws IOException {
         Files.writeString(home.resolve(".my.cnf"), """
                 [mariadb]
                 user = server
@@ -168,14 +168,14 @@ class LoginResolverTest {
     }
 
     @Test
-    void mySql_withoutADatabase_asksForOne() {
+    void mySqlUrlWithoutADatabaseIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> complete("mysql://job@db1", Map.of()))
                 .withMessageContaining("names no database");
     }
 
     @Test
-    void find_withOnlyVariablesOfPsql_usesThem() {
+    void pgVariablesSufficeWithoutTheDatabaseFlag() {
         assertThat(login(home, Map.of("PGHOST", "db1", "PGDATABASE", "shop")).resolveAddress(""))
                 .hasToString("postgresql://me@db1:5432/shop");
         assertThatIllegalArgumentException()
@@ -184,7 +184,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void find_ofAServiceInTheSystemsFile_usesIt() throws IOException {
+    void serviceIsFoundInTheSystemWideServiceFile() throws IOException {
         Files.writeString(home.resolve("pg_service.conf"), "[shop]\nhost=db1\ndbname=shop");
         assertThat(login(home, Map.of()).resolveAddress("service=shop user=job"))
                 .hasToString("postgresql://job@db1:5432/shop");
@@ -192,7 +192,7 @@ class LoginResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"host=db1 password=secret", "mysql://job:secret@db1/shop"})
-    void find_withAPasswordInTheCommandLine_refuses(String argument) {
+    void passwordOnTheCommandLineIsRejected(String argument) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> login(home, Map.of()).resolveAddress(argument))
                 .withMessageContaining("can see a password in a command line")
@@ -200,7 +200,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void find_ofANameWithoutAServer_namesBothSockets() {
+    void errorForABareDatabaseNameListsTheSocketsThatWereTried() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> login(home, Map.of()).resolveAddress("shop"))
                 .withMessageContainingAll(
@@ -208,7 +208,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void postgres_takesEachServersPasswordFromTheFile() throws IOException {
+    void eachPostgresServerGetsItsOwnPasswordFromPgpass() throws IOException {
         Files.writeString(
                 home.resolve(".pgpass"), "localhost:*:*:job:first\ndb2:*:*:job:second\ndb3:*:*:watcher:third");
         DatabaseUrl url =
@@ -226,7 +226,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void mySql_takesTheAccountForReplicasFromTheirGroupAndTheFlag() throws IOException {
+    void replicaAccountComesFromItsOptionGroupOrTheReplicaFlag() throws IOException {
         DatabaseUrl url = ReplicaFlag.addReplicaLogins(
                 withOptions("mysql://db1/shop", "user=job password=a [freno-replica] user=watcher password=b"),
                 List.of("other:p%40ss@db3"));
@@ -238,14 +238,14 @@ class LoginResolverTest {
     /** A Latin-1 letter in a comment ended in a stack trace, and [Client] was ignored: freno logged in as root. */
     @ParameterizedTest
     @CsvSource({"ISO-8859-1, false", "UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
-    void mySql_readsAnyEncodingAndLetterCase(Charset encoding, boolean hasByteOrderMark) throws IOException {
+    void optionFileIsReadInAnyEncodingAndLetterCase(Charset encoding, boolean hasByteOrderMark) throws IOException {
         String text = (hasByteOrderMark ? "\ufeff" : "") + "[Client] # für den Shop\r\nUser=jürgen\r\npass=off\r\n";
         Files.writeString(home.resolve(".my.cnf"), text, encoding);
         assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("jürgen/off");
     }
 
     @Test
-    void mySql_followsIncludesInTheirOrder() throws IOException {
+    void optionFileIncludesAreAppliedInOrder() throws IOException {
         Path directory = Files.createDirectory(home.resolve("conf.d"));
         Files.writeString(home.resolve("system.cnf"), "[client]\nhost=db1\nuser=system\n!includedir " + directory);
         Files.writeString(directory.resolve("1.cnf"), "[client]\nport=1\npassword=first");
@@ -261,7 +261,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void mySql_withADefaultsFile_readsNoOtherFile() throws IOException {
+    void defaultsFileReplacesAllOtherOptionFiles() throws IOException {
         Files.writeString(home.resolve(".my.cnf"), "[client]\npassword=other");
         Files.writeString(home.resolve("job.cnf"), "[client]\nhost=db1\nuser=job\n[mysql]\ndatabase=shop");
         LoginResolver login = login(home, Map.of()).withDefaultsFile("~/job.cnf");
@@ -277,7 +277,7 @@ class LoginResolverTest {
     }
 
     @Test
-    void mySql_ignoresAFileThatEverybodyCanWrite() throws IOException {
+    void worldWritableOptionFileIsIgnored() throws IOException {
         Path file = Files.writeString(home.resolve(".my.cnf"), "[client]\nuser=job");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("me/");
@@ -298,7 +298,8 @@ class LoginResolverTest {
         "ssl=0, REQUIRED, true",
         "ssl-mode=DISABLED, DISABLED, false"
     })
-    void mySql_usesTlsAsMysqlDoes(String options, TlsSettings.Mode mode, boolean isOptional) throws IOException {
+    void tlsModeFollowsTheOptionsAsInTheMySqlClient(String options, TlsSettings.Mode mode, boolean isOptional)
+            throws IOException {
         DatabaseUrl url = withOptions("mysql://db1/shop", options);
         assertThat(url.tlsMode()).isEqualTo(mode);
         assertThat(url.isTlsOptional()).isEqualTo(isOptional);
@@ -306,7 +307,7 @@ class LoginResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ssl-cipher", "ssl-fp", "ssl-cafile", "sslmode", "tls-sni-servername", "dns-srv-name"})
-    void mySql_withACheckThatFrenoLacks_refuses(String option) {
+    void unsupportedTlsVerificationOptionIsRejected(String option) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> withOptions("mysql://db1/shop", option + "=x"))
                 .withMessageContaining(option + " in " + home);
@@ -322,7 +323,7 @@ class LoginResolverTest {
         "mysql://127.0.0.1/shop, socket=/run/own.sock, TCP, ''",
         "mysql:///shop, socket=/run/own.sock host=db1, TCP, ''"
     })
-    void mySql_usesTheSocketOnlyForThisMachine(String address, String options, Transport route, String socket)
+    void mySqlSocketIsUsedOnlyForTheLocalMachine(String address, String options, Transport route, String socket)
             throws IOException {
         Files.createFile(home.resolve("second.sock"));
         DatabaseUrl url = withOptions(address, options);

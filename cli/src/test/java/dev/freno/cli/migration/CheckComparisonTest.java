@@ -36,7 +36,7 @@ class CheckComparisonTest {
     }
 
     @Test
-    void difference_whereOneSeesItBeforeTheOther_isOfMoments() {
+    void briefDisagreementsAreCountedButNotPersistent() {
         CheckComparison comparison = compare(ofAny(false), FINE, i -> i == 3 || i == 10 || i == 11 ? BEHIND : FINE);
         assertThat(comparison.hasPersistentDisagreement()).isFalse();
         assertThat(comparison.differences().count).isEqualTo(2);
@@ -44,14 +44,14 @@ class CheckComparisonTest {
     }
 
     @Test
-    void difference_thatStaysForSeconds_isLasting() {
+    void disagreementOfSeveralSecondsIsPersistent() {
         CheckComparison comparison = compare(ofAny(false), FINE, i -> i >= 5 && i < 12 ? BEHIND : FINE);
         assertThat(comparison.hasPersistentDisagreement()).isTrue();
         assertThat(comparison.differences().longest).isEqualTo(Duration.ofMillis(3500));
     }
 
     @Test
-    void values_thatAreFarApartForAMoment_areNoDifference() {
+    void brieflyDivergingMetricValuesAreNoDifference() {
         assertThat(compare(ofAny(false), FINE, i -> i == 3 ? measured(200, 0.1) : FINE)
                         .hasDifferences())
                 .isFalse();
@@ -60,21 +60,21 @@ class CheckComparisonTest {
     }
 
     @Test
-    void refusal_byARuleThatRefusesAShare_isNoDifference() {
+    void denialByAPartialThrottleIsNoDifference() {
         assertThat(compare(ofAny(true), FINE, i -> DENIED).hasDifferences()).isFalse();
         assertThat(compare(ofAny(false), FINE, i -> DENIED).hasPersistentDisagreement())
                 .isTrue();
     }
 
     @Test
-    void question_aboutRules_doesNotMindTheStore() {
+    void comparisonOfRulesIgnoresDifferencesInLag() {
         assertThat(compare(aboutRules(), FINE, i -> BEHIND).hasDifferences()).isFalse();
         assertThat(compare(aboutRules(), FINE, i -> DENIED).hasPersistentDisagreement())
                 .isTrue();
     }
 
     @Test
-    void difference_whenANodeIsSilent_saysWhich() {
+    void differenceNamesTheNodeThatDidNotRespond() {
         CheckComparison comparison = compare(ofAny(false), FINE, i -> ComparedAnswer.NONE);
         assertThat(comparison.differences().example)
                 .isEqualTo(new AnswerDifference(FINE, ComparedAnswer.NONE, "there: no answer"));

@@ -43,7 +43,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_ofNodesThatAgree_saysSo() {
+    void compareOfAgreeingNodesExitsWith0() {
         ExitCodeAndOutput outcome = compare();
         assertThat(outcome.err()).isEmpty();
         assertThat(outcome.out()).matches("2 checks for \\d+ s: the same answers\\.\n");
@@ -51,12 +51,12 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_whereNothingWasRefused_saysThatThisProvesLittle() {
+    void compareMentionsThatNoStoreWasLagging() {
         assertThat(compare("--store", "main1", "--app", "freno-compare").out()).contains("No store was behind");
     }
 
     @Test
-    void compare_ofOtherThresholds_showsBoth() {
+    void compareShowsBothThresholdsIfTheyDiffer() {
         ours.respondToCheck("freno-compare", "mysql/main1", 200, 0.03, 0.5, "");
         ExitCodeAndOutput outcome = compare();
         assertThat(outcome.exitCode()).isEqualTo(1);
@@ -66,7 +66,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_ofAStoreThatOneLacks_saysWhich() {
+    void compareReportsAStoreThatOneNodeLacks() {
         ours.respondWith("/aggregated-metrics", "{\"mysql/main1\":\"0.030000\",\"mysql/main3\":\"0.030000\"}")
                 .respondToCheck("freno-compare", "mysql/main3", 200, 0.03, 1, "");
         assertThat(compare().out()).containsPattern("mysql/main3 .* there: No such metric");
@@ -74,7 +74,7 @@ class CompareCommandTest {
 
     /** The further metrics of a store, as each PostgreSQL store has them, were asked about as stores: exit code 2. */
     @Test
-    void compare_ofAStoreWithSeveralMetrics_asksAboutTheStoreOnce() {
+    void compareChecksAStoreWithSeveralMetricsOnlyOnce() {
         ours.respondWith(
                 "/aggregated-metrics",
                 "{\"mysql/main1\":\"0.030000\",\"mysql/main1/slots\":\"0\",\"mysql/main2\":\"0.250000\"}");
@@ -82,7 +82,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_whereAnAppIsThrottledByOneOnly_saysWhichAndHowToMendIt() {
+    void compareSuggestsImportRulesIfOnlyOneNodeThrottlesAnApp() {
         original.respondWith("/recent-apps/60", """
                         {"freno/local":{"CheckedAtEpoch":1797715905,"MinutesSinceChecked":0},
                          "report/10.1.2.3":{"CheckedAtEpoch":1797715904,"MinutesSinceChecked":0}}""")
@@ -98,7 +98,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_withAnOriginalThatDoesNotLead_saysWhoDoes() {
+    void compareWithAFollowerOfTheOriginalFrenoNamesItsLeader() {
         original.respondWith(
                 "/consensus/status", "{\"IsLeader\":false,\"Leader\":\"10.1.0.2:10008\",\"State\":\"Follower\"}");
         ExitCodeAndOutput outcome = compare();
@@ -107,7 +107,7 @@ class CompareCommandTest {
     }
 
     @Test
-    void compare_forPrograms_isJson() {
+    void compareWithJsonFlagPrintsTheDifferencesAsJson() {
         ours.respondToCheck("freno-compare", "mysql/main2", 200, 0.5, 1, "");
         assertThat(compare("--json").out())
                 .startsWith("{\"Same\":false,")

@@ -47,7 +47,7 @@ class ImportRulesCommandTest {
     }
 
     @Test
-    void import_ofRules_keepsRatioStoreAndEnd() {
+    void importPreservesRatioStoreAndExpiryOfRules() {
         throttlesAndSkips();
         ExitCodeAndOutput outcome = run();
         String reason = "&reason=taken%20over%20from%20" + URLEncoder.encode(original.url(), StandardCharsets.UTF_8);
@@ -65,7 +65,7 @@ class ImportRulesCommandTest {
 
     /** The alert's rule was taken over for good, and hid that of the operator. */
     @Test
-    void import_fromOneOfOurs_leavesOutWhatAlertsHold() {
+    void importSkipsThrottlesSetByAlerts() {
         String held = """
                 {"App":"archiver","Alert":"1f","Ratio":1,"ExpireAt":"%s","Reason":"alert A"}""".formatted(inMinutes(9.5));
         ours.respondWith("/rules", "{\"Throttles\":[" + held + "]}");
@@ -84,7 +84,7 @@ class ImportRulesCommandTest {
     }
 
     @Test
-    void import_asDryRun_changesNothing() {
+    void dryRunOfAnImportChangesNothing() {
         throttlesAndSkips();
         assertThat(run("--dry-run").out()).startsWith("3 rules would be taken over");
         assertThat(run("--dry-run", "--json").out()).startsWith("{\"DryRun\":true,\"Rules\":[{\"App\":\"all\"");
@@ -92,7 +92,7 @@ class ImportRulesCommandTest {
     }
 
     @Test
-    void import_whenTheNodeRefusesARule_saysWhyAndTakesTheOthers() {
+    void importReportsARejectedRuleAndImportsTheOthers() {
         throttlesAndSkips();
         ours.rejectThrottleRequests("archiver", "too many rules");
         ExitCodeAndOutput outcome = run();
@@ -102,7 +102,7 @@ class ImportRulesCommandTest {
     }
 
     @Test
-    void import_fromWhereNobodyAnswers_namesTheAddress() {
+    void importFromAnUnreachableNodeReportsItsUrl() {
         ExitCodeAndOutput outcome =
                 CommandNode.runWithoutServer("import-rules", "--server", ours.url(), "--from", "http://127.0.0.1:1");
         assertThat(outcome.exitCode()).isEqualTo(3);
@@ -111,7 +111,7 @@ class ImportRulesCommandTest {
 
     /** The error recommended flags that give a login to the other node only. */
     @Test
-    void import_fromANodeThatWantsALogin_saysWhereToPutIt() {
+    void importExplainsHowToLogInToTheSourceNode() {
         original.respondUnauthorized("/consensus/status");
         ExitCodeAndOutput outcome = run();
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -122,7 +122,7 @@ class ImportRulesCommandTest {
     }
 
     @Test
-    void import_fromWhatIsNoAddress_isRefused() {
+    void importRejectsAnInvalidSourceUrl() {
         ExitCodeAndOutput outcome = CommandNode.runWithoutServer("import-rules", "--from", "old:8087");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).startsWith("--from: 'old:8087' is no address");
@@ -130,7 +130,7 @@ class ImportRulesCommandTest {
 
     /** Without http://, the login was shown. */
     @Test
-    void import_fromWhatIsNoAddress_hidesItsLogin() {
+    void errorForAnInvalidSourceUrlHidesItsCredentials() {
         assertThat(CommandNode.runWithoutServer("import-rules", "--from", "job:secret@old:8087")
                         .err())
                 .startsWith("--from: 'old:8087' is no address");

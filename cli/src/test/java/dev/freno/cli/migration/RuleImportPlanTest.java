@@ -25,7 +25,7 @@ class RuleImportPlanTest {
     }
 
     @Test
-    void rule_thatIsTakenOver_neverEndsLater() {
+    void importedRuleNeverExpiresLaterThanTheOriginal() {
         for (long left = 2 * MINUTE; left < 4 * MINUTE; left += 997) {
             ImportDecision step = only(throttle("a", 1, NOW + left));
             assertThat(step.minutes() * MINUTE).isBetween(left - 2 * MINUTE, left - 1);
@@ -36,7 +36,7 @@ class RuleImportPlanTest {
 
     /** An app that was stopped there went on here, because the rule for another spelling of its name came first. */
     @Test
-    void rules_forTwoSpellingsOfAName_bringTheStricterOne() {
+    void stricterRuleWinsIfAppNamesDifferOnlyInCase() {
         List<ImportDecision> steps =
                 plan(false, List.of(throttle("Archiver", 0.1, 0), throttle("archiver", 1, 0)), List.of());
         assertThat(steps)
@@ -53,14 +53,14 @@ class RuleImportPlanTest {
 
     /** Zero minutes would mean for ever. */
     @Test
-    void rule_thatEndsSoonOrHasEnded_isLeftOut() {
+    void expiredOrAlmostExpiredRuleIsNotImported() {
         for (long left : new long[] {-MINUTE, 0, 1, MINUTE}) {
             assertThat(only(throttle("a", 1, NOW + left)).outcome()).isEqualTo(ImportOutcome.LEFT_OUT);
         }
     }
 
     @Test
-    void rules_thatMeanSomethingElseHere_areLeftOutWithTheReason() {
+    void rulesWithADifferentMeaningHereAreSkippedWithAReason() {
         assertThat(List.of(
                         only(throttle("all", 1, 0)),
                         only(throttle("abusing-app", 1, 0)),
@@ -80,7 +80,7 @@ class RuleImportPlanTest {
     }
 
     @Test
-    void rule_thatWasTakenOverBefore_isThereAlready() {
+    void previouslyImportedRuleIsRecognizedAsUnchanged() {
         ThrottleOrSkipRule there = throttle("Billing", 0.5, NOW + 10 * MINUTE);
         assertThat(plan(false, List.of(there), List.of(throttle("billing", 0.5, NOW + 9 * MINUTE))))
                 .singleElement()
@@ -88,7 +88,7 @@ class RuleImportPlanTest {
     }
 
     @Test
-    void rule_thatIsAnotherOneHere_staysUnlessItShallBeReplaced() {
+    void conflictingLocalRuleIsKeptUnlessReplaceIsSet() {
         List<ThrottleOrSkipRule> there = List.of(throttle("a", 1, 0));
         List<ThrottleOrSkipRule> here = List.of(throttle("a", 0.5, 0), throttle("b", 1, 0));
         assertThat(plan(false, there, here))

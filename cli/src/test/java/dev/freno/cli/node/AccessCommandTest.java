@@ -84,7 +84,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void addUser_whoseFileIsMissing_makesItForItsUserOnly() throws IOException {
+    void addUserCreatesTheAccessFileWithMode600() throws IOException {
         assertThat(runWith("secret\n", "access", "add-user", "alice", at())).isZero();
         assertThat(err.toString()).contains("alice may operate.", "Written to " + file, "within seconds");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -94,7 +94,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void addToken_printsItAloneAndKeepsItsHash() throws IOException {
+    void addTokenPrintsOnlyTheTokenAndStoresItsHash() throws IOException {
         assertThat(run("access", "add-token", "job", "--app", "archiver", "--app", "copy", at()))
                 .isZero();
         String token = out.toString().strip();
@@ -108,7 +108,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void list_showsWhoMayDoWhatAndNoHash() {
+    void accessListShowsLoginsAndLevelsButNoHashes() {
         run("access", "add-token", "job", "--app", "archiver", at());
         runWith("secret", "access", "add-user", "bob", "--level", "observe", at());
         assertThat(run("access", "list", at())).isZero();
@@ -121,7 +121,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void remove_ofAKnownName_leavesTheOthers() {
+    void removeDeletesOnlyTheNamedLogin() {
         run("access", "add-token", "job", at());
         run("access", "add-token", "other", at());
         assertThat(run("access", "remove", "job", at())).isZero();
@@ -133,7 +133,7 @@ class AccessCommandTest {
     /** It wrote to the process's own output then. */
     @Test
     @ResourceLock(Resources.SYSTEM_ERR)
-    void command_whileAnotherThreadReplacesTheErrorOutput_writesWhereItWasTold() {
+    void commandKeepsItsErrorWriterWhenSystemErrIsReplaced() {
         PrintStream real = System.err;
         CommandLine line = line();
         System.setErr(new PrintStream(OutputStream.nullOutputStream()));
@@ -146,7 +146,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void change_withoutAnAccessFile_saysTheLineToAdd() throws IOException {
+    void missingAccessFileSettingIsReportedWithTheLineToAdd() throws IOException {
         Files.writeString(config, "{}");
         assertThat(run("access", "add-token", "job", at())).isEqualTo(1);
         assertThat(err.toString())
@@ -155,7 +155,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void change_thatMakesNoSense_changesNothing() {
+    void invalidNameLevelOrPasswordWritesNoAccessFile() {
         assertThat(run("access", "add-token", "a:b", at())).isEqualTo(2);
         assertThat(err.toString()).contains("'a:b' is no name");
         assertThat(run("access", "add-token", "a\u009bb", at())).isEqualTo(2);
@@ -169,7 +169,7 @@ class AccessCommandTest {
 
     /** The command succeeded, and the node refused the file: it did not start again. */
     @Test
-    void add_ofANameThatIsAnotherKindOfLogin_changesNothing() throws IOException {
+    void userAndTokenCannotShareAName() throws IOException {
         runWith("secret", "access", "add-user", "alice", at());
         run("access", "add-token", "job", at());
         String before = Files.readString(file);
@@ -185,7 +185,7 @@ class AccessCommandTest {
 
     /** The same, with the user in the configuration itself, of which something else is wrong here. */
     @Test
-    void addToken_ofAUserInTheConfiguration_changesNothing() throws IOException {
+    void tokenCannotTakeTheNameOfAUserInTheConfiguration() throws IOException {
         Files.writeString(config, """
             {"ListenPort": "${NONE}", "AccessFile": "%s", "basic_auth_users": {"alice": "x"}}
             """.formatted(file));
@@ -200,7 +200,7 @@ class AccessCommandTest {
 
     /** It waited for the end of its input. */
     @Test
-    void addUser_withoutATerminal_readsOneLine() {
+    void addUserWithoutATerminalReadsOnlyOneLineOfInput() {
         System.setIn(new SequenceInputStream(
                 new ByteArrayInputStream("secret\r\n".getBytes(StandardCharsets.UTF_8)), new InputStream() {
                     @Override
@@ -212,7 +212,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void change_ofAFileThatCannotBeWritten_saysWhichAndWhy() {
+    void unwritableAccessFileIsReportedWithPathAndCause() {
         String nowhere = directory.resolve("none").resolve("access.json").toString();
         assertThat(run("access", "add-token", "job", "--file", nowhere)).isEqualTo(1);
         assertThat(err.toString()).contains("cannot be changed", "NoSuchFile", "/none/");

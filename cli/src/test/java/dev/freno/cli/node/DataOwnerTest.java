@@ -29,7 +29,7 @@ final class DataOwnerTest {
 
     /** What it left there kept the service from starting again. */
     @Test
-    void refusal_ofRootWithTheDataOfAnother_namesTheCommand() throws IOException {
+    void rootIsToldToUseSudoIfAnotherUserOwnsTheDataDirectory() throws IOException {
         String owner = makeData();
 
         assertThat(ServiceUser.checkDataDirectoryOwner(group(false), "root"))
@@ -39,7 +39,7 @@ final class DataOwnerTest {
     }
 
     @Test
-    void refusal_ofAnotherUserOrWithoutData_isNone() throws IOException {
+    void dataDirectoryCheckPassesForItsOwnerAndWhenThereIsNoData() throws IOException {
         assertThat(ServiceUser.checkDataDirectoryOwner(group(false), "root")).isNull();
         assertThat(ServiceUser.checkDataDirectoryOwner(group(false), makeData()))
                 .isNull();

@@ -23,7 +23,7 @@ class DatabaseConnectionCheckIT {
     }
 
     @Test
-    void run_namesEachServerThatDoesNotAnswer_andWhatToDo() throws InterruptedException {
+    void connectionCheckReportsEachFailingServerWithItsCause() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
         String replica = lab.replica(0).address();
         String stores = "{\"MySQL\": {\"ThrottleThreshold\": 60, \"Clusters\": {"
@@ -59,7 +59,7 @@ class DatabaseConnectionCheckIT {
     }
 
     @Test
-    void replicaThatThePrimaryListsAndTheStoreDoesNot_getsAWarning() throws InterruptedException {
+    void replicaMissingFromTheStoreCausesAWarning() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
         long unlistedId = lab.replica(1).queryLong("select @@server_id");
 
@@ -72,7 +72,7 @@ class DatabaseConnectionCheckIT {
     }
 
     @Test
-    void unlistedReplica_isCountedIfTheAccountMayNotListReplicas() throws InterruptedException {
+    void unlistedReplicasAreCountedIfTheAccountCannotListReplicas() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
 
         assertThat(checkHosts(lab.probeUser(), lab.replica(0)))

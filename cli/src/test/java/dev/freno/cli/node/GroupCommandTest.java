@@ -17,7 +17,7 @@ class GroupCommandTest {
 
     /** The group of the node on this machine was shown, with exit code 0, although flags named another one. */
     @Test
-    void status_ofAGroupThatFlagsName_doesNotAskTheNodeOfTheConfiguration() throws Exception {
+    void groupStatusWithRaftFlagsDoesNotQueryTheLocalNode() throws Exception {
         String config = Files.writeString(
                         directory.resolve("freno.json"), "{\"RaftDataDir\": \"%s\"}".formatted(directory))
                 .toString();

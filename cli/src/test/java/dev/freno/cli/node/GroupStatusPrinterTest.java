@@ -33,7 +33,7 @@ final class GroupStatusPrinterTest {
     }
 
     @Test
-    void print_whenAMajorityAnswers_isFineAndShowsEachNode() {
+    void statusIsHealthyWithAMajorityAndListsEachNode() {
         RaftPeerState leader = member("leader", 3, 120, A, B, C);
         RaftPeerState follower = member("follower", 3, 119, A, B, C);
 
@@ -59,7 +59,7 @@ final class GroupStatusPrinterTest {
     }
 
     @Test
-    void print_whenTheConfigurationDiffers_saysSo() {
+    void statusWarnsIfTheConfiguredNodesDifferFromTheMembers() {
         RaftPeerState leader = member("leader", 3, 120, A, B);
         RaftPeerState follower = member("follower", 3, 119, A, B);
         RaftPeerState empty = new RaftPeerState.WithoutRaftData(true);
@@ -75,7 +75,7 @@ final class GroupStatusPrinterTest {
     }
 
     @Test
-    void print_withoutLeaderOrMajority_isNotFineAndSaysWhy() {
+    void statusIsUnhealthyWithoutALeaderOrMajority() {
         RaftPeerState alone = member("candidate", 4, 119, A, B, C);
 
         assertThat(print(new RaftGroupReport(ALL, Map.of(A, SILENT, B, alone, C, SILENT), null)))
@@ -85,7 +85,7 @@ final class GroupStatusPrinterTest {
     }
 
     @Test
-    void print_whenNobodyAnswers_isNotFine() {
+    void statusIsUnhealthyIfNoNodeIsReachable() {
         assertThat(print(new RaftGroupReport(List.of(C), Map.of(C, SILENT), null)))
                 .isFalse();
 

@@ -24,14 +24,14 @@ class HeapTrimmerIT {
     private static final int MUCH = 90;
 
     @Test
-    void promotedGarbage_isCollectedLongBeforeTheHeapIsFull() throws Exception {
+    void promotedGarbageIsCollectedLongBeforeTheHeapIsFull() throws Exception {
         assertThat(tenuredAfterGarbage(false)).as("MiB without").isGreaterThan(MUCH);
         assertThat(tenuredAfterGarbage(true)).as("MiB with").isLessThan(FEW);
     }
 
     /** While the whole heap is collected, the node stands still. One collection may follow the start. */
     @Test
-    void readingsOfThousandsOfHosts_neverGrowOld() throws Exception {
+    void probeResultsOfThousandsOfHostsAreNotPromotedToTheOldGeneration() throws Exception {
         Path options = FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options");
         assertThat(run("@" + options, Readings.class.getName())).isLessThan(3);
     }

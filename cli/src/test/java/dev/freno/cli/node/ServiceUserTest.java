@@ -67,7 +67,7 @@ class ServiceUserTest {
 
     /** The new file was root's alone: logins were refused, and the node did not start again. */
     @Test
-    void accessFile_thatIsNew_canBeReadByTheNode() throws IOException {
+    void newAccessFileIsReadableByTheServiceUser() throws IOException {
         String said = run(0, "access", "add-token", "job", "--config", config.toString());
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
         assertThat(node.findPermissionProblems(List.of(access, config), List.of(data)))
@@ -84,7 +84,7 @@ class ServiceUserTest {
 
     /** It said that all was fine, as root sees it. */
     @Test
-    void configCheck_whereTheNodeMayNotReadAFile_saysWhoAndHowToMendIt() throws IOException {
+    void configCheckReportsAnUnreadableFileWithTheCommandThatFixesIt() throws IOException {
         run(0, "access", "add-token", "job", "--config", config.toString());
         allow(access, "---------");
         assertThat(run(1, "config", "check", config.toString()))
@@ -104,7 +104,7 @@ class ServiceUserTest {
 
     /** A draft in /root was not checked, and the advice was to let everybody enter there. */
     @Test
-    void configCheck_ofADraftThatOnlyRootMayRead_isFine() throws IOException {
+    void configCheckAcceptsADraftThatOnlyItsOwnerCanRead() throws IOException {
         run(0, "access", "add-token", "job", "--config", config.toString());
         allow(config, "rw-------");
         assertThat(run(0, "config", "check", config.toString()))
@@ -114,7 +114,7 @@ class ServiceUserTest {
 
     /** It said "fine" for a directory that root had created, and the service could not write to it. */
     @Test
-    void of_anInstalledNodeWhoseDataIsOfRoot_isTheUserOfTheUnit() throws IOException {
+    void serviceUserComesFromTheSystemdUnitIfRootOwnsTheDataDirectory() throws IOException {
         Path unit = Files.writeString(directory.resolve("freno.service"), "[Service]\nUser=daemon\n");
         try {
             Path ofRoot = Path.of("/usr");
@@ -130,7 +130,7 @@ class ServiceUserTest {
     }
 
     @Test
-    void configCheck_whereRootHasLeftFilesInTheData_saysHowToMendIt() throws IOException {
+    void filesLeftByRootInTheDataDirectoryAreDetected() throws IOException {
         ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
         assertThat(node.ownsDirectoryTree(data)).isTrue();
         Path left = Files.createFile(data.resolve("left"));
@@ -142,7 +142,7 @@ class ServiceUserTest {
     }
 
     @Test
-    void serve_thatMayNotReadAFile_saysHowRootLetsIt() {
+    void serveSuggestsChgrpAndChmodForAnUnreadableFile() {
         ConfigProblem forbidden =
                 new ConfigProblem(new ConfigLocation("/etc/a.json", 0, ""), "cannot be read: not allowed to user x");
         assertThat(forbidden.isPermissionDenied()).isTrue();

@@ -26,12 +26,12 @@ class SystemdWatchdogTest {
     private Path directory;
 
     @Test
-    void start_withoutSystemd_doesNothing() {
+    void watchdogDoesNotStartWithoutSystemd() {
         assertThat(SystemdWatchdog.start(Map.of(), "", 1)).isEmpty();
     }
 
     @Test
-    void watchdog_whileTheNodeDoesNotAnswer_isSilent() throws Exception {
+    void watchdogSendsNoKeepAliveWhileTheNodeIsUnresponsive() throws Exception {
         assumeThat(Epoll.isAvailable()).isTrue();
         Path address = directory.resolve("notify");
         Socket systemd = Socket.newSocketDomainDgram();

@@ -51,14 +51,14 @@ class LocalNodeAddressTest {
 
     /** Commands asked port 9777, whatever the node's configuration said. */
     @Test
-    void urls_areThoseOfTheConfiguration_andTheErrorSaysSo() {
+    void nodeUrlComesFromTheConfigurationWhichTheErrorNames() {
         assertThat(of(config).urls()).containsExactly("http://localhost:1");
         assertThat(run(3, "stores", "--config", config.toString()))
                 .contains("answers at http://localhost:1 (nothing listens there), which " + config + " names");
     }
 
     @Test
-    void urls_whereNoConfigurationCanBeRead_areTheUsualOnes() throws IOException {
+    void defaultUrlsAreUsedIfTheConfigurationIsUnreadableOrRemote() throws IOException {
         List<String> usual = List.of("http://localhost:9777", "http://localhost:8087");
         assertThat(of(directory.resolve("none")).urls()).isEqualTo(usual);
         LocalNodeAddress elsewhere =
@@ -74,7 +74,7 @@ class LocalNodeAddressTest {
 
     /** After a change of ListenPort the node still listens on the old one. */
     @Test
-    void urls_whereTheNodeHasWrittenThemDown_areThose() throws Exception {
+    void urlRecordedByTheRunningNodeOverridesTheConfiguration() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();
                 AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
@@ -85,7 +85,7 @@ class LocalNodeAddressTest {
 
     /** With --ca-file, root had to log in. */
     @Test
-    void node_withOtherAuthorities_stillKnowsRoot() throws Exception {
+    void localTokenIsStillSentWithTheCaFileFlag() throws Exception {
         String authorities = LabCertificates.create(directory).authority().toString();
         try (FakeFreno node = FakeFreno.ofThisImplementation();
                 AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
@@ -97,7 +97,7 @@ class LocalNodeAddressTest {
 
     /** Root had to log in on the node's own machine if the configuration had no RaftDataDir. */
     @Test
-    void node_whoseStateIsInTheHomeOfItsUser_isKnownToRoot() throws Exception {
+    void localTokenIsFoundInTheServiceUsersHomeDirectory() throws Exception {
         Path state = Files.createDirectories(directory.resolve(".local/state/freno"));
         try (AutoCloseable written = new LocalLoginFile("http://localhost:2", "secret").write(state)) {
             assertThat(written).isNotNull();
@@ -107,7 +107,7 @@ class LocalNodeAddressTest {
 
     /** All of them looked fine while nothing of the changed file was in force. */
     @Test
-    void commands_whereTheNodeHasRefusedItsFile_sayWhy() throws Exception {
+    void commandsReportWhyTheNodeRejectedItsChangedConfiguration() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();
                 AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
@@ -132,7 +132,7 @@ class LocalNodeAddressTest {
 
     /** The node saw standbys that the configuration lacks, and {@code config check} did not say so. */
     @Test
-    void check_ofWhatTheNodeRuns_hasTheHintsOfItsStores() throws Exception {
+    void configCheckPrintsTheRunningNodesHintsAboutItsStores() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();
                 AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();
@@ -147,7 +147,7 @@ class LocalNodeAddressTest {
 
     /** {@code systemctl reload} succeeded although the node had refused its file. */
     @Test
-    void reload_ofANodeThatDoesNotShowTheResult_fails() throws Exception {
+    void configReloadFailsIfTheNodeDoesNotConfirmTheResult() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation()) {
             String port = Integer.toString(URI.create(node.url()).getPort());
             for (String text : List.of("{\"Stores\": ", Files.readString(config))) {
@@ -174,7 +174,7 @@ class LocalNodeAddressTest {
     }
 
     @Test
-    void commands_whereKeysWaitForARestart_nameThem() throws Exception {
+    void healthAndConfigCheckListTheKeysThatNeedARestart() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();
                 AutoCloseable written = new LocalLoginFile(node.url(), "secret").write(directory)) {
             assertThat(written).isNotNull();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NodeClientTest {
     /** "its certificate is not trusted: Unsupported or unrecognized SSL message" */
     @Test
-    void ask_withTlsWhereThereIsNone_doesNotBlameTheCertificate() throws IOException {
+    void httpsToAPlainHttpPortIsNotReportedAsACertificateError() throws IOException {
         assertThat(error("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
                 .contains(" (TLS failed: ")
                 .doesNotContain("certificate");
@@ -22,7 +22,7 @@ class NodeClientTest {
 
     /** "Unexpected end of file from server" */
     @Test
-    void ask_whenTheConnectionIsClosed_suggestsTls() throws IOException {
+    void errorSuggestsHttpsIfAPlainConnectionIsClosed() throws IOException {
         assertThat(error("http", "")).contains("does it need https?");
     }
 

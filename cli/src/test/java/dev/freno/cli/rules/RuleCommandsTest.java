@@ -20,7 +20,7 @@ class RuleCommandsTest {
 
     /** "--for 30m" left half of the checks allowed if the app was throttled by half. */
     @Test
-    void throttle_withATimeAlone_refusesAllChecks() {
+    void throttleWithOnlyADurationSendsRatio1() {
         assertThat(sent("throttle", "job", "--for", "30m")).isEqualTo("POST /throttle-app/job?ttlMinutes=30&ratio=1");
         assertThat(sent("throttle", "job", "--ratio", "0.5")).isEqualTo("POST /throttle-app/job?ratio=0.5");
         assertThat(sent("throttle", "job")).isEqualTo("POST /throttle-app/job");
@@ -28,7 +28,7 @@ class RuleCommandsTest {
 
     /** "--for 30ms", a slip for 30m, throttled an app without an end. */
     @Test
-    void time_ofLessThanASecond_isRefused() {
+    void ruleDurationBelowASecondIsRejected() {
         assertThat(sent("throttle", "job", "--for", "30s")).isEqualTo("POST /throttle-app/job?ttlMinutes=1&ratio=1");
         assertThat(sent("throttle", "job", "--for", "0")).isEqualTo("POST /throttle-app/job?ttlMinutes=0&ratio=1");
         assertThat(CommandNode.runWithoutServer("throttle", "job", "--for", "30ms"))
@@ -41,7 +41,7 @@ class RuleCommandsTest {
 
     /** The store of "db1@postgresql/orders" was refused for its slash, although all commands show stores like that. */
     @Test
-    void skipHost_inAStoreWithItsType_isSentWithoutIt() {
+    void skipHostRemovesTheStoreTypeFromTheName() {
         assertThat(sent("skip-host", "db1:5432@postgresql/orders")).isEqualTo("POST /skip-host/db1%3A5432%40orders");
         assertThat(sent("recover-host", "db1@postgresql/orders")).isEqualTo("DELETE /skip-host/db1%40orders");
         assertThat(CommandNode.runWithoutServer("skip-host", "10.0.0.0/8").exitCode())
@@ -50,7 +50,7 @@ class RuleCommandsTest {
 
     /** A script whose variable was not set exempted its app on all stores. */
     @Test
-    void store_thatIsEmpty_isRefused() {
+    void emptyStoreNameIsRejected() {
         for (String store : new String[] {"", "mysql/"}) {
             assertThat(CommandNode.runWithoutServer("exempt", "job", "--store", store)
                             .exitCode())

@@ -16,7 +16,7 @@ class PastCommandsTest {
 
     /** With more than 200 events in the time that was asked for, the beginning of the incident was missing without a word. */
     @Test
-    void events_whenTheNodeHasMore_saysSo() {
+    void eventsCommandWarnsThatOlderEventsAreOmitted() {
         String event = "{\"At\": \"2026-01-02T03:04:05Z\", \"Text\": \"main1 refuses writes\"}";
         try (FakeFreno node = FakeFreno.ofThisImplementation()
                 .respondWith("/events", "{\"Events\": [" + event + "], \"More\": true, \"Missing\": []}")) {
@@ -29,7 +29,7 @@ class PastCommandsTest {
 
     /** While the node was down that had answered an app, the app seemed to have been held, and to have asked long ago. */
     @Test
-    void whoWaited_andWhoAsked_whileANodeIsSilent_warns() {
+    void statusAndRecentWarnWhileANodeIsUnreachable() {
         String missing = "\"Missing\": [{\"Node\": \"n3:10008\", \"Why\": \"does not answer the group\"}]";
         try (FakeFreno node = FakeFreno.ofThisImplementation()
                 .respondWith(
@@ -51,7 +51,7 @@ class PastCommandsTest {
 
     /** Of 87 seconds each, only the highest value was looked at: with short peaks the threshold was far too high. */
     @Test
-    void suggestion_ofADay_isMadeOfTheStepsThatAreRecorded() {
+    void whatIfSuggestReadsADayOfHistoryInTenSecondSteps() {
         try (FakeFreno node = FakeFreno.ofThisImplementation()
                 .respondWith("/history/stores/mysql/main1", """
                         {"Metrics": [{"Name": "lag", "Values": [0, null, 0.31, 0.2]}, {"Name": "busy", "Values": [40]}]}""")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class StoresCommandTest {
     /** Below "No app may write just now" there stood "main1 takes". */
     @Test
-    void stores_whileNobodyLeads_takeNoWrites() {
+    void statusShowsNoStoreAsWritableWithoutALeader() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": null, "NoLeaderSince": 1767323040000,
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.1,
@@ -26,7 +26,7 @@ class StoresCommandTest {
 
     /** "main1 accepts writes", and nobody waited, while a rule held all jobs. */
     @Test
-    void stores_whileARuleHoldsAllApps_beginWithIt() {
+    void statusShowsAThrottleOfAllAppsAtTheTop() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Rules": [{"App": "all", "Store": "main1", "Ratio": 1, "Until": null, "By": "alice", "Reason": "locks"}],
@@ -41,7 +41,7 @@ class StoresCommandTest {
 
     /** "No hosts found" alone does not say whom to ask. */
     @Test
-    void stores_ofAStoreWithoutHosts_saysWhyItsSourceGivesNone() {
+    void statusShowsTheDiscoveryErrorOfAStoreWithoutHosts() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
                  "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "NO_HOSTS",
@@ -54,7 +54,7 @@ class StoresCommandTest {
 
     /** During a failover, an app seemed to be held by a replica for minutes: only the leader that was down knew when it was let through. */
     @Test
-    void stores_whileTheRecordsOfANodeAreMissing_warnThatAppsMayHaveBeenHeldForLess() {
+    void statusWarnsThatWaitingTimesMayBeTooHighWhileANodesHistoryIsMissing() {
         try (FakeFreno node =
                 FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",

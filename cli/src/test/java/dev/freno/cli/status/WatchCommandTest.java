@@ -58,7 +58,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void show_onATerminal_hasWhatRefusesWritesFirst() {
+    void watchListsStoresThatRefuseWritesFirst() {
         List<String> lines = show(view(80, 24), ALL);
         assertThat(lines).allMatch(line -> line.length() < 80);
         assertThat(lines.getFirst()).startsWith("1 of 2 stores refuses writes");
@@ -70,7 +70,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void show_afterAChange_keepsWhatWasNotNamed() {
+    void incrementalUpdateKeepsTheSectionsThatItDoesNotMention() {
         WatchCommand.StatusDisplay view = view(80, 24);
         show(view, ALL);
         assertThat(show(view, CHANGE))
@@ -80,14 +80,14 @@ class WatchCommandTest {
     }
 
     @Test
-    void show_inALowWindow_countsWhatIsLeftOut() {
+    void shortTerminalShowsACountOfOmittedStoresAndRules() {
         List<String> lines = show(view(60, 7), ALL);
         assertThat(lines).hasSizeLessThan(7).contains("… and 2 more stores", "… and 2 more rules");
     }
 
     /** Stores were said to accept writes while no app could write. */
     @Test
-    void show_whileNobodyLeads_saysSoOfEachStore() {
+    void watchShowsNoLeaderForEachStoreWhileTheGroupHasNone() {
         String nobody = ALL.replace("\"Leader\": \"n1\"", "\"Leader\": null, \"NoLeaderSince\": 1767323040000");
         assertThat(show(view(80, 24), nobody))
                 .anyMatch(line -> line.startsWith("No app may write just now"))
@@ -102,7 +102,7 @@ class WatchCommandTest {
 
     /** A node that had nothing to show because of a bug kept the connection open, and the last state passed for the present. */
     @Test
-    void follow_whenTheNodeShowsNothingNew_ends() throws IOException {
+    void watchAbandonsAnEventStreamThatSendsOnlyKeepAlives() throws IOException {
         String lines = "data: " + ALL.replace("\n", " ") + "\n\n:\n\n:\n\n";
         WatchCommand.StatusDisplay view = view(80, 24);
         assertThat(WatchCommand.followEventStream(
@@ -115,7 +115,7 @@ class WatchCommandTest {
     }
 
     @Test
-    void show_withoutATerminal_tellsEachChangeOnce() {
+    void watchWithoutATerminalPrintsEachChangeOnce() {
         WatchCommand.StatusDisplay view = view(80, 0);
         assertThat(show(view, ALL))
                 .hasSize(2)

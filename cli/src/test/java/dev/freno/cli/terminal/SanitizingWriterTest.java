@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SanitizingWriterTest {
     /** The errors of a command stayed in a buffer when the program ended. */
     @Test
-    void println_isThereAtOnce() {
+    void printlnFlushesImmediately() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintWriter program = new PrintWriter(bytes, true, StandardCharsets.UTF_8);
         new SanitizingWriter(program).println("Gr\u00fcn");

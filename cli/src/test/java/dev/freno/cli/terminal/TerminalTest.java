@@ -26,7 +26,7 @@ class TerminalTest {
     }
 
     @Test
-    void redraw_replacesWhatItDrewBefore() {
+    void redrawReplacesThePreviousLines() {
         Terminal terminal = live(false);
         terminal.redraw(List.of("a", "b"));
         assertThat(written()).isEqualTo("^[?25l^[2Ka\n^[2Kb\n^[J");
@@ -40,7 +40,7 @@ class TerminalTest {
 
     /** Lines longer than the window broke, and each redrawing went down by one. */
     @Test
-    void redraw_inANarrowWindow_cutsLinesAndWhatIsTooHigh() {
+    void redrawTruncatesLinesToTheWidthAndHeightOfTheWindow() {
         Terminal terminal = live(false);
         terminal.redraw(List.of("1", "2", "x".repeat(30), "4", "5"));
         assertThat(written()).doesNotContain("Kx".repeat(2), "1\n").contains("K" + "x".repeat(18) + "…\n");
@@ -50,7 +50,7 @@ class TerminalTest {
     }
 
     @Test
-    void cut_countsWhatIsSeen() {
+    void truncationCountsOnlyVisibleCharacters() {
         String red = Colour.RED.applyTo("abcd");
         assertThat(Terminal.truncate(red + "efgh", 6)).isEqualTo(red + "ef");
         assertThat(Terminal.truncate(red + "efgh", 2)).isEqualTo(Colour.RED.applyTo("ab"));
@@ -58,13 +58,13 @@ class TerminalTest {
     }
 
     @Test
-    void paint_whereColoursAreNotWanted_leavesTheText() {
+    void textIsNotColouredIfColoursAreDisabled() {
         assertThat(live(true).colourize(Colour.RED, "a")).isEqualTo("\u001b[31ma\u001b[0m");
         assertThat(live(false).colourize(Colour.RED, "a")).isEqualTo("a");
     }
 
     @Test
-    void output_thatIsNoTerminal_getsPlainLinesOnly() {
+    void redirectedOutputGetsOnlyPlainLines() {
         Terminal plain = new Terminal(out, false, true, Optional::empty);
         plain.redraw(List.of("a"));
         plain.printLine(plain.colourize(Colour.RED, "b"));
@@ -75,7 +75,7 @@ class TerminalTest {
 
     /** What a database or client had chosen could move the cursor and set the title of the terminal. */
     @Test
-    void lines_withControlCharactersFromOutside_keepOnlyOurColours() {
+    void untrustedEscapeSequencesAreRemovedButOwnColoursStay() {
         Terminal terminal = live(true);
         terminal.printLine(terminal.colourize(Colour.RED, "a\u001b]0;t\u0007b") + "\u001b[2Jc\u009bd");
         assertThat(written()).isEqualTo("^[31ma?]0;t?b^[0m?[2Jc?d\n");

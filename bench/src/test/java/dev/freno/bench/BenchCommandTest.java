@@ -8,7 +8,7 @@ import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** As a part of the whole command, which finds it. */
+/** Runs {@code freno bench} through freno's main command line, which looks the command up at run time. */
 class BenchCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

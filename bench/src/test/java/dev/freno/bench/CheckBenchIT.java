@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shortest form of {@code freno bench check}: one round in which each connection asks once, beside another node of ours. */
+/** Runs {@code freno bench check} briefly: one round with one check for each connection, on two nodes of this build. */
 @Tag("slow")
 class CheckBenchIT {
     @Test

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever comes over a connection is an answer or none: a client that ended by anything else would see no more. */
+/**
+ * The client must return a result for any bytes that it receives, because an exception would end the thread that
+ * records requests.
+ */
 class SimpleHttpClientTest {
     private static TimedResponse whenAnswered(String answer) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -56,7 +59,7 @@ class SimpleHttpClientTest {
         });
     }
 
-    /** So what was to be done surely is not. */
+    /** A command that was not sent has certainly had no effect. */
     @Test
     void requestToAClosedPortCountsAsNotSent() throws IOException {
         InetSocketAddress closed;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shortest form of {@code freno bench users}: one round of a second for each way. */
+/** Runs {@code freno bench users} briefly: one round of one second for each pacing method. */
 @Tag("slow")
 class UserLatencyBenchIT {
     @ParameterizedTest

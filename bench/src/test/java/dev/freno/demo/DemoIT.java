@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demonstration, told once in plain lines, as where there is no terminal. */
+/** Runs {@code freno demo} once with plain output, as without a terminal. */
 @Tag("slow")
 class DemoIT {
     @TempDir
     private Path directory;
 
-    /** A row of the table at its end. */
+    /** A row of the table that the demo prints at its end. */
     private record Row(int rows, double seconds, double worstLag, int heldPercent) {
         static Row of(String name, String output) {
             Matcher row = Pattern.compile(name + " +([\\d,]+) +([\\d.]+) s +([\\d.]+) s +(\\d+)%")

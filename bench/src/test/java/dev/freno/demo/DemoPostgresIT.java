@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same with PostgreSQL: a class of its own, so that it can run beside {@link DemoIT}. */
+/**
+ * Runs {@code freno demo --postgresql}. This is a separate class, so that it can run in parallel with {@link DemoIT}.
+ */
 @Tag("slow")
 class DemoPostgresIT {
     @TempDir

@@ -45,7 +45,6 @@ class LagChartTest {
                         "          ├── slow ──┤");
     }
 
-    /** The same lag is as high in each run, however short the run. */
     @Test
     void chartsOfDifferentRunsUseTheSameScale() {
         LagChart chart = chart(28);
@@ -53,7 +52,7 @@ class LagChartTest {
                 .isEqualTo(chart.plot(lags(0, 3.9, 0.1, 3.9)).getFirst().indexOf('▇'));
     }
 
-    /** One column too few for the frame around the text ended the demo. */
+    /** Regression: the demo crashed if the chart was one column too narrow for the frame around a label. */
     @Test
     void timeRangeLabelKeepsItsTextAtAnyChartWidth() {
         for (int width = 1; width < 130; width++) {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that may do nothing without writing it down. */
+/** Tests a node whose audit log is required, so that the node must refuse a command that it cannot log. */
 class AuditIT {
     @TempDir
     private Path directory;

@@ -24,10 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Nodes without stores on one MySQL backend: what becomes of a leader that ends, and what the command reports of the
- * group.
- */
+/** Tests leader failover and {@code freno group status} for nodes without stores that share a MySQL backend. */
 @Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 @Execution(ExecutionMode.CONCURRENT)
@@ -44,7 +41,7 @@ final class BackendTakeoverIT {
 
     private boolean ledAgain;
 
-    /** With the tables that the command prints. */
+    /** Creates the backend's tables with the output of {@code freno schema}. */
     @BeforeEach
     void createTables() {
         backend.execute("drop database if exists " + schema);
@@ -85,7 +82,7 @@ final class BackendTakeoverIT {
         return LocalNode.start(config(FreePorts.allocate()));
     }
 
-    /** Its name in the group. */
+    /** Returns the node's name in the group. */
     private static String name(NodeUnderTest node) {
         return "127.0.0.1:" + node.port();
     }
@@ -94,7 +91,7 @@ final class BackendTakeoverIT {
         eventually("it leads after " + after, NodeUnderTest.SOON, node::isLeader);
     }
 
-    /** On a busy machine the backend may take too long for a command. */
+    /** Throttles an app, with retries, because a command to the backend can time out on a busy machine. */
     private static void throttle(NodeUnderTest node, String app) {
         eventually(
                 "a rule for " + app,
@@ -134,7 +131,9 @@ final class BackendTakeoverIT {
         }
     }
 
-    /** As after a failover behind a name: the new address is in the name server, and nobody answers at the old one. */
+    /**
+     * Imitates a DNS failover of the backend: the name resolves to the new address, and the old address is unreachable.
+     */
     @Test
     @SuppressWarnings("try") // The old address is to be gone before the new one is there.
     void node_whoseBackendComesBackUnderAnotherAddress_leadsAgain() throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The job itself, on MariaDB, with an account that has no rights but for its own tables. */
+/** Runs {@code freno change} as a process on MariaDB, with an account that has rights only on its own tables. */
 @Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 class ChangeCommandIT {
@@ -61,7 +61,7 @@ class ChangeCommandIT {
         lab.primary().execute("drop database change_it", "drop user job@'%'");
     }
 
-    /** Replicas may be far behind: on a busy machine they are. */
+    /** Starts a job that tolerates a large lag, because the replicas fall behind on a busy machine. */
     private FrenoProcess change(String... work) {
         return change(List.of("--max-lag", "10s"), work);
     }
@@ -103,7 +103,7 @@ class ChangeCommandIT {
         }
     }
 
-    /** The job logged in to this replica first, and did not start. */
+    /** Regression: the job logged in to the ignored replica first, and therefore did not start. */
     @Test
     void jobRunsAlthoughAnIgnoredReplicaIsUnresponsive() throws Exception {
         lab.freezeReplica(1);
@@ -164,8 +164,8 @@ class ChangeCommandIT {
     }
 
     /**
-     * A run that was killed after its last chunk had told nobody that it was done, and the next one changed all rows a
-     * second time.
+     * Regression: if a run was killed between its last chunk and its report, the next run changed all rows a second
+     * time.
      */
     @Test
     void rerunOfAFinishedButUnreportedJobReportsItAndChangesNothing() throws Exception {
@@ -186,7 +186,10 @@ class ChangeCommandIT {
         }
     }
 
-    /** Each night's run said that it was done, and did nothing. */
+    /**
+     * Regression: each later run of a nightly job found the old checkpoint, reported the job as done, and changed
+     * nothing.
+     */
     @Test
     void accountThatCannotDeleteCheckpointsCanRunTheSameJobAgain() throws Exception {
         String statement = "UPDATE t SET times = times + 1 WHERE {chunk}";
@@ -256,7 +259,7 @@ class ChangeCommandIT {
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }
 
-    /** It gave up after a second, though the job itself waits. */
+    /** Regression: a dry run gave up after one lock timeout, although a real run waits. */
     @Test
     void dryRunWaitsForLockedRows() throws Exception {
         try (Connection other = lab.primary().connect();

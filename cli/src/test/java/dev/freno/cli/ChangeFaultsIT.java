@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Jobs that are killed, and jobs that are started twice. {@code -Dfaults.moments=50} tries so many moments for each
- * kind of work, {@code -Dfaults.seed=7} other ones than usual.
+ * Kills jobs, or starts them twice, at random moments. {@code -Dfaults.moments=50} sets the number of moments for each
+ * kind of job, and {@code -Dfaults.seed=7} selects other moments.
  */
 @Tag("slow")
 class ChangeFaultsIT {
@@ -30,7 +30,7 @@ class ChangeFaultsIT {
     }
 
     private interface Fault {
-        /** Returns whether it was in time. */
+        /** Injects the fault at this moment, and returns false if the job had already finished. */
         boolean happensAt(long moment) throws SQLException;
     }
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same on a real MySQL: see CONTRIBUTING.md. */
+/** {@link ChangeFaultsIT} on a real MySQL: see CONTRIBUTING.md. */
 @Tag("mysql")
 class ChangeFaultsMySqlIT {
     @Test

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The job itself on a real MySQL without GTIDs, for what differs from MariaDB: see CONTRIBUTING.md. */
+/**
+ * Runs {@code freno change} on a real MySQL without GTIDs, in the cases that differ from MariaDB: see CONTRIBUTING.md.
+ */
 @Tag("mysql")
 class ChangeMySqlIT {
     private static MySqlServer server;
@@ -47,7 +49,10 @@ class ChangeMySqlIT {
                 statement);
     }
 
-    /** MySQL limits only the time of a SELECT, and went on with a statement for hours after the job was gone. */
+    /**
+     * Regression: MySQL's {@code max_execution_time} applies only to SELECT, so an UPDATE ran on for hours after the
+     * job had ended.
+     */
     @Test
     void chunkThatExceedsItsTimeoutIsKilledOnTheServer() {
         try (FrenoProcess job = change("--ignore-replicas", "UPDATE t SET n = 1 WHERE sleep(3600) = 0 AND {chunk}")) {
@@ -58,7 +63,7 @@ class ChangeMySqlIT {
         }
     }
 
-    /** The search for its rows was ended after seconds, as if it was a chunk, and began again and again. */
+    /** Regression: the search for matching keys got the timeout of a chunk, so it was killed and retried endlessly. */
     @Test
     void slowSearchForMatchingKeysIsNotKilledByTheChunkTimeout() {
         server.execute("create table shop.found (id int primary key)", "insert into shop.found values (1)");
@@ -78,7 +83,7 @@ class ChangeMySqlIT {
         }
     }
 
-    /** The job began, and was held forever. */
+    /** Regression: the job started, could not measure the lag, and waited forever. */
     @Test
     void jobDoesNotStartWithoutTheReplicationClientPrivilege() {
         try (MySqlServer replica = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 2)) {

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Generated deletes, updates and moves. {@code -Doracle.cases=2000 -Doracle.seed=7} makes other ones than usual; a
- * failure names its seed, which with one case repeats it.
+ * Compares generated deletes, updates and moves with the plain statements. {@code -Doracle.cases=2000 -Doracle.seed=7}
+ * generates other cases. To repeat a failure, pass its seed and {@code -Doracle.cases=1}.
  */
 @Tag("slow")
 class ChangeOracleIT {

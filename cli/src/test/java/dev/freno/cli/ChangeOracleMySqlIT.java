@@ -3,7 +3,7 @@ package dev.freno.cli;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The same on a real MySQL: see CONTRIBUTING.md. */
+/** {@link ChangeOracleIT} on a real MySQL: see CONTRIBUTING.md. */
 @Tag("mysql")
 class ChangeOracleMySqlIT {
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The job itself, on PostgreSQL with a standby to which its account cannot log in. */
+/** Runs {@code freno change} as a process on PostgreSQL, with a standby to which the job's account cannot log in. */
 @ExtendWith(LogsOnFailure.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -108,7 +108,7 @@ class ChangePostgresIT {
         assertThat(count("not old")).isEqualTo(rows / 2);
     }
 
-    /** Rows that became old enough while the job ran counted as too many, and it ended halfway. */
+    /** Regression: the job stopped halfway if more rows became old enough than it had counted at the start. */
     @Test
     void jobSucceedsWhenMoreRowsBecomeOldEnoughWhileItRuns(@TempDir Path directory) throws SQLException {
         String isOld = "created < now() - interval '1 hour'";
@@ -149,7 +149,7 @@ class ChangePostgresIT {
         assertThat(count("old")).isZero();
     }
 
-    /** Any missing right made the job begin again, and it changed the rows before a second time. */
+    /** Regression: any permission error restarted the job at the first row, so that earlier rows were changed twice. */
     @Test
     void permissionErrorInATriggerStopsTheJobWithoutRestartingIt(@TempDir Path directory) {
         lab.primary()
@@ -169,8 +169,8 @@ class ChangePostgresIT {
     }
 
     /**
-     * The driver had set the time zone of the terminal, so that rows of other hours were deleted than a query had
-     * found. And a job that was suspended in a chunk locked its rows indefinitely.
+     * Two regressions: the driver set the client's time zone, so the job deleted other rows than the same condition
+     * selects in psql. And a job that was suspended within a chunk held its row locks indefinitely.
      */
     @Test
     void jobSessionUsesTheServersTimeZoneAndAnIdleTransactionTimeout(@TempDir Path directory) {
@@ -184,7 +184,7 @@ class ChangePostgresIT {
         assertThat(count("session = 'UTC 10s'")).isEqualTo(ROWS);
     }
 
-    /** It said that the same command continues, and then that this would be wrong. */
+    /** Regression: the output first advised repeating the command, and then warned against repeating it. */
     @Test
     void jobThatLosesItsCheckpointAdvisesInspectingTheTableInsteadOfResuming(@TempDir Path directory)
             throws SQLException {
@@ -199,7 +199,7 @@ class ChangePostgresIT {
         }
     }
 
-    /** The address was printed as it was given, with the password. */
+    /** Regression: the URL of {@code --freno} was printed with its password. */
     @Test
     void jobDoesNotPrintThePasswordOfTheFrenoService(@TempDir Path directory) {
         try (FakeFreno freno =
@@ -219,7 +219,7 @@ class ChangePostgresIT {
         }
     }
 
-    /** It ended without a word about the number of rows. */
+    /** Regression: the dry run printed neither a row count nor an error. */
     @Test
     void dryRunReportsWhyTheMatchingRowsCannotBeCounted(@TempDir Path directory) {
         try (FrenoProcess job =

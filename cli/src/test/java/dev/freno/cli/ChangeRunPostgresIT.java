@@ -23,7 +23,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
         awaitSleepingStatement(false);
     }
 
-    /** It ended with status 1, and a retry changed all rows a second time. */
+    /** Regression: the job exited with status 1, and the user's retry changed all rows a second time. */
     @Test
     void backfillSucceedsDespiteConcurrentInserts(@TempDir Path directory) throws SQLException {
         execute("begin");

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pasted SQL as the command takes it. The client's ScriptContract has the kinds of statements. */
+/**
+ * Passes SQL scripts to the {@code freno change} process. {@code ScriptContract} tests the individual kinds of
+ * statements.
+ */
 @ExtendWith(LogsOnFailure.class)
 class ChangeScriptIT {
     private final MariaDbCluster lab = SharedTestCluster.reset();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What supervisors and people see of the command: its exit codes, what it prints where, and what it refuses. */
+/** Tests the exit codes of the {@code freno} command, and what it prints to standard output and standard error. */
 @ExtendWith(LogsOnFailure.class)
 @Execution(ExecutionMode.CONCURRENT)
 class CommandLineIT {
@@ -50,7 +50,7 @@ class CommandLineIT {
             """).toString();
     }
 
-    /** Most of the command can be seen without a process. */
+    /** Runs a command in this JVM, which is much faster than a process, and asserts its exit code. */
     private static ExitCodeAndOutput outcome(int exitCode, String... arguments) {
         ExitCodeAndOutput outcome = CommandNode.runWithoutServer(arguments);
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(exitCode);
@@ -90,7 +90,7 @@ class CommandLineIT {
         assertThat(outcome(1, "config", "check", wrong()).out()).contains("99999", "drop table t", "Clusters.a", "h:x");
     }
 
-    /** It demanded a file, though serve finds the usual ones by itself. */
+    /** Regression: {@code config check} required a file argument, although {@code serve} has default files. */
     @Test
     void configCheckWithoutAFileChecksTheDefaultFiles() {
         ended(0, "config", "init");
@@ -135,7 +135,8 @@ class CommandLineIT {
     }
 
     /**
-     * Without a data directory it ended with an error. Without a temporary one, too: Vert.x made a directory there at each start.
+     * Regression: {@code serve} failed without a configured data directory. It also failed without a temporary
+     * directory, in which Vert.x created a directory at each start.
      */
     @Test
     void serveUsesTheDefaultStateDirectoryAndNeedsNoTemporaryDirectory() throws IOException {
@@ -183,7 +184,10 @@ class CommandLineIT {
         }
     }
 
-    /** What is not a {@code StartException} ended with exit code 0, or left a process that did not serve. */
+    /**
+     * Regression: after an exception other than {@code StartException}, the process exited with 0, or kept running
+     * without serving.
+     */
     @Test
     void serveExitsWith1AfterAnUnexpectedStartupError() throws IOException {
         String config = file("""
@@ -208,7 +212,7 @@ class CommandLineIT {
                 .contains("error: ", "no-directory", "StartException", "\tat ");
     }
 
-    /** As the launcher does it after a build: with a whole node, and then with the commands that ask one, which lack most libraries. */
+    /** After a build, the launcher records class archives: one for a whole node, and smaller ones for the commands. */
     @Test
     void trainingRunWritesAllClassArchivesWithoutErrors() throws IOException {
         assumeThat(System.getProperty("freno.jar")).as("only a build has jars").isNotNull();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is told that its configuration has changed. */
+/** Tests that a node's process reloads its configuration on SIGHUP and on {@code freno config reload}. */
 @Tag("slow")
 @ExtendWith(LogsOnFailure.class)
 class ConfigReloadIT {
@@ -63,7 +63,10 @@ class ConfigReloadIT {
         }
     }
 
-    /** It said "reloaded" for a file that is not valid JSON: another node had it reloaded, which was where a node usually is. */
+    /**
+     * Regression: the command printed "reloaded" for a file with invalid JSON, because it had signalled an unrelated
+     * node on the default port.
+     */
     @Test
     void configReloadFailsForAFileThatTheNodeDoesNotUse() throws IOException {
         try (NodeFixture node = NodeFixture.start(directory, "{\"Clusters\": {}}")) {

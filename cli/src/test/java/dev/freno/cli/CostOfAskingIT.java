@@ -16,15 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How often the files of {@code clients} ask, and over how many connections. */
+/** Counts the checks that the libraries in {@code clients} send, and the connections that they open. */
 @Tag("slow")
 class CostOfAskingIT {
     private static final int CALLS = 100;
 
-    /** Fewer than there are calls, however busy the machine is. */
+    /** A bound well below the number of calls, which also holds on a busy machine. */
     private static final int FEW = CALLS / 4;
 
-    /** They ask for a store again and again, in both ways, and print when to come back. */
+    /**
+     * Jobs, by language, that check one store repeatedly with both methods of the library, and print the retry delay.
+     */
     private static final Map<String, String> JOBS = Map.of("python", """
                     from freno import Permission
 
@@ -61,7 +63,7 @@ class CostOfAskingIT {
     private static final Map<String, String> NOTHING =
             Map.of("python", "None", "ruby", "nil", "js", "null", "go", "0s <nil>");
 
-    /** The same in two processes, of which one is the child of the other, with a store for each. */
+    /** Jobs, by language, that fork. The parent and the child process each check another store. */
     private static final Map<String, String> FORKS = Map.of("python", """
                     import os
                     from freno import Permission
@@ -101,7 +103,7 @@ class CostOfAskingIT {
         jobs = ClientScriptRunner.withLongTimeouts(directory);
     }
 
-    /** Runs a job to its end, which says nothing meanwhile, and returns what it printed. */
+    /** Runs a job to its end, asserts that it logs nothing, and returns its standard output. */
     private List<String> run(String language, String job, ConnectionCountingFreno freno) throws IOException {
         assumeTrue(ClientScriptRunner.canRunLanguage(language));
         try (ChildProcess program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
@@ -118,7 +120,7 @@ class CostOfAskingIT {
                 .isEqualTo(Collections.nCopies(CALLS / 2, NOTHING.get(language)));
     }
 
-    /** A job with short chunks spent a fifth of its time on asking, and on new connections for that. */
+    /** Regression: a job with short chunks spent a fifth of its time on checks and on opening connections for them. */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientSendsFewChecksWhileTheStoreIsHealthy(String language) throws IOException {

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DatabaseClientFlagsTest {
-    /** The first of these printed the help and exited with 0. */
+    /** Regression: freno read the host flag {@code -h} as its help flag, printed the help, and exited with 0. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Flags as service files made for the original write them. */
+/** Tests the spellings of flags that occur in service files for the original freno. */
 class FlagWordsTest {
     @TempDir
     private Path directory;
@@ -97,7 +97,7 @@ class FlagWordsTest {
         assertThat(out.toString()).contains("-raft-bind, --raft-bind", "-http-port", "--quiet  ", "freno --http FLAGS");
     }
 
-    /** One had none, and sent its users there. */
+    /** Regression: one command had no {@code --help}, although its error message recommended that flag. */
     @Test
     void everyCommandAcceptsTheHelpFlag() {
         Freno.commandLine().getSubcommands().forEach((name, command) -> {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The group's commands against nodes that have a secret. */
+/** Runs the subcommands of {@code freno group} against nodes that have a {@code GroupSecret}. */
 @Tag("slow")
 final class GroupCommandIT {
     private static final int MISUSED = 2;
@@ -60,7 +60,9 @@ final class GroupCommandIT {
         return outcome;
     }
 
-    /** Asks a running group until it ends and speaks so: on a busy machine nodes do not always answer in time. */
+    /**
+     * Repeats a command until it has the expected exit code and output, because nodes can time out on a busy machine.
+     */
     private static ExitCodeAndOutput outcome(int exitCode, String says, String... arguments) {
         return Eventually.eventually(
                 String.join(" ", arguments),
@@ -103,7 +105,6 @@ final class GroupCommandIT {
                 .contains("backend.example");
     }
 
-    /** The disk of one is lost, and a fourth comes. */
     @Test
     void groupKeepsItsRulesWhenANodeLosesItsDiskAndAFourthNodeJoins() throws IOException {
         List<GroupMember> group = three();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens to a group of three in the course of its life. No rule that was acknowledged is lost by any of it. */
+/** Tests that restarts and a full disk do not make a group lose an acknowledged rule. */
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
 class GroupLifeIT {
@@ -48,7 +48,7 @@ class GroupLifeIT {
         group.assertAllNodesHaveAllRules();
     }
 
-    /** A limit on the size of files stands for a disk of its own: any user can set one. */
+    /** A file size limit imitates the full disk, because an unprivileged user can set that limit. */
     @Test
     void nodeExitsOnAFullDiskAndKeepsItsAcknowledgedRulesAfterARestart() {
         List<String> limited = List.of("/bin/sh", "-c", "ulimit -f 160; exec \"$@\"", "sh");

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code packaging/haproxy.cfg} in front of three nodes: what a client sees through it when the leader changes. */
+/**
+ * Tests the responses that clients get through {@code packaging/haproxy.cfg} while the leader of three nodes changes.
+ */
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
 final class HaProxyFrontIT {
@@ -40,7 +42,7 @@ final class HaProxyFrontIT {
     private static final String STEADY = "/check/app/mysql/steady";
     private static final String HELD = "/check/held/mysql/steady";
 
-    /** 200 from whoever leads, 404 while nobody does. */
+    /** A check that returns 200 from any leader, and 404 while the group has no leader. */
     private static final String ANY_LEADER = "/check-if-exists/app/mysql/missing";
 
     private static final int PORT = FreePorts.allocate();
@@ -93,7 +95,7 @@ final class HaProxyFrontIT {
         }
     }
 
-    /** All run, the first of them as a process that can be killed. */
+    /** Starts all three nodes. The first node is a separate process, so that a test can kill it. */
     @BeforeEach
     void heal() {
         GroupMember first = group().members().getFirst();
@@ -108,7 +110,7 @@ final class HaProxyFrontIT {
         }));
     }
 
-    /** With the log of the proxy where it fails. */
+    /** Runs an assertion, and adds HAProxy's log to its failure. */
     private static void logged(Runnable expectation) {
         try {
             expectation.run();
@@ -117,7 +119,7 @@ final class HaProxyFrontIT {
         }
     }
 
-    /** The status, 0 where there is no answer. Each request comes over a connection of its own. */
+    /** Sends a request on a new connection, and returns the HTTP status, or 0 if there is no response. */
     private static int ask(String path) {
         try (KeepAliveConnection connection = new KeepAliveConnection(PORT)) {
             return connection.get(path);
@@ -126,7 +128,10 @@ final class HaProxyFrontIT {
         }
     }
 
-    /** Asks until this status comes, since who leads may change at any time. Returns all that came. */
+    /**
+     * Repeats a request until it returns this status, because the leader can change at any time. Returns all statuses
+     * received.
+     */
     private static Set<Integer> await(String path, int status) {
         Set<Integer> all = new HashSet<>();
         logged(() -> Eventually.eventually(SOON, () -> {
@@ -136,13 +141,16 @@ final class HaProxyFrontIT {
         return all;
     }
 
-    /** How a leader goes. */
+    /** How the leader's process ends. */
     enum Departure {
         KILLED,
         STOPPED_IN_ORDER
     }
 
-    /** HAProxy sent a check that died with the leader again, but to that leader only: no answer, or its own 503. */
+    /**
+     * Regression: HAProxy retried a failed check only on the dead leader, so the client got no response, or HAProxy's
+     * own 503.
+     */
     @ParameterizedTest
     @EnumSource
     void haProxyRoutesChecksToTheNewLeaderWhichHasTheSameRules(Departure departure) throws InterruptedException {

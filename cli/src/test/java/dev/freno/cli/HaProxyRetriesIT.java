@@ -24,12 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code packaging/haproxy.cfg} in front of nodes that take a request and die over it: what is sent again, and what not. */
+/**
+ * Tests which requests {@code packaging/haproxy.cfg} retries if a node receives the request and closes the connection
+ * without a response.
+ */
 final class HaProxyRetriesIT {
     private final int port = FreePorts.allocate();
     private final List<HttpServer> nodes = new ArrayList<>();
 
-    /** The port of the node for each request that was taken. */
+    /** The port of the receiving node, for each request that has reached a node. */
     private final Queue<Integer> taken = new ConcurrentLinkedQueue<>();
 
     @TempDir

@@ -34,7 +34,7 @@ final class HaProxyWaitingIT {
     @TempDir
     private Path directory;
 
-    /** HAProxy gave up on a check after one and a half seconds. */
+    /** Regression: HAProxy timed out on a waiting check after 1.5 seconds. */
     @Test
     void longPollingChecksPassThroughHaProxyWithoutDelayingOtherChecks() throws IOException {
         assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that connect and then say nothing, each of which costs memory. */
+/** Tests the memory that a node needs for clients that connect and then stay idle. */
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
 class IdleConnectionsIT {
@@ -62,7 +62,7 @@ class IdleConnectionsIT {
         }
     }
 
-    /** As many as this JVM and the node, which inherits the limit, may have open files for. */
+    /** Returns how many connections fit into the open file limit of this JVM, which the node inherits. */
     private static int affordableConnections() {
         var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long limit = system.getMaxFileDescriptorCount();

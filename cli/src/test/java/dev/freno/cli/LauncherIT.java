@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the launcher finds a JDK, with an environment of its own: nothing of the machine's but the usual places. */
+/** Tests the launcher script and its search for a JDK, without the environment variables of the machine. */
 class LauncherIT {
     /** A version that no machine has, so that only the JDKs made here can be found. */
     private static final String FUTURE = "99";
@@ -24,7 +24,9 @@ class LauncherIT {
 
     private record Outcome(int exitCode, String out, String err) {}
 
-    /** A directory that looks like a JDK of that version; the finder reads, and starts nothing. */
+    /**
+     * Creates a directory that looks like a JDK of this version. The search only reads files, and never starts Java.
+     */
     private Path jdk(String place, String version, boolean withCompiler) throws IOException {
         Path home = Files.createDirectories(directory.resolve(place));
         Path bin = Files.createDirectory(home.resolve("bin"));
@@ -61,7 +63,7 @@ class LauncherIT {
                 Files.readString(err, StandardCharsets.UTF_8));
     }
 
-    /** What the launcher says for these arguments where the JDK is a script. */
+    /** Runs the launcher with a shell script in place of {@code java}, and returns the output. */
     private String launch(String java, String arguments) throws IOException {
         Path home = directory.resolve("freno-home");
         if (!Files.exists(home)) {
@@ -84,7 +86,7 @@ class LauncherIT {
         return new String(launch.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
-    /** The defect: what a node wrote could be read by every account of the machine. */
+    /** Regression: every account of the machine could read the files that a node wrote. */
     @Test
     void launcherSetsUmask077OnlyForANode() throws Exception {
         for (String arguments : List.of("serve --config f", "--http", "version")) {
@@ -93,8 +95,8 @@ class LauncherIT {
     }
 
     /**
-     * The defect: a command under "freno run" had another umask if one of its words was "serve", and the locale of
-     * Java.
+     * Regression: the command of {@code freno run} inherited the locale that the launcher sets for Java, and got the
+     * node's umask if one of its arguments was "serve".
      */
     @Test
     void launcherPreservesTheUmaskAndLocaleForTheCommandOfFrenoRun() throws Exception {
@@ -102,10 +104,7 @@ class LauncherIT {
                 .contains("022 ", "-Dfreno.lc_all=C ");
     }
 
-    /**
-     * The defect: a password with an umlaut in a variable was another one where no locale was set, and refused for
-     * ever.
-     */
+    /** Regression: without a locale, Java misread an umlaut in a password variable, so every login failed. */
     @Test
     void launcherUsesUtf8WhenNoLocaleIsSet() throws Exception {
         assertThat(launch("locale charmap", "serve")).endsWith("UTF-8");

@@ -132,7 +132,10 @@ class LoginsIT {
         }
     }
 
-    /** The only account of a new server on Debian could not log in, and a replica had to accept the job's account. */
+    /**
+     * Regression: freno could not use socket authentication, which a new Debian server requires, and needed the job's
+     * account on each replica.
+     */
     @Test
     void jobOnMariaDbsSocketWatchesTheReplicaWithASeparateAccount() throws IOException {
         linkMariaDbSocket(mariaDb.primary());
@@ -182,7 +185,10 @@ class LoginsIT {
                 .withMessageContaining("two servers answer");
     }
 
-    /** A tunnel or a container has the port, and another server of the same machine has the socket. */
+    /**
+     * This happens if a tunnel or a container listens on the port, and another server on the same machine owns the
+     * socket.
+     */
     @Test
     void socketOfOneServerIsNeverUsedForThePortOfAnother() throws IOException, SQLException {
         linkMariaDbSocket(mariaDb.primary());
@@ -212,7 +218,10 @@ class LoginsIT {
                 .doesNotContain("password");
     }
 
-    /** The usual result of sudo without -u postgres. freno asked for a password. */
+    /**
+     * Regression: freno prompted for a password if the role did not exist, which is usual after sudo without {@code -u
+     * postgres}.
+     */
     @Test
     void missingRoleOnASocketLoginCausesNoPasswordPrompt() throws IOException {
         linkPostgresSocket();
@@ -295,7 +304,7 @@ class LoginsIT {
                 .contains("the server does not offer it");
     }
 
-    /** The job got in with a key store, and the node that watches for it did not. */
+    /** Regression: the job logged in with the client certificate, but its probes did not. */
     @Test
     void mariaDbClientCertificateWorksForJobsAndProbes() throws IOException, SQLException, ServerException {
         LabCertificates certificates = mariaDb.certificates().orElseThrow();

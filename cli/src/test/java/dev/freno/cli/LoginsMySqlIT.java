@@ -58,7 +58,7 @@ class LoginsMySqlIT {
         return "mysql://" + user + "@" + server.address() + "/shop";
     }
 
-    /** For the first login after a restart, caching_sha2_password wants the password itself. */
+    /** For the first login after a restart, caching_sha2_password requires the password itself instead of a hash. */
     @Test
     void uncachedSha2PasswordWorksOnTheSocketForJobsAndProbes() throws IOException, SQLException, ServerException {
         logins.writeMyCnf("user=job", "password=secret");
@@ -82,7 +82,10 @@ class LoginsMySqlIT {
         openProbeSession(database).close();
     }
 
-    /** The end of a job was never committed, and a list of keys ended after sql_select_limit rows. */
+    /**
+     * Regression: the last transaction of a job was never committed, and a key list was cut off after {@code
+     * sql_select_limit} rows.
+     */
     @Test
     void sessionOverridesGlobalAutocommitCompletionTypeAndSelectLimit() throws IOException, SQLException {
         logins.writeMyCnf("password=secret");
@@ -102,7 +105,7 @@ class LoginsMySqlIT {
         }
     }
 
-    /** MySQL also asks some unknown accounts for this method, and the message did not sound like a refusal. */
+    /** MySQL also requests this method for some unknown accounts, so the message must say that access was denied. */
     @Test
     void sha256PasswordLoginIsRefusedWithAdviceToUseCachingSha2() {
         server.execute("create user old identified with sha256_password by 'secret'");

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is made from the commands themselves: manual pages, completion, and the launcher's list of those that start fast. */
+/**
+ * Tests what must match the commands' definitions: man pages, shell completion, and the launcher's list of
+ * fast-starting commands.
+ */
 class ManualTest {
     @TempDir
     private Path directory;
@@ -40,7 +43,7 @@ class ManualTest {
                 .doesNotContain("rehearse");
     }
 
-    /** These have their own jar, which lacks what others need. */
+    /** The fast start uses a smaller jar, which lacks the classes of all other commands. */
     @Test
     void launcherUsesTheFastStartExactlyForVersionAndCommandsThatQueryANode() throws IOException {
         String launcher = Files.readString(FrenoProcess.PROJECT.resolve("packaging/tree/lib/launch"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people and scripts get of the commands that ask a running node. */
+/** Tests the output and exit codes of the commands that send requests to a running node. */
 class NodeCommandsIT {
     private final CommandNode node = CommandNode.shared();
 
@@ -83,7 +83,7 @@ class NodeCommandsIT {
                 .isEqualTo("No app is throttled.\n\nNo host is skipped.\n\nNo app is exempt.\n");
     }
 
-    /** Commands said that all was done, and the name was of nothing. */
+    /** Regression: commands reported success for a store or rule that does not exist. */
     @Test
     void ruleCommandsReportAnUnknownStoreAndAMissingRule() {
         ExitCodeAndOutput throttled = node.runAsOperator("throttle", "batch2", "-s", "man1");
@@ -166,7 +166,10 @@ class NodeCommandsIT {
         assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
-    /** "No freno node answers", and exit code 3: a job waited for a node that was well. */
+    /**
+     * Regression: an invalid name was reported as "no freno node answers" with exit code 3, so a job waited for a
+     * healthy node.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                 check --app a/b --store main1        | 'a/b' is no name of an app, store or host: it has a slash

@@ -8,14 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What commands print of texts that databases, clients and other programs have chosen. */
+/** Tests how commands print untrusted text that comes from databases, clients and other programs. */
 class PrintedTextTest {
-    /** A colour, a window's title, the one-character form of ESC [, a line break, a mark that reverses text, one without width. */
+    /**
+     * Escape sequences for a colour and a window title, the one-character CSI, a line break, a right-to-left mark and a
+     * zero-width character.
+     */
     private static final String HOSTILE = "a\\u001b[31mb\\u001b]0;t\\u0007c\\u009b1md\\r\\ne\\u202ef\\u200bg\\u2028h";
 
     private static final String PLAIN = "a?[31mb?]0;t?c?1md??e?f?g?h";
 
-    /** Whatever a command looks at, in one object. */
+    /** One JSON response with all fields that any of the commands reads. */
     private static final String ANSWER = """
             {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a", "StatusCode": 429,
              "Text": "HOSTILE", "Done": "HOSTILE", "Steps": [{"Text": "HOSTILE"}], "Reason": "PROBE_FAILED", "Message": "HOSTILE", "Host": "HOSTILE",
@@ -35,7 +38,10 @@ class PrintedTextTest {
         }
     }
 
-    /** An account, a transaction's name or an error of a database controlled the terminal, and tore tables. */
+    /**
+     * Regression: control characters in an account name, a transaction name or a database error reached the terminal,
+     * and broke tables.
+     */
     @ParameterizedTest
     @CsvSource({
         "/now,                   stores --hosts",

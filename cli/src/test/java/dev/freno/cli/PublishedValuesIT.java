@@ -68,7 +68,10 @@ class PublishedValuesIT {
         Eventually.eventually("entry", NodeFixture.SOON, () -> memcached.readValue(KEY), Optional::isPresent);
     }
 
-    /** Reads until the entry is there or not, as wanted; on the way it was never older than freno lets a value be. */
+    /**
+     * Polls memcached until the entry is present or absent, as requested, and asserts that no value read meanwhile was
+     * stale.
+     */
     private static void readUntil(boolean there) {
         AtomicLong oldestMillis = new AtomicLong();
         Eventually.eventually("entry", NodeFixture.SOON, () -> {

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that live as processes: what signals do to them, and to what they run. */
+/** Tests how signals affect {@code freno run}, {@code wait} and {@code watch}, and the child process of {@code run}. */
 @ExtendWith(LogsOnFailure.class)
 class RunCommandIT {
-    /** Writes a file that grows for as long as it runs, from a process that it has started. */
+    /** A shell command whose child process appends to a file for as long as the child runs. */
     private static final String JOB = "sh -c 'while :; do echo >>ticks; sleep 0.02; done' & echo $! >pid; wait";
 
     private final CommandNode node = CommandNode.shared();
@@ -47,7 +47,10 @@ class RunCommandIT {
         Eventually.eventually("the job runs", NodeFixture.SOON, () -> ticks() > before);
     }
 
-    /** T in /proc is a stopped process. A shell may be in D for ever instead: it has just begun a command, and that one is stopped. */
+    /**
+     * Waits until the job is stopped, which is the state T in /proc. A shell can stay in the state D instead, if its
+     * newly forked child was stopped.
+     */
     private void awaitHeld() {
         Eventually.eventually("the job stands still", NodeFixture.SOON, () -> {
             String pid = Files.readString(directory.resolve("pid")).strip();
@@ -84,7 +87,7 @@ class RunCommandIT {
         }
     }
 
-    /** Else it would stand still for ever, with all that it has locked. */
+    /** Otherwise the command would stay paused forever, and keep its locks. */
     @Test
     void killingFrenoRunEndsItsPausedCommand() throws Exception {
         try (FrenoProcess run = start("run", "--pause", "--", "sh", "-c", JOB)) {

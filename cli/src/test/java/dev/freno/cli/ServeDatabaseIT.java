@@ -48,7 +48,7 @@ class ServeDatabaseIT {
     @TempDir
     private Path directory;
 
-    /** Runs the command with a home of its own. */
+    /** Starts a command with a temporary home directory. */
     private FrenoProcess freno(String... arguments) throws IOException {
         Path home = Files.createDirectories(directory.resolve("home"));
         List<String> environment = List.of(

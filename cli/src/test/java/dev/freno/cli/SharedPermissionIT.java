@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Threads of a job that share what the files of {@code clients} know. */
+/** Tests the libraries in {@code clients} with several threads that share one permission object. */
 class SharedPermissionIT {
     private static final Map<String, String> JOBS = Map.of("python", """
                     from threading import Thread
@@ -64,7 +64,7 @@ class SharedPermissionIT {
     @TempDir
     private Path directory;
 
-    /** Says that it has no leader when both threads have asked. */
+    /** Waits until both threads have sent a check, and then responds that the group has no leader. */
     private void answer(HttpExchange exchange) throws IOException {
         questions.incrementAndGet();
         both.countDown();
@@ -79,7 +79,10 @@ class SharedPermissionIT {
         }
     }
 
-    /** Each thread went on to the next node, and of two that is the first again. */
+    /**
+     * Regression: each thread advanced the shared index of the current node, so with two nodes the client returned to
+     * the first one.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void twoClientThreadsBothSwitchFromALeaderlessNodeToTheNextNode(String language) throws IOException {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stop in order has exit code 0, whatever clients are doing. */
+/** A clean shutdown has exit code 0, even while clients send requests. */
 @ExtendWith(LogsOnFailure.class)
 class StopIT {
     private static final int BUSY = 8;
@@ -34,7 +34,7 @@ class StopIT {
         }
     }
 
-    /** Until everything had started, a stop in order looked like a death by the signal: exit code 143. */
+    /** Regression: SIGTERM during the start ended the process with exit code 143. */
     @Test
     void sigtermDuringStartupShutsTheNodeDownWithExitCode0() {
         try (NodeFixture node = NodeFixture.start(directory)) {
@@ -81,7 +81,10 @@ class StopIT {
         return idle;
     }
 
-    /** Commands and reports, until the connection ends; what is answered must be whole and fine. */
+    /**
+     * Sends commands and report requests until the connection closes, and asserts that each response is complete and
+     * successful.
+     */
     private static void ask(NodeFixture node, int client, CountDownLatch underWay, Queue<String> broken) {
         try (KeepAliveConnection connection = node.connect()) {
             for (int i = 0; ; i++) {

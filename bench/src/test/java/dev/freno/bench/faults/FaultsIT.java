@@ -12,10 +12,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short form of {@code freno bench faults}: three nodes, hurt for a quarter of a minute. */
+/** Runs {@code freno bench faults} briefly: faults are injected into three nodes for 15 seconds. */
 @Tag("slow")
 class FaultsIT {
-    /** It kills the leader, freezes the next and unplugs another, and then stalls a database if there is time left. */
+    /**
+     * This seed kills the leader, freezes the next leader, disconnects another node, and stalls a database if time is
+     * left.
+     */
     private static final long SEED = 21_195;
 
     private static final Duration TIME = Duration.ofSeconds(16);

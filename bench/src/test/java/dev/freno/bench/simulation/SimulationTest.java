@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
-    /** Every machine runs all of these, however long that takes. {@code freno bench simulate} runs more. */
+    /**
+     * The number of simulated histories, which does not depend on the machine's speed. {@code freno bench simulate}
+     * runs more.
+     */
     private static final int HISTORIES = 300;
 
     private static final Duration NO_LIMIT = Duration.ofDays(1);
@@ -79,7 +82,10 @@ class SimulationTest {
                 .isNull();
     }
 
-    /** The node and the world shared a random generator, so that one more probe turned a seed into another history. */
+    /**
+     * Regression: the node and the simulated servers shared a random generator, so one more probe changed the history
+     * of a seed.
+     */
     @Test
     void simulatedServerEventsDoNotDependOnTheNodesRandomSeed() {
         Vertx vertx = Vertx.vertx();

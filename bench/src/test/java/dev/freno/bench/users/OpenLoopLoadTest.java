@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class OpenLoopLoadTest {
     private static final long MILLI = 1_000_000;
 
-    /** Stands still unless a test moves it, or somebody waits. */
+    /** A clock that advances only when a test moves it, or when the code under test sleeps. */
     private static final class MovableClock implements OpenLoopLoad.Clock {
         private long nanos = 77;
 

@@ -12,7 +12,10 @@ class PacingComparisonTest {
     private static final JobPacing SLEEP = JobPacing.fixedSleep(20);
     private static final JobPacing BUSY = new JobPacing("busy ≤ 1", JobPacing.PacingKind.BUSY, _ -> {});
 
-    /** Users wait 10 ms without a job, 15 ms with one that sleeps, and 30 ms with one that does not. */
+    /**
+     * Returns results in which the users' latency is 10 ms without a job, 15 ms beside a job that sleeps, and 30 ms
+     * beside a job that does not.
+     */
     private static ScenarioResults results(double rows, double... latencies) {
         ScenarioResults results = new ScenarioResults(List.of(JobPacing.NO_JOB, NONE, SLEEP, BUSY));
         for (double latency : latencies) {

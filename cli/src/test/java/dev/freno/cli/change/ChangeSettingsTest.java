@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChangeSettingsTest {
-    /** What was saved by earlier versions is found by this name. */
+    /** freno finds the checkpoints of earlier releases by these names. */
     @Test
     void checkpointNamesAreTheSameAsInEarlierReleases() {
         assertThat(name(new ChangeTask.Statements(

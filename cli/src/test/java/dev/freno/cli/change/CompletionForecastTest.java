@@ -21,7 +21,10 @@ class CompletionForecastTest {
         assertThat(forecast.remainingTime(2_100)).isEqualTo(Duration.ofSeconds(100));
     }
 
-    /** The pace was that of the second half, so a single hold there, or none, spoilt the forecast. */
+    /**
+     * Regression: the forecast used only the second half of the run, so a single wait in that half, or none, distorted
+     * it.
+     */
     @Test
     void remainingTimeAssumesTheSameShareOfWaitingAsSoFar() {
         forecast.addSample(Duration.ofSeconds(50), Duration.ofSeconds(50), 0);

@@ -69,8 +69,8 @@ class DatabaseIT {
     }
 
     /**
-     * '05/02/2021' was 2 May and not 5 February, as in psql, and a time was one of another zone: other rows were
-     * deleted.
+     * Regression: the job read '05/02/2021' as 2 May where psql reads 5 February, and used another time zone, so it
+     * deleted other rows.
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "?sslmode=disable", "?sslmode=require"})
@@ -93,7 +93,10 @@ class DatabaseIT {
                 .withMessageEndingWith("PGDATESTYLE='ISO, DMY'");
     }
 
-    /** Other applications behind the same pooler lost statements after 1.5 s, even when the job was over. */
+    /**
+     * Regression: the job's statement timeout of 1.5 s cancelled statements of other PgBouncer clients, even after the
+     * job had ended.
+     */
     @Test
     @EnabledIf("isPoolerInstalled")
     void timeoutsOfAJobDoNotLeakToOtherPgBouncerClients() throws IOException, SQLException {
@@ -189,7 +192,9 @@ class DatabaseIT {
         ServerRoles.requirePrimaryAndReplicas(database, watching(replicas));
     }
 
-    /** With --replica, a job took a primary for its own replica, and went on while the real one was behind. */
+    /**
+     * Regression: {@code --replica} accepted the primary itself, so the job kept writing while the real replica lagged.
+     */
     @Test
     void replicaFlagRejectsServersThatDoNotReplicateFromThePrimary() throws IOException, SQLException {
         Database primary = job(lab.primary().address(), "");
@@ -215,7 +220,7 @@ class DatabaseIT {
         }
     }
 
-    /** It took a minute to fail, without the reason. */
+    /** Regression: the job retried for a minute, and then failed without naming the cause. */
     @Test
     void readOnlySessionIsRejectedWithTheNameOfTheSetting() {
         assertThatIOException()
@@ -224,7 +229,6 @@ class DatabaseIT {
                 .withMessageContaining("default_transaction_read_only is on for 'job'");
     }
 
-    /** Only the address of the primary alone could be given. */
     @Test
     void urlWithSeveralHostsConnectsToThePrimary() throws SQLException {
         Database found = job(lab.standby(0).address() + "," + lab.primary().address(), "")
@@ -232,7 +236,9 @@ class DatabaseIT {
         assertThat(found.url().server()).hasToString(lab.primary().address());
     }
 
-    /** The watcher also compared the name in the certificate, unlike the job. */
+    /**
+     * Regression: with verify-ca, the probes also verified the certificate's host name, unlike the job's connection.
+     */
     @Test
     void probesWithVerifyCaAcceptACertificateForAnotherHostName() throws SQLException {
         Database database = job(
@@ -252,7 +258,10 @@ class DatabaseIT {
         assertThat(warnings).isEmpty();
     }
 
-    /** GRANT pg_monitor TO job was the advice, but job had it. */
+    /**
+     * Regression: the advice granted pg_monitor to the login role, which already had it, instead of the role set for
+     * the session.
+     */
     @Test
     void suggestedGrantNamesTheSessionsCurrentRole() throws SQLException {
         lab.primary().execute("create role owner");
@@ -266,7 +275,7 @@ class DatabaseIT {
         }
     }
 
-    /** "0 rows match" and "Done" were all that it said. */
+    /** Regression: if row level security hid all rows, the job printed only "0 rows match" and "Done". */
     @Test
     void hintMentionsRowLevelSecurityIfItAppliesToTheAccount() throws SQLException {
         Database database = job(lab.primary().address(), "?schema=tenants");
@@ -282,7 +291,7 @@ class DatabaseIT {
         }
     }
 
-    /** Nothing was changed for minutes, without a reason. */
+    /** Regression: the job made no progress for minutes, and printed no reason. */
     @Test
     void commitThatWaitsForASynchronousStandbyIsReportedWithItsName() throws Exception {
         Database database = job(lab.primary().address(), "");

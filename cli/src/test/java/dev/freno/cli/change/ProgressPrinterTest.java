@@ -72,7 +72,7 @@ class ProgressPrinterTest {
                 .check("job", "mysql/main");
     }
 
-    /** The job only said "access denied (standbys)". */
+    /** Regression: the job printed only "access denied (standbys)". */
     @Test
     void missingRightToSeeStandbysIsReportedWithTheGrant() {
         assertThat(WaitReasons.describeRefusal(answer("standbys", "standbys"))).contains("GRANT pg_monitor");
@@ -82,7 +82,7 @@ class ProgressPrinterTest {
         view.onChunkCommitted(chunk(changed, 2_000, changed, finished));
     }
 
-    /** Passes half a minute, after which there is a line. */
+    /** Advances the clock by the log interval of 30 seconds, and returns the progress line. */
     private String line() {
         out.reset();
         now += 30_000;
@@ -90,7 +90,7 @@ class ProgressPrinterTest {
         return said();
     }
 
-    /** Without the date and time, which each line of a log must begin with. */
+    /** Returns the output without the timestamp with which each log line must begin. */
     private String said() {
         return out.toString(StandardCharsets.UTF_8)
                 .strip()
@@ -133,7 +133,6 @@ class ProgressPrinterTest {
         assertThat(said()).startsWith("Stopped: 600 rows deleted.");
     }
 
-    /** It is on the pages, too. */
     @Test
     void progressBarMatchesTheManual() throws IOException {
         ProgressPrinter drawn = view(liveTerminal());
@@ -178,8 +177,8 @@ class ProgressPrinterTest {
     }
 
     /**
-     * The rows that were deleted while the database counted were added again, and the end of a job came much earlier
-     * than its forecast.
+     * Regression: rows that were deleted while the count was running were added to the total again, so the forecast was
+     * far too late.
      */
     @Test
     void rowsDeletedDuringTheCountAreNotCountedTwice() {
@@ -191,7 +190,7 @@ class ProgressPrinterTest {
         assertThat(line()).startsWith("50 %  500 deleted");
     }
 
-    /** The rows of the run before were missing in the total if the count had begun before the first chunk. */
+    /** Regression: the total lacked the rows of the previous run if the count had begun before the first chunk. */
     @Test
     void totalOfAResumedJobIncludesTheRowsOfEarlierRuns() {
         view.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
@@ -201,7 +200,10 @@ class ProgressPrinterTest {
         assertThat(line()).startsWith("50 %  1,000 deleted");
     }
 
-    /** The end was shown as now for as long as the job read the rows after the last one that matches. */
+    /**
+     * Regression: the forecast showed the current time for as long as the job scanned the rows after the last matching
+     * row.
+     */
     @Test
     void forecastUsesScannedRowsAfterTheLastMatchingRow() {
         begin();
@@ -212,7 +214,7 @@ class ProgressPrinterTest {
         assertThat(line()).contains("done by");
     }
 
-    /** The error that followed said to look at the table first. */
+    /** An error message that follows the summary can warn against repeating the command. */
     @Test
     void stopSummaryWithoutAdviceDoesNotMentionResuming() {
         begin();
@@ -233,7 +235,7 @@ class ProgressPrinterTest {
         assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s (db3 is 4.2 s behind).");
     }
 
-    /** It was the total of all runs, with the time of the last one. */
+    /** Regression: the summary combined the rows of all runs with the duration of the last run. */
     @Test
     void summaryOfAResumedJobSeparatesThisRunFromEarlierRuns() {
         view.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReplicasTest {
-    /** The job showed 2001:db8::1, and --ignore with this name changed nothing. */
+    /** Regression: the job printed the name 2001:db8::1, but {@code --ignore} did not match that name. */
     @Test
     void standbyWithoutAnApplicationNameIsNamedAfterItsAddress() {
         assertThat(Replicas.standbyName(Map.of("application_name", "walreceiver", "address", "2001:db8::1")))
@@ -24,7 +24,7 @@ class ReplicasTest {
                 .isEqualTo("local");
     }
 
-    /** While the slot of a dead consumer filled the disk, the job went on without a word. */
+    /** Regression: the job continued without a warning while the slot of a dead consumer filled the disk. */
     @Test
     void jobWarnsWhenItStopsWaitingForAnAbandonedReplicationSlot() {
         List<String> warnings = new ArrayList<>();

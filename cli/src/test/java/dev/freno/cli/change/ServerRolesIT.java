@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
-    /** Statements may take a second, and wait for a lock for half of one. */
+    /** Timing options with a statement timeout of one second, and a lock timeout of half a second. */
     static final ChangeSettings.TimingOptions PACE =
             new ChangeSettings.TimingOptions(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
 
@@ -64,7 +64,10 @@ class ServerRolesIT {
                         null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
     }
 
-    /** The rows were deleted on the replica alone, and its replication stopped at the next change of one of them. */
+    /**
+     * Regression: the job deleted rows on the replica only, so replication broke when the primary next changed one of
+     * those rows.
+     */
     @Test
     void jobOnAReplicaIsRejectedWithTheAddressOfThePrimary() throws IOException, SQLException {
         String primary = lab.primary().address();
@@ -90,7 +93,10 @@ class ServerRolesIT {
         require(database("job:secret", lab.primary()), List.of(), lab.replica(0));
     }
 
-    /** The driver made each session strict, so that a job failed where mysql cuts a text. */
+    /**
+     * Regression: the driver enabled strict mode in each session, so a job failed where the mysql client truncates a
+     * string.
+     */
     @Test
     void sessionUsesTheServersSqlMode() throws SQLException {
         String mode = lab.primary().queryText("select @@global.sql_mode");

@@ -13,7 +13,7 @@ class ConfigFileSupportTest {
     @TempDir
     private Path directory;
 
-    /** What systemd 252 made of the same text. */
+    /** The expected values are those that systemd 252 read from the same text. */
     @Test
     void environmentFileIsParsedAsSystemdParsesIt() throws IOException {
         Path file = Files.writeString(directory.resolve("freno"), """
@@ -48,7 +48,10 @@ class ConfigFileSupportTest {
                         Map.entry("TWICE", "2")));
     }
 
-    /** The password was changed in the service's file, and 'config reload' and 'config check' said that all was in force. */
+    /**
+     * Regression: after a password was changed in the service's environment file, {@code config reload} and {@code
+     * config check} reported that the node used the current settings.
+     */
     @Test
     void variablesChangedSinceTheServiceStartedAreReportedByName() throws IOException {
         Path file =

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ChangeCommandTest {
-    /** Each form needs all of its parts, and takes none of another one. */
+    /** Each form of the command requires all of its flags, and rejects the flags of the other forms. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -62,7 +62,7 @@ class ChangeCommandTest {
                 .doesNotContain("secret");
     }
 
-    /** The job watched the replicas instead, and did not say so. */
+    /** Regression: the job silently ignored {@code --store}, and watched the replicas instead. */
     @Test
     void storeFlagWithoutTheFrenoFlagIsRejected() {
         String[] job = {"change", "--database", "mysql://job@db1/shop", "--store", "main1"};

@@ -44,7 +44,10 @@ class PausableProcessTest {
         }
     }
 
-    /** It left its command running without a guard, and reported that the command could not be run. */
+    /**
+     * Regression: freno reported that the command could not be run, but left the command running without its guard
+     * shell.
+     */
     @Test
     void commandIsNotStartedIfTheGuardShellIsMissing() {
         assertThatThrownBy(() -> PausableProcess.start(List.of("/none/command"), clock::get, "/none/sh"))

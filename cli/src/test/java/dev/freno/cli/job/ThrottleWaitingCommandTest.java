@@ -19,7 +19,7 @@ class ThrottleWaitingCommandTest {
                         .toArray(String[]::new));
     }
 
-    /** "job must wait on main1", with exit code 0. */
+    /** Regression: the command printed "job must wait on main1", but exited with 0. */
     @Test
     void checkCommandReportsThatAnExemptAppMayWrite() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/check/job/mysql/main1", """
@@ -32,7 +32,7 @@ class ThrottleWaitingCommandTest {
         }
     }
 
-    /** It asked the first node forever, which had no leader, while the second one had. */
+    /** Regression: the command polled the first node forever, although only the second node had a leader. */
     @Test
     void waitCommandTriesTheNextNodeIfOneHasNoLeader() {
         try (FakeFreno lost =
@@ -46,7 +46,7 @@ class ThrottleWaitingCommandTest {
         }
     }
 
-    /** It ended with an error, and the job with it, while an operator replaced the configuration. */
+    /** Regression: the command failed, and ended the job, while an operator replaced the configuration. */
     @Test
     void waitCommandKeepsWaitingIfTheStoreIsBrieflyUnknown() {
         String unknown = "{\"StatusCode\":404,\"Reason\":\"NO_SUCH_STORE\"}";
@@ -62,7 +62,9 @@ class ThrottleWaitingCommandTest {
         }
     }
 
-    /** It kept its connection to a node without a leader, though the balancer knew others. */
+    /**
+     * Regression: the command kept its connection to a leaderless node, although the load balancer had healthy nodes.
+     */
     @Test
     void waitCommandReconnectsWhenItsConnectionLeadsToALeaderlessNode() throws IOException {
         try (ConnectionCountingFreno balancer = ConnectionCountingFreno.withLeaderlessFirstNode()) {

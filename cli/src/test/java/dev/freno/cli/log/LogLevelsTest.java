@@ -44,7 +44,9 @@ class LogLevelsTest {
         ROOT.setLevel(root);
     }
 
-    /** Serves with a file that is missing, which ends after the levels are set. */
+    /**
+     * Runs {@code serve} with a missing configuration file, so that the command ends after it has set the log levels.
+     */
     private void serve(String... flags) {
         List<String> arguments = new ArrayList<>(List.of(flags));
         arguments.addAll(
@@ -70,7 +72,7 @@ class LogLevelsTest {
         assertThat(ROOT.getLevel()).isEqualTo(Level.ERROR);
     }
 
-    /** Lines were written by the threads that log them: a reader of the log that stopped reading stopped the checks. */
+    /** Regression: log lines were written synchronously, so checks hung if the reader of the log stopped reading. */
     @Test
     void logAppenderIsAsynchronousAndNeverBlocks() {
         List<Appender<ILoggingEvent>> appenders = new ArrayList<>();

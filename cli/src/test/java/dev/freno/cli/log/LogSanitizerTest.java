@@ -36,7 +36,7 @@ class LogSanitizerTest {
                 .isEqualTo("it sent " + PLAIN + System.lineSeparator());
     }
 
-    /** The messages of exceptions came into the log as they were, too. */
+    /** Regression: the messages of exceptions were logged unsanitized. */
     @ParameterizedTest
     @ValueSource(strings = {"%ex", "%xEx", "%rEx", "%throwable"})
     void untrustedExceptionMessagesCannotAddLogLines(String word) {

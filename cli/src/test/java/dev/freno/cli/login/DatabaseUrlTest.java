@@ -51,7 +51,10 @@ class DatabaseUrlTest {
         assertThat(url.toString()).doesNotContain("p@s");
     }
 
-    /** The job deleted on localhost, or on the server in front of the question mark. */
+    /**
+     * Regression: the host option was ignored, so the job deleted rows on localhost, or on the host before the question
+     * mark.
+     */
     @ParameterizedTest
     @CsvSource({
         "postgresql:///shop?host=db1, db1:5432",
@@ -76,7 +79,9 @@ class DatabaseUrlTest {
                 .containsExactly(new InstanceKey("db1", 5433), new InstanceKey("db2", 5433));
     }
 
-    /** The job deleted from the table of the same name in another schema. */
+    /**
+     * Regression: the schema option was ignored, so the job deleted from the table of the same name in another schema.
+     */
     @ParameterizedTest
     @CsvSource({
         "?schema=My Shop, currentSchema, '\"My Shop\"'",
@@ -89,7 +94,7 @@ class DatabaseUrlTest {
                 .isEqualTo(Map.of(name, value));
     }
 
-    /** What the driver did not know was ignored. */
+    /** Regression: options that the driver does not have were silently ignored. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -138,7 +143,7 @@ class DatabaseUrlTest {
                 .isEqualTo(Map.of("connectTimeout", "3000"));
     }
 
-    /** The replicas were asked with another account, and held the job forever. */
+    /** Regression: the probes logged in to the replicas with another account, so the job waited forever. */
     @Test
     void userAndPasswordCanBeGivenAsUrlOptions() {
         DatabaseUrl url = DatabaseUrl.parse("postgresql://db1/shop?user=job&password=p%40s&sslmode=require");
@@ -147,7 +152,7 @@ class DatabaseUrlTest {
         assertThat(optionsOf(url)).isEqualTo(Map.of("sslmode", "require"));
     }
 
-    /** The driver ignored the word of MySQL's own programs, and the session was not encrypted. */
+    /** Regression: the driver ignored the mysql client's {@code ssl-mode}, so the session was not encrypted. */
     @Test
     void mySqlSslModesAreTranslatedForTheDriver() {
         assertThat(optionsOf(DatabaseUrl.parse("mysql://db1/shop?ssl-mode=REQUIRED")))

@@ -84,7 +84,10 @@ class LoginResolverTest {
         assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("job/with blank ");
     }
 
-    /** Only variables for the account had an effect. With PGOPTIONS, another table was changed than psql shows. */
+    /**
+     * Regression: freno read only the variables for the account. It ignored PGOPTIONS, and so changed another table
+     * than psql would.
+     */
     @Test
     void postgresLoginHonoursTheEnvironmentVariablesOfPsql() {
         Map<String, String> variables = Map.of(
@@ -134,7 +137,7 @@ class LoginResolverTest {
                 .withMessageContaining("no service 'other'");
     }
 
-    /** libpq looks at the certificate if it finds an authority, and shows its own certificate if there is one. */
+    /** libpq verifies the server's certificate if root.crt exists, and sends a client certificate if one exists. */
     @Test
     void postgresLoginUsesTheDefaultTlsFilesOfLibpq() throws IOException {
         Path folder = Files.createDirectory(home.resolve(".postgresql"));
@@ -145,7 +148,7 @@ class LoginResolverTest {
                         Map.of("sslmode", "verify-ca", "sslrootcert", authority.toString(), "sslkey", key.toString()));
     }
 
-    /** The job could not log in where mariadb can. */
+    /** Regression: the job could not log in with an option file that works for the mariadb client. */
     @Test
     void optionFileIsParsedAsTheMariaDbClientParsesIt() throws IOException {
         Files.writeString(home.resolve(".my.cnf"), """

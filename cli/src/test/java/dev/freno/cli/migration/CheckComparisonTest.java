@@ -18,7 +18,10 @@ class CheckComparisonTest {
         return new ComparedAnswer(status, new MetricValue(value, 1), status == 200 ? "" : "Threshold exceeded", "");
     }
 
-    /** One that answers 200 here, and there what the function says, each half second for ten seconds. */
+    /**
+     * Compares two nodes every half second for ten seconds. The local answer is constant, and the function returns the
+     * other node's answer.
+     */
     private static CheckComparison compare(
             CheckComparison comparison, ComparedAnswer here, IntFunction<ComparedAnswer> there) {
         for (int i = 0; i < 20; i++) {

@@ -72,7 +72,10 @@ class CompareCommandTest {
         assertThat(compare().out()).containsPattern("mysql/main3 .* there: No such metric");
     }
 
-    /** The further metrics of a store, as each PostgreSQL store has them, were asked about as stores: exit code 2. */
+    /**
+     * Regression: the additional metrics of a store, which every PostgreSQL store has, were checked as stores, and the
+     * command exited with 2.
+     */
     @Test
     void compareChecksAStoreWithSeveralMetricsOnlyOnce() {
         ours.respondWith(

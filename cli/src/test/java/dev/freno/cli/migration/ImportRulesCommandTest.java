@@ -33,7 +33,7 @@ class ImportRulesCommandTest {
         return CommandNode.runWithoutServer(arguments);
     }
 
-    /** As the original writes it: with nanoseconds and its own offset. */
+    /** Formats an expiry time as the original freno does, with nanoseconds and a time zone offset. */
     private static String inMinutes(double minutes) {
         Instant end = Instant.now().plusNanos((long) (minutes * 60e9));
         return OffsetDateTime.ofInstant(end, ZoneOffset.ofHours(2)).toString();
@@ -63,7 +63,7 @@ class ImportRulesCommandTest {
                         "all .* no: in the original this name is one app, here it" + " would mean all apps"));
     }
 
-    /** The alert's rule was taken over for good, and hid that of the operator. */
+    /** Regression: an alert's throttle was imported as an ordinary rule, and hid the operator's rule. */
     @Test
     void importSkipsThrottlesSetByAlerts() {
         String held = """
@@ -109,7 +109,7 @@ class ImportRulesCommandTest {
         assertThat(outcome.err()).contains("http://127.0.0.1:1 (nothing listens there)", "--from");
     }
 
-    /** The error recommended flags that give a login to the other node only. */
+    /** Regression: the error recommended login flags that apply only to the destination node. */
     @Test
     void importExplainsHowToLogInToTheSourceNode() {
         original.respondUnauthorized("/consensus/status");
@@ -128,7 +128,7 @@ class ImportRulesCommandTest {
         assertThat(outcome.err()).startsWith("--from: 'old:8087' is no address");
     }
 
-    /** Without http://, the login was shown. */
+    /** Regression: the error contained the password if the URL lacked http://. */
     @Test
     void errorForAnInvalidSourceUrlHidesItsCredentials() {
         assertThat(CommandNode.runWithoutServer("import-rules", "--from", "job:secret@old:8087")

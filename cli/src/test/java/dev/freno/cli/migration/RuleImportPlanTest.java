@@ -34,7 +34,10 @@ class RuleImportPlanTest {
                 .isZero();
     }
 
-    /** An app that was stopped there went on here, because the rule for another spelling of its name came first. */
+    /**
+     * Regression: a fully throttled app could write after the import, because the rule for another spelling of its name
+     * came first.
+     */
     @Test
     void stricterRuleWinsIfAppNamesDifferOnlyInCase() {
         List<ImportDecision> steps =
@@ -51,7 +54,7 @@ class RuleImportPlanTest {
                 .containsExactly(ImportOutcome.LEFT_OUT, ImportOutcome.DIFFERENT);
     }
 
-    /** Zero minutes would mean for ever. */
+    /** A TTL of zero minutes would make the rule permanent. */
     @Test
     void expiredOrAlmostExpiredRuleIsNotImported() {
         for (long left : new long[] {-MINUTE, 0, 1, MINUTE}) {

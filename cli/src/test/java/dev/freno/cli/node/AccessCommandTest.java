@@ -130,7 +130,7 @@ class AccessCommandTest {
         assertThat(err.toString()).contains("there is no 'job'");
     }
 
-    /** It wrote to the process's own output then. */
+    /** Regression: picocli switched to {@code System.err} if another thread had replaced that stream. */
     @Test
     @ResourceLock(Resources.SYSTEM_ERR)
     void commandKeepsItsErrorWriterWhenSystemErrIsReplaced() {
@@ -167,7 +167,7 @@ class AccessCommandTest {
         assertThat(file).doesNotExist();
     }
 
-    /** The command succeeded, and the node refused the file: it did not start again. */
+    /** Regression: the command succeeded, but the node rejected the access file, and could not restart. */
     @Test
     void userAndTokenCannotShareAName() throws IOException {
         runWith("secret", "access", "add-user", "alice", at());
@@ -183,7 +183,7 @@ class AccessCommandTest {
         assertThat(file).hasContent(before);
     }
 
-    /** The same, with the user in the configuration itself, of which something else is wrong here. */
+    /** The name conflict must be detected even if the configuration has an unrelated error. */
     @Test
     void tokenCannotTakeTheNameOfAUserInTheConfiguration() throws IOException {
         Files.writeString(config, """
@@ -198,7 +198,7 @@ class AccessCommandTest {
         assertThat(file).doesNotExist();
     }
 
-    /** It waited for the end of its input. */
+    /** Regression: the command waited for the end of standard input. */
     @Test
     void addUserWithoutATerminalReadsOnlyOneLineOfInput() {
         System.setIn(new SequenceInputStream(

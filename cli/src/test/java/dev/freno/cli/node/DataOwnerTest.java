@@ -18,7 +18,9 @@ final class DataOwnerTest {
         return new NodeGroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), directory, forced);
     }
 
-    /** Of whoever runs this test, or of another one if that is root. */
+    /**
+     * Creates data that belongs to the user who runs this test, or to another user if that is root. Returns the owner.
+     */
     private String makeData() throws IOException {
         Path file = Files.createFile(directory.resolve("freno.lock"));
         if (Files.getOwner(file).getName().equals("root")) {
@@ -27,7 +29,7 @@ final class DataOwnerTest {
         return Files.getOwner(file).getName();
     }
 
-    /** What it left there kept the service from starting again. */
+    /** Regression: files that root left in the data directory kept the service from restarting. */
     @Test
     void rootIsToldToUseSudoIfAnotherUserOwnsTheDataDirectory() throws IOException {
         String owner = makeData();

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A configuration with a wrong password was "fine", and nobody knew before jobs waited. */
+/** Tests {@code freno config check --connect}, which finds a wrong password before jobs have to wait because of it. */
 class DatabaseConnectionCheckIT {
     private static String store(MariaDbCluster lab, String name, String password, String host) {
         return """

@@ -15,7 +15,9 @@ class GroupCommandTest {
     @TempDir
     private Path directory;
 
-    /** The group of the node on this machine was shown, with exit code 0, although flags named another one. */
+    /**
+     * Regression: the command showed the local node's group, with exit code 0, although the flags named another group.
+     */
     @Test
     void groupStatusWithRaftFlagsDoesNotQueryTheLocalNode() throws Exception {
         String config = Files.writeString(

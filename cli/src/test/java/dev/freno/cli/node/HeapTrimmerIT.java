@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the launcher's collector does with garbage that has grown old. */
+/** Tests that the garbage collector that the launcher selects frees garbage in the old generation. */
 @Tag("slow")
 class HeapTrimmerIT {
     private static final int MEBI = 1 << 20;
@@ -29,7 +29,7 @@ class HeapTrimmerIT {
         assertThat(tenuredAfterGarbage(true)).as("MiB with").isLessThan(FEW);
     }
 
-    /** While the whole heap is collected, the node stands still. One collection may follow the start. */
+    /** A full collection pauses the node. One full collection after the start is acceptable. */
     @Test
     void probeResultsOfThousandsOfHostsAreNotPromotedToTheOldGeneration() throws Exception {
         Path options = FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options");
@@ -40,7 +40,7 @@ class HeapTrimmerIT {
         return run("-XX:+UseSerialGC", "-Xms16m", "-Xmx160m", Forgetful.class.getName(), Boolean.toString(trims));
     }
 
-    /** What a program printed, which gets the tests' class path. */
+    /** Runs a Java program with the tests' class path, and returns the number that it prints. */
     private static int run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -53,7 +53,10 @@ class HeapTrimmerIT {
         return Integer.parseInt(out.strip());
     }
 
-    /** Holds as much as a node with 2,500 hosts, and reads each of them again and again; prints how often the whole heap was collected. */
+    /**
+     * Keeps as much data as a node with 2,500 hosts, replaces the probe results repeatedly, and prints the number of
+     * full collections.
+     */
     static final class Readings {
         private static final int HOSTS = 2_500;
         private static final int READING = 3_200;
@@ -83,9 +86,9 @@ class HeapTrimmerIT {
     }
 
     /**
-     * Keeps what it makes for long enough that it is promoted, and then forgets it, until that fills most of the heap or
-     * has been collected several times; prints how much is tenured in the end. The collection comes some time after the
-     * limit was crossed, so what was crossed by at most says nothing.
+     * Keeps objects until they are promoted, and then drops them, until they fill most of the heap or several
+     * collections have run. Prints the final size of the old generation. The peak size would be no measure, because a
+     * collection starts some time after the limit is crossed.
      */
     static final class Forgetful {
         private static final MemoryPoolMXBean TENURED = ManagementFactory.getMemoryPoolMXBeans().stream()

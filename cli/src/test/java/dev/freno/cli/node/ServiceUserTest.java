@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What root leaves for the node's user. Where the tests run as somebody else, that one plays the node's user. */
+/**
+ * Tests that the node's user can use the files that root creates. If the tests do not run as root, their user stands in
+ * for the node's user.
+ */
 class ServiceUserTest {
     private static final String NOBODY = "nobody";
 
@@ -27,7 +30,7 @@ class ServiceUserTest {
     private Path config;
     private Path access;
 
-    /** Not where tests have their files, since nobody else may get there. */
+    /** Avoids the tests' usual temporary directory, which other users cannot enter. */
     @BeforeEach
     void create() throws IOException {
         directory = Files.createTempDirectory(Path.of("/tmp"), "freno-test-");
@@ -65,7 +68,7 @@ class ServiceUserTest {
         return said.toString();
     }
 
-    /** The new file was root's alone: logins were refused, and the node did not start again. */
+    /** Regression: only root could read the new file, so logins were refused, and the node could not restart. */
     @Test
     void newAccessFileIsReadableByTheServiceUser() throws IOException {
         String said = run(0, "access", "add-token", "job", "--config", config.toString());
@@ -82,7 +85,7 @@ class ServiceUserTest {
         }
     }
 
-    /** It said that all was fine, as root sees it. */
+    /** Regression: the check passed, because root can read the file. */
     @Test
     void configCheckReportsAnUnreadableFileWithTheCommandThatFixesIt() throws IOException {
         run(0, "access", "add-token", "job", "--config", config.toString());
@@ -102,7 +105,7 @@ class ServiceUserTest {
                 .contains("may not write " + data + ": chown -R " + node.user().getName());
     }
 
-    /** A draft in /root was not checked, and the advice was to let everybody enter there. */
+    /** Regression: a draft in /root was not checked, and the advice was to open that directory to all users. */
     @Test
     void configCheckAcceptsADraftThatOnlyItsOwnerCanRead() throws IOException {
         run(0, "access", "add-token", "job", "--config", config.toString());
@@ -112,7 +115,10 @@ class ServiceUserTest {
                 .doesNotContain("chmod");
     }
 
-    /** It said "fine" for a directory that root had created, and the service could not write to it. */
+    /**
+     * Regression: the check passed for a data directory that root had created, although the service could not write to
+     * it.
+     */
     @Test
     void serviceUserComesFromTheSystemdUnitIfRootOwnsTheDataDirectory() throws IOException {
         Path unit = Files.writeString(directory.resolve("freno.service"), "[Service]\nUser=daemon\n");

@@ -55,7 +55,10 @@ class SystemdWatchdogTest {
         }
     }
 
-    /** The next message; meanwhile the node answers, or does not. */
+    /**
+     * Waits for the next notification to systemd. Meanwhile, the fake node responds to the watchdog's requests only if
+     * the flag is set.
+     */
     private static String heard(Socket systemd, ServerSocket node, boolean answers) throws IOException {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         String message = message(systemd);
@@ -78,7 +81,7 @@ class SystemdWatchdogTest {
         }
     }
 
-    /** Empty if there is none. */
+    /** Returns a pending notification to systemd; empty if there is none. */
     private static String message(Socket systemd) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(100);
         int length = systemd.read(buffer, 0, buffer.capacity());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What commands know of the node on their machine, and what they say where it does not run what is on its disk. */
+/** Tests how commands find the local node, and what they report if its running configuration differs from its file. */
 class LocalNodeAddressTest {
     @TempDir
     private Path directory;
@@ -49,7 +49,7 @@ class LocalNodeAddressTest {
         return said.toString();
     }
 
-    /** Commands asked port 9777, whatever the node's configuration said. */
+    /** Regression: commands used port 9777, whatever the node's {@code ListenPort} was. */
     @Test
     void nodeUrlComesFromTheConfigurationWhichTheErrorNames() {
         assertThat(of(config).urls()).containsExactly("http://localhost:1");
@@ -105,7 +105,7 @@ class LocalNodeAddressTest {
         }
     }
 
-    /** All of them looked fine while nothing of the changed file was in force. */
+    /** Regression: all commands reported success, although the node had applied nothing of the changed file. */
     @Test
     void commandsReportWhyTheNodeRejectedItsChangedConfiguration() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();

@@ -10,9 +10,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
-/** Why no node answers if an address is right but for its scheme. */
+/** Tests the error messages for a URL whose only mistake is http instead of https, or the reverse. */
 class NodeClientTest {
-    /** "its certificate is not trusted: Unsupported or unrecognized SSL message" */
+    /** Regression: the message was "its certificate is not trusted: Unsupported or unrecognized SSL message". */
     @Test
     void httpsToAPlainHttpPortIsNotReportedAsACertificateError() throws IOException {
         assertThat(error("https", "HTTP/1.1 400 Bad Request\r\n\r\n"))
@@ -20,13 +20,16 @@ class NodeClientTest {
                 .doesNotContain("certificate");
     }
 
-    /** "Unexpected end of file from server" */
+    /** Regression: the message was only "Unexpected end of file from server". */
     @Test
     void errorSuggestsHttpsIfAPlainConnectionIsClosed() throws IOException {
         assertThat(error("http", "")).contains("does it need https?");
     }
 
-    /** What a command prints if a server says this to each connection, and closes it. */
+    /**
+     * Returns a command's error output if the server sends this text on each connection, and then closes the
+     * connection.
+     */
     private static String error(String scheme, String answer) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread.startVirtualThread(() -> {

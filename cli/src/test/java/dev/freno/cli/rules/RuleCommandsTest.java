@@ -18,7 +18,10 @@ class RuleCommandsTest {
         }
     }
 
-    /** "--for 30m" left half of the checks allowed if the app was throttled by half. */
+    /**
+     * Regression: {@code --for 30m} kept the ratio of an existing partial throttle, so half of the checks stayed
+     * allowed.
+     */
     @Test
     void throttleWithOnlyADurationSendsRatio1() {
         assertThat(sent("throttle", "job", "--for", "30m")).isEqualTo("POST /throttle-app/job?ttlMinutes=30&ratio=1");
@@ -26,7 +29,7 @@ class RuleCommandsTest {
         assertThat(sent("throttle", "job")).isEqualTo("POST /throttle-app/job");
     }
 
-    /** "--for 30ms", a slip for 30m, throttled an app without an end. */
+    /** Regression: {@code --for 30ms}, a typing error for 30m, throttled an app permanently. */
     @Test
     void ruleDurationBelowASecondIsRejected() {
         assertThat(sent("throttle", "job", "--for", "30s")).isEqualTo("POST /throttle-app/job?ttlMinutes=1&ratio=1");

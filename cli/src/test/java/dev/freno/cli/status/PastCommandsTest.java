@@ -10,11 +10,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What commands make of what a node has recorded. */
+/** Tests the commands that read a node's recorded history. */
 class PastCommandsTest {
     private static final Pattern PIECE = Pattern.compile("from=(\\d+)&to=(\\d+)&points=(\\d+)");
 
-    /** With more than 200 events in the time that was asked for, the beginning of the incident was missing without a word. */
+    /** Regression: with more than 200 events in the requested period, the oldest events were silently omitted. */
     @Test
     void eventsCommandWarnsThatOlderEventsAreOmitted() {
         String event = "{\"At\": \"2026-01-02T03:04:05Z\", \"Text\": \"main1 refuses writes\"}";
@@ -27,7 +27,10 @@ class PastCommandsTest {
         }
     }
 
-    /** While the node was down that had answered an app, the app seemed to have been held, and to have asked long ago. */
+    /**
+     * Regression: while the node that had answered an app's checks was down, the app appeared to be waiting, and its
+     * last check appeared old.
+     */
     @Test
     void statusAndRecentWarnWhileANodeIsUnreachable() {
         String missing = "\"Missing\": [{\"Node\": \"n3:10008\", \"Why\": \"does not answer the group\"}]";
@@ -49,7 +52,10 @@ class PastCommandsTest {
         }
     }
 
-    /** Of 87 seconds each, only the highest value was looked at: with short peaks the threshold was far too high. */
+    /**
+     * Regression: the suggestion used only the maximum of each 87 seconds, so short peaks made the threshold far too
+     * high.
+     */
     @Test
     void whatIfSuggestReadsADayOfHistoryInTenSecondSteps() {
         try (FakeFreno node = FakeFreno.ofThisImplementation()

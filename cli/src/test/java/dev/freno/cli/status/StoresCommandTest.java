@@ -7,7 +7,7 @@ import dev.freno.cli.FakeFreno;
 import org.junit.jupiter.api.Test;
 
 class StoresCommandTest {
-    /** Below "No app may write just now" there stood "main1 takes". */
+    /** Regression: the output had "No app may write just now", followed by a store that accepts writes. */
     @Test
     void statusShowsNoStoreAsWritableWithoutALeader() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
@@ -24,7 +24,7 @@ class StoresCommandTest {
         }
     }
 
-    /** "main1 accepts writes", and nobody waited, while a rule held all jobs. */
+    /** Regression: the output had "main1 accepts writes" and no waiting app, while a rule throttled all apps. */
     @Test
     void statusShowsAThrottleOfAllAppsAtTheTop() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
@@ -39,7 +39,7 @@ class StoresCommandTest {
         }
     }
 
-    /** "No hosts found" alone does not say whom to ask. */
+    /** "No hosts found" alone does not show which host discovery has failed. */
     @Test
     void statusShowsTheDiscoveryErrorOfAStoreWithoutHosts() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
@@ -52,7 +52,10 @@ class StoresCommandTest {
         }
     }
 
-    /** During a failover, an app seemed to be held by a replica for minutes: only the leader that was down knew when it was let through. */
+    /**
+     * Regression: during a failover, an app appeared to wait for minutes, because only the failed leader had recorded
+     * its next allowed check.
+     */
     @Test
     void statusWarnsThatWaitingTimesMayBeTooHighWhileANodesHistoryIsMissing() {
         try (FakeFreno node =

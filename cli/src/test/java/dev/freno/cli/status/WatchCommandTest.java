@@ -30,7 +30,7 @@ class WatchCommandTest {
          "Events": [{"At": "2026-01-02T03:04:05Z", "Text": "something happened."}]}
         """;
 
-    /** Only what has changed, as the node tells it. */
+    /** An incremental update from the node, which has only the sections that have changed. */
     private static final String CHANGE = """
         {"Now": 1767323050000, "Gone": {"Stores": ["mysql/a"]}, "Rules": [],
          "Stores": [{"Name": "mysql/b", "Short": "b", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.1, "Load": 0.1,
@@ -100,7 +100,10 @@ class WatchCommandTest {
         assertThat(show(plain, ALL)).hasSize(2);
     }
 
-    /** A node that had nothing to show because of a bug kept the connection open, and the last state passed for the present. */
+    /**
+     * Regression: a node that sent no updates because of a bug kept the connection open, so an old state was shown as
+     * current.
+     */
     @Test
     void watchAbandonsAnEventStreamThatSendsOnlyKeepAlives() throws IOException {
         String lines = "data: " + ALL.replace("\n", " ") + "\n\n:\n\n:\n\n";

@@ -38,7 +38,7 @@ class TerminalTest {
         assertThat(written()).isEmpty();
     }
 
-    /** Lines longer than the window broke, and each redrawing went down by one. */
+    /** Regression: lines longer than the window wrapped, so each redraw moved the display down by one line. */
     @Test
     void redrawTruncatesLinesToTheWidthAndHeightOfTheWindow() {
         Terminal terminal = live(false);

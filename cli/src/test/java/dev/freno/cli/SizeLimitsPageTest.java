@@ -57,7 +57,7 @@ class SizeLimitsPageTest {
             | what is limited | limit | when the limit is exceeded |
             |---|---|---|
             | name of an app or a store | {server.http.wire.RequestTarget#MAX_NAME_LENGTH} characters | the request is refused |
-            | `wait` of one HTTP check | {server.stores.check.WaitingChecks#MAX_WAIT} | send the check again, as `freno wait` and the clients do |
+            | `wait` of one HTTP check | {server.stores.check.WaitingChecks#MAX_WAIT} | 400. To wait longer, repeat the check, as `freno wait` does |
             | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
             | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
             | skipped hosts of a group | {core.rules.Rules#MAX_SKIPPED_HOSTS} | the command is refused |

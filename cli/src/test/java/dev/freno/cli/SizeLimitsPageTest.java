@@ -36,7 +36,7 @@ class SizeLimitsPageTest {
             |---|---|---|
             | rows that match a condition which needs a key list, because it reads data that the job changes | {change.chunk.MatchingKeys#MAX_ROWS}, whose keys must fit into {change.chunk.MatchingKeys#MAX_HEAP_FRACTION:percent} of Java's heap | the job is refused. Write the keys into a table, and use `id IN (SELECT id FROM that_table)` |
             | rows of a table without a key and without a suitable index (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_WITHOUT_INDEX} | the job is refused. Add a key or an index |
-            | rows with the same index value, for a delete or move from a table without a key (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_PER_INDEX_VALUE} | the index does not count as suitable |
+            | estimated rows per index value, for a move from a table without a key (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_PER_INDEX_VALUE} | the index does not count as suitable |
             | rows with the same index value, for an `INSERT … SELECT` from a table without a key | {change.keyless.KeylessCopyChunker#MAX_ROWS_PER_INDEX_VALUE} | freno needs another index, or refuses the job |
 
             ## Chunks, timeouts and retries of a job

@@ -122,7 +122,7 @@ final class EffectsAnalyzer {
                 List.copyOf(reads),
                 List.copyOf(indirect),
                 writes.writes(),
-                !writes.firedTriggers().isEmpty(),
+                writes.firedTriggers(),
                 syntax.isPostgres);
     }
 

@@ -48,6 +48,7 @@ final class EffectsCheck {
             refuseValuesDrawnForEachChunk(statement.scopes);
         }
         refuseTriggersOnSetNull();
+        new TriggerCheck(catalog, effects, statements.get(0).scopes.sql.syntax).check();
     }
 
     /**

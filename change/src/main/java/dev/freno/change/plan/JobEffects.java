@@ -4,6 +4,7 @@ import dev.freno.change.plan.Read.Purpose;
 import dev.freno.change.plan.Read.Rows;
 import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.TableId;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param terms the terms of the condition of a delete, update or move; empty for any other job
  * @param reads what the job reads outside of these terms
  * @param indirect the effects of the functions and views outside of these terms
- * @param firesTriggers whether any trigger runs, even one that changes no table
+ * @param triggers the triggers and rules that run, even those that change no table
  */
 record JobEffects(
         TableId table,
@@ -29,7 +30,7 @@ record JobEffects(
         List<Read> reads,
         List<ExpressionEffects> indirect,
         List<Write> writes,
-        boolean firesTriggers,
+        List<Routine> triggers,
         boolean isPostgres) {
 
     /** A write of one chunk that can change what a later chunk reads. */

@@ -44,7 +44,7 @@ final class RepeatAnalyzer {
 
     /** {@code SET b = a} does, unless {@code a} changes with it, as a generated column or {@code ON UPDATE} can make it do. */
     private boolean assignsSameValuesAgain() {
-        return !effects.firesTriggers()
+        return effects.triggers().isEmpty()
                 && effects.indirect().stream().allMatch(called -> called.isFreeOfSideEffects() && !called.isRandom())
                 && effects.reads().stream()
                         .filter(read -> read.purpose() == Read.Purpose.VALUE)

@@ -183,7 +183,7 @@ final class PostgreSqlRoutines {
             triggers.add(new Routine(
                     row.getOrDefault("rulename", ""),
                     "",
-                    Routine.Kind.OTHER_TRIGGER,
+                    Routine.Kind.RULE,
                     Behavior.AS_IN_SOURCE,
                     row.getOrDefault("source", "")));
         }

@@ -31,7 +31,9 @@ public record Routine(
         AGGREGATE,
         /** A trigger that runs before each row, and so can change the values that are stored. */
         BEFORE_ROW_TRIGGER,
-        OTHER_TRIGGER
+        OTHER_TRIGGER,
+        /** A PostgreSQL rule, whose action runs once for each statement. */
+        RULE
     }
 
     /** What the result of a routine depends on, apart from its arguments. */

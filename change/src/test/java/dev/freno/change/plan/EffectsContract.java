@@ -37,6 +37,7 @@ abstract class EffectsContract {
     private static final Map<Reason, String> EXPLANATIONS = Map.of(
             Reason.READS_OWN_WRITES, "would depend on the order|into which it inserts|which the copy changes",
             Reason.CHANGES_ROW_TWICE, "changed twice|copy the new rows",
+            Reason.NOT_LIMITED_TO_CHUNK, "once for each chunk",
             Reason.LOSES_DATA, "an earlier statement copies",
             Reason.UNCOPIED_CHILD_ROWS, "would delete rows of items without a copy",
             Reason.NEEDS_ALL_ROWS, "something else for a chunk|deferrable constraint",

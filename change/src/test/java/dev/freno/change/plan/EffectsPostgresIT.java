@@ -127,6 +127,36 @@ class EffectsPostgresIT extends EffectsContract {
                 statement);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALSO INSERT INTO old_orders (id) SELECT count(*) FROM orders",
+                "ALSO INSERT INTO old_orders (id) VALUES (0)",
+                "INSTEAD UPDATE old_orders SET total = (SELECT max(total) FROM old_orders) WHERE id = OLD.id"
+            })
+    void ruleThatWouldRunOnceForEachChunkIsRefused(String action) throws SQLException {
+        execute("CREATE RULE noted AS ON DELETE TO orders DO " + action);
+        assertThat(assertRefused(Reason.NOT_LIMITED_TO_CHUNK, "DELETE FROM orders WHERE true"))
+                .hasMessageNotContaining("Step 1");
+    }
+
+    @Test
+    void ruleThatCopiesEachOldRowIsAccepted() throws SQLException {
+        execute("CREATE RULE noted AS ON DELETE TO orders DO ALSO INSERT INTO old_orders (id) VALUES (OLD.id)");
+        run("DELETE FROM orders WHERE true");
+        assertThat(countRows("old_orders")).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PERFORM set_config('work_mem', '8MB', false)", "SET work_mem = '8MB'"})
+    void conditionOnASettingThatATriggerChangesIsRefused(String change) throws SQLException {
+        execute(
+                "CREATE FUNCTION tune() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + change
+                        + "; RETURN NULL; END $$",
+                "CREATE TRIGGER tuned AFTER DELETE ON orders EXECUTE FUNCTION tune()");
+        assertRefused(Reason.READS_OWN_WRITES, "DELETE FROM orders WHERE current_setting('work_mem') <> '8MB'");
+    }
+
     @Test
     void sequenceCanFillAColumnAsItsDefault() throws SQLException {
         execute("CREATE SEQUENCE numbers START 500", "ALTER TABLE orders ALTER total SET DEFAULT nextval('numbers')");

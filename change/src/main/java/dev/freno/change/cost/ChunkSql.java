@@ -186,8 +186,7 @@ public final class ChunkSql {
                     values.addAll(inner.values());
                     return inner.sql();
                 });
-        Condition chunk = limited == null ? key.of(alias).chunkCondition(rows) : selectChunk(alias, rows);
-        return new Condition("(" + sql + ")", values).and(chunk);
+        return new Condition("(" + sql + ")", values).and(key.of(alias).chunkCondition(rows));
     }
 
     /**

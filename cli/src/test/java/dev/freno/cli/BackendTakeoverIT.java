@@ -136,7 +136,7 @@ final class BackendTakeoverIT {
      */
     @Test
     @SuppressWarnings("try") // The old address is to be gone before the new one is there.
-    void node_whoseBackendComesBackUnderAnotherAddress_leadsAgain() throws Exception {
+    void nodeLeadsAgainAfterItsBackendReturnsAtAnotherAddress() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 backend.test\n");
         InetSocketAddress server = new InetSocketAddress(backend.host(), backend.port());
         int port = FreePorts.allocate();

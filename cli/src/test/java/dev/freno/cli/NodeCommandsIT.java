@@ -157,7 +157,7 @@ class NodeCommandsIT {
                 check -a job -s main1 --user ops --token-file none | cannot read none
                 events --limit many                  | 'many' is not an int
                 """)
-    void command_calledWrongly_namesTheWord(String line, String says) {
+    void usageErrorNamesTheWrongArgument(String line, String says) {
         boolean isWhole = line.contains("--server") || line.contains("--token");
         ExitCodeAndOutput outcome =
                 isWhole ? CommandNode.runWithoutServer(words(line)) : node.runAsOperator(words(line));

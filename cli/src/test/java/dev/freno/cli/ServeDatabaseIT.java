@@ -269,7 +269,7 @@ class ServeDatabaseIT {
     /** A configured store that listed only its primary answered 200 while the standby was behind. */
     @Test
     @Execution(ExecutionMode.CONCURRENT) // The other tests change the shared MariaDB cluster, and must take turns.
-    void serveAndAStoreOfOnlyThePrimary_onPostgreSql_watchTheStandbyThroughThePrimary() throws IOException {
+    void postgresStandbyIsWatchedThroughItsPrimaryByServeAndByAConfiguredStore() throws IOException {
         try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(1))) {
             lab.primary().execute("create role watcher login password '" + PASSWORD + "'", "create table t (n int)");
             String store = "postgresql/postgres";

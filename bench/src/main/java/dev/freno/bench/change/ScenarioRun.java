@@ -67,7 +67,7 @@ final class ScenarioRun implements TestCaseRun {
         log(result.toString());
         switch (result) {
             case JobStepResult.Running _, JobStepResult.Finished _ -> {}
-            case JobStepResult.Refused(String message, _) -> refusal = message;
+            case JobStepResult.Refused refused -> refusal = refused.message();
             case JobStepResult.Stopped(String message) -> refusal = message;
             case JobStepResult.Failed(String message) -> refusal = message;
             case JobStepResult.Crashed(String message) ->

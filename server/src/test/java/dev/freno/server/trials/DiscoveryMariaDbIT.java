@@ -220,6 +220,21 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
         }
     }
 
+    @Test
+    void newReplicaOfAPromotedServerThatIsStillSkippedIsProbed() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            node.run("skip-host", second.address());
+            set.shutDown(first);
+            promote(second);
+            node.run("skip-host", first.address());
+            set.replicate(third, second);
+            node.awaitHost(third.address());
+            expectWatched(node, third, second);
+        }
+    }
+
     private SeededNode startMember(String member, List<String> members) throws IOException {
         Path own = Files.createTempDirectory(directory, "node-");
         Path file = Files.writeString(own.resolve("freno.conf.json"), """

@@ -84,6 +84,10 @@ final class ReplicaSet implements AutoCloseable {
     void reset() {
         all().stream().filter(server -> !server.isAlive()).forEach(DatabaseServer::start);
         all().forEach(server -> server.execute("stop replica", "reset replica all"));
+        if (isMariaDb) {
+            // An idle source keeps listing a replica that has left, and the next test would meet that row.
+            all().forEach(server -> server.execute("kill user copier"));
+        }
         for (DatabaseServer server : all()) {
             server.execute("set sql_log_bin = 0", "delete from app.orders", "delete from app.heartbeats");
             resetBinaryLogs(server);

@@ -102,11 +102,13 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
 
     /**
      * Returns whether a skipped server has no replication with a server that counts, like a replica that was split off
-     * for another service. Its new replicas do not belong to the store.
+     * for another service. Its new replicas do not belong to the store. If all servers are skipped, none is split off,
+     * because one of them is the primary.
      */
     private boolean isSplitOff(InstanceKey address, MySqlReport report) {
         return round.isSkipped(address)
                 && !round.seeds().contains(address)
+                && round.servers().anyMatch(other -> !round.isSkipped(other.address()))
                 && !round.servers().anyMatch(other -> {
                     MySqlReport otherReport = poller.reportOf(other.address());
                     return !round.isSkipped(other.address())

@@ -15,6 +15,7 @@ import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +233,22 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             set.replicate(third, second);
             node.awaitHost(third.address());
             expectWatched(node, third, second);
+        }
+    }
+
+    @Test
+    void forgottenReplicaThatReturnsOutOfReachRefusesChecks() throws SQLException {
+        int serverId = (int) third.queryLong("select @@server_id");
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            set.shutDown(third);
+            awaitUnlisted(third, first);
+            node.run("forget-host", third.address());
+            node.awaitAllowed();
+            // The source cannot tell this reader from the replica behind a firewall.
+            try (var _ = new BinlogReader(first, serverId, third.port())) {
+                node.awaitRefusal(third.address(), "server_id " + serverId);
+            }
         }
     }
 

@@ -44,6 +44,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                 new MySqlReplicaFinder(round, poller, next, report).addReplicas();
             }
         }
+        dropRetiredServersThatHaveLeft();
         return new DiscoveryRound.Result(
                 servers.addresses(),
                 servers.all().stream()
@@ -53,6 +54,30 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                         .toList(),
                 findProblems(),
                 findAssumedPrimary());
+    }
+
+    /**
+     * Ends the effect of {@code forget-host} once no server refers to the retired one. If that server connects again, it
+     * counts like any new replica, and holds jobs even if freno cannot reach it.
+     */
+    private void dropRetiredServersThatHaveLeft() {
+        List<MySqlReport> reports = round.servers().addresses().stream()
+                .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
+                .toList();
+        boolean hasAllReports = reports.size() == round.servers().addresses().size();
+        round.servers().forgotten().entrySet().removeIf(retired -> {
+            ServerIdentity identity = retired.getValue();
+            // A replica that is down may still have a channel to a retired source.
+            boolean mayBeSource = !hasAllReports
+                    || reports.stream()
+                            .flatMap(report -> report.readableChannels().stream())
+                            .anyMatch(
+                                    channel -> channel.source().equals(retired.getKey()) || channel.leadsTo(identity));
+            boolean isListed = reports.stream()
+                    .flatMap(report -> report.listedReplicas().stream())
+                    .anyMatch(row -> row.isServer(identity));
+            return !mayBeSource && !isListed && !round.seeds().contains(retired.getKey());
+        });
     }
 
     private @Nullable InstanceKey findUnvisited(Set<InstanceKey> visited) {

@@ -13,6 +13,7 @@ import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -248,6 +249,22 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             // The source cannot tell this reader from the replica behind a firewall.
             try (var _ = new BinlogReader(first, serverId, third.port())) {
                 node.awaitRefusal(third.address(), "server_id " + serverId);
+            }
+        }
+    }
+
+    @Test
+    void replicaWhoseAddressLeadsToAnotherReplicaRefusesChecksUntilForgetHost() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            set.shutDown(third);
+            awaitUnlisted(third, first);
+            try (var _ = FaultProxy.start(
+                    new InetSocketAddress(third.host(), third.port()),
+                    new InetSocketAddress(second.host(), second.port()))) {
+                node.restartAndExpectRefusal("now leads to the same server as " + second.address(), "forget-host");
+                node.run("forget-host", third.address());
+                node.awaitAllowed();
             }
         }
     }

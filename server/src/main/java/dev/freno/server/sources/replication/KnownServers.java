@@ -109,6 +109,27 @@ final class KnownServers {
                         .anyMatch(report.identity()::continuesHistoryOf);
     }
 
+    /**
+     * Returns the server to which the only address of a known replica leads instead, if the store has that server at
+     * another address; otherwise null. The replica has not been replaced then, so it must stay known.
+     */
+    @Nullable InstanceKey findServerThatHides(InstanceKey address) {
+        KnownServer replica = servers.get(address);
+        if (replica == null
+                || !replica.isReplica()
+                || !replica.identity().isKnown()
+                || !replica.aliases().isEmpty()
+                || seeds.contains(address)) {
+            return null;
+        }
+        return servers.values().stream()
+                .filter(other ->
+                        !other.address().equals(address) && leadsTo(address, other) && leadsTo(other.address(), other))
+                .map(KnownServer::address)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Records that an address leads to a server of the store. */
     void recordServerAt(InstanceKey address, ServerIdentity identity, boolean isReplica) {
         forgotten.remove(address);

@@ -1,5 +1,6 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
@@ -107,7 +108,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
 
     private void recordIfAnswering(InstanceKey address) {
         MySqlReport report = poller.reportOf(address);
-        if (report != null) {
+        if (report != null && round.servers().findServerThatHides(address) == null) {
             KnownServer before = round.servers().at(address);
             boolean staysReplica = report.channels() == null && before != null && before.isReplica();
             round.servers().recordServerAt(address, report.identity(), report.isReplica() || staysReplica);
@@ -191,7 +192,10 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         for (KnownServer server : round.servers().all()) {
             InstanceKey address = server.address();
             MySqlReport report = poller.reportOf(address);
-            if (report != null && !isSplitOff(address, report)) {
+            InstanceKey other = round.servers().findServerThatHides(address);
+            if (other != null) {
+                problems.add(describeHiddenReplica(server, other));
+            } else if (report != null && !isSplitOff(address, report)) {
                 problems.addAll(new MySqlReplicaFinder(round, poller, address, report).findProblems());
             } else if (report == null && !server.isReplica()) {
                 Stream.ofNullable(round.findUnansweredListing(address, poller.failureOf(address)))
@@ -201,6 +205,19 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             }
         }
         return problems;
+    }
+
+    private static Problem describeHiddenReplica(KnownServer replica, InstanceKey other) {
+        return new Problem(
+                replica.address(),
+                ProbeFailureKind.NO_DATA,
+                replica.address() + " now leads to the same server as " + other
+                        + ", and no longer to the replica with server_id "
+                        + replica.identity().serverId()
+                        + ". Let that replica connect again, or if it is gone for good, run 'freno forget-host "
+                        + replica.address() + "'",
+                "",
+                true);
     }
 
     private Problem describeRefusedLogin(InstanceKey replica) {

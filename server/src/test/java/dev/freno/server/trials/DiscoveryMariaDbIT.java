@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -266,6 +267,29 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
                 node.run("forget-host", third.address());
                 node.awaitAllowed();
             }
+        }
+    }
+
+    @Test
+    void replicaThatWasNeverReachedRefusesChecksAfterItHasDisconnected() throws SQLException {
+        int port = FreePorts.allocate();
+        String address = "127.0.0.1:" + port;
+        try (SeededNode node = startNode()) {
+            // The source cannot tell this reader, which has the account of the replicas, from one behind a firewall.
+            try (var _ = new BinlogReader(first, 77, port)) {
+                var _ = eventually(
+                        "a known server at " + address,
+                        Duration.ofMinutes(3),
+                        node::explain,
+                        text -> text.contains("freno forget-host " + address));
+            }
+            eventually("the source no longer lists " + address, () -> {
+                set.insertOrder(first);
+                return !set.listedPorts(first).contains(Integer.toString(port));
+            });
+            node.restartAndExpectRefusal(address, "forget-host");
+            node.run("forget-host", address);
+            node.awaitAllowed();
         }
     }
 

@@ -6,6 +6,7 @@ import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +17,9 @@ import java.util.stream.Stream;
 /**
  * Finds the addresses of the replicas of one MySQL or MariaDB server, and describes the replicas that it cannot find.
  *
- * <p>A row of {@code SHOW REPLICAS} becomes a known server only if a database answers at its address. Any other row
- * holds jobs while it is listed, and no longer: it may be a program that reads the binary log, such as gh-ost.
+ * <p>A row of {@code SHOW REPLICAS} at whose address no database answers is a replica behind a firewall, or a program
+ * that reads the binary log, such as gh-ost. It holds jobs while it is listed. It counts as a program, which may leave,
+ * if it leaves soon or has another account than the known replicas. Otherwise, it becomes a known server.
  *
  * @param report the report of the source
  */
@@ -28,6 +30,9 @@ record MySqlReplicaFinder(
 
     /** The most addresses that are tried for the replicas of one source in a round. */
     private static final int MAX_CANDIDATES = 256;
+
+    /** For how long a reader of the binary log that may be a replica can be listed without becoming a known server. */
+    private static final Duration MAX_VISIT = Duration.ofSeconds(30);
 
     /** Returns the name with which an operator can leave out a replica whose address is unknown. */
     static String nameOf(String serverId) {
@@ -60,10 +65,13 @@ record MySqlReplicaFinder(
                 round.servers().recordServerAt(address, candidate.identity(), true);
             }
         }
-        findUnknownRows().stream()
-                .flatMap(row -> possibleAddresses(row).stream())
+        List<ListedReplica> unknown = findUnknownRows();
+        boolean arePrograms = countSessionsOfOtherAccounts() >= unknown.size();
+        unknown.stream()
+                .flatMap(row -> possibleAddresses(row).stream()
+                        .filter(address -> refusesLogin(address) || (!arePrograms && staysUnreachable(row, address))))
                 .filter(untried::contains)
-                .filter(this::refusesLogin)
+                .toList()
                 .forEach(address -> {
                     round.servers().forgotten().remove(address);
                     round.servers().put(KnownServer.neverReached(address, true));
@@ -81,6 +89,29 @@ record MySqlReplicaFinder(
                 .anyMatch(server -> row.isServer(server.identity())
                         && poller.reportOf(server.address()) != null
                         && !round.seeds().contains(server.address()));
+    }
+
+    /** Counts the readers of the binary log whose account no known replica uses; 0 while no such account is known. */
+    private long countSessionsOfOtherAccounts() {
+        Set<String> accounts = round.servers().addresses().stream()
+                .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
+                .flatMap(this::channelsToSource)
+                .map(Channel::user)
+                .collect(Collectors.toSet());
+        return accounts.isEmpty()
+                ? 0
+                : report.dumpAccounts().stream()
+                        .filter(account -> !accounts.contains(account))
+                        .count();
+    }
+
+    private boolean staysUnreachable(ListedReplica row, InstanceKey address) {
+        ServerPoller.PollFailure failure = poller.failureOf(address);
+        return failure != null
+                && round.now().nanos() - failure.sinceNanos() >= MAX_VISIT.toNanos()
+                && !isForgotten(row)
+                && !round.isNameLeftOut(nameOf(row.serverId()))
+                && !round.isSkipped(address);
     }
 
     private boolean refusesLogin(InstanceKey address) {

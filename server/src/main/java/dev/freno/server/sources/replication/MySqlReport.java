@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param channels its replication channels, except those of group replication; null if the account may not read them
  * @param replicas the rows of {@code SHOW REPLICAS}; null if the account may not list them
  * @param dumpThreads the sessions that read its binary log, as far as the account may see them
+ * @param dumpAccounts the account of each session that reads its binary log, also on MariaDB
  * @param connectedReplicas MariaDB's {@code Slaves_connected}, if the replicas cannot be listed; otherwise -1
  * @param isReplicating MariaDB's {@code Slave_running}, if the channels cannot be read
  * @param cluster whether it has peers that {@code SHOW REPLICAS} omits
@@ -20,6 +21,7 @@ record MySqlReport(
         @Nullable List<Channel> channels,
         @Nullable List<ListedReplica> replicas,
         List<DumpThread> dumpThreads,
+        List<String> dumpAccounts,
         int connectedReplicas,
         boolean isReplicating,
         ClusterMembership cluster,

@@ -68,12 +68,15 @@ final class MySqlReportReader {
             // A replica that has disconnected between the two queries has no row, but is not hidden.
             threads.retainAll(readDumpThreads());
         }
+        List<DumpThread> readers =
+                version.mariaDb() && replicas != null && !replicas.isEmpty() ? readDumpThreads() : threads;
         return new MySqlReport(
                 toIdentity(server),
                 server.port("port"),
                 channels,
                 replicas,
                 threads,
+                readers.stream().map(DumpThread::user).toList(),
                 replicas == null ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : -1,
                 channels == null && "ON".equals(status.get("slave_running")),
                 !status.getOrDefault("wsrep_cluster_size", "").matches("0?|1")

@@ -231,12 +231,17 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         String otherAccount = round.settings().isFromFlags()
                 ? " To use another account there, add --replica USER@" + replica + "."
                 : "";
+        String ifUnreachable = failure.kind().isLoginRefused()
+                ? ""
+                : ". If freno reaches it at another address, " + round.adviseNaming("all replicas")
+                        + ". If it is a program that reads the binary log, " + round.adviseIgnoring(replica.toString())
+                        + ". If nothing replicates at that address any more, run 'freno forget-host " + replica + "'";
         return new Problem(
                 replica,
                 failure.kind(),
                 "freno cannot log in to the replica " + replica + " (" + failure.detail() + ")"
                         + (grant.isEmpty()
-                                ? ""
+                                ? ifUnreachable
                                 : "." + otherAccount + " Create the account on that replica, and run there"),
                 grant,
                 true);

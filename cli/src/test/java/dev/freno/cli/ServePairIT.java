@@ -2,13 +2,17 @@ package dev.freno.cli;
 
 import static dev.freno.cli.ServedDatabase.PASSWORD;
 import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.TestClusterConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +145,44 @@ class ServePairIT {
             freno.awaitAllowed();
             lab.stopReplicaSqlThread(0);
             freno.awaitRefusal("THRESHOLD_EXCEEDED", second.address());
+        }
+    }
+
+    @Test
+    void replicaThatIsDownRefusesChecksOnEveryPortAndAddressOfTheCluster() throws IOException {
+        try (FaultProxy floating = FaultProxy.startForPort(first.port());
+                ServedDatabase freno = serve("127.0.0.1:" + floating.port())) {
+            freno.awaitAllowed();
+            lab.killReplica(0);
+            eventually(
+                    "the primary has no replica",
+                    () -> first.queryLong("select count(*) from information_schema.processlist"
+                                    + " where command like 'Binlog Dump%'")
+                            == 0);
+            try (ServedDatabase onOtherPort = serve("127.0.0.1:" + floating.port())) {
+                onOtherPort.awaitRefusalAndNoApproval("PROBE_FAILED", second.address());
+            }
+            freno.stop();
+            try (ServedDatabase atOtherAddress = serve(first.address())) {
+                atOtherAddress.awaitRefusalAndNoApproval("PROBE_FAILED", second.address());
+            }
+        }
+        // As on a read-only disk, the lock files cannot be opened for writing.
+        try (Stream<Path> directories = Files.list(home.resolve("freno/databases"))) {
+            for (Path directory : directories.toList()) {
+                Files.delete(directory.resolve("lock"));
+                Files.createDirectory(directory.resolve("lock"));
+            }
+        }
+        try (FrenoProcess node = ServedDatabase.startFreno(
+                home,
+                "serve",
+                "--database",
+                "mysql://watcher@" + first.address() + "/shop",
+                "--http-port",
+                "" + FreePorts.allocate())) {
+            assertThat(node.awaitExit()).isOne();
+            assertThat(node.err()).contains("has its rules and known servers");
         }
     }
 }

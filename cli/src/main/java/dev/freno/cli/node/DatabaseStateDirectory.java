@@ -3,16 +3,21 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.watch.SeededStore;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.NodeConfig;
 import dev.freno.server.net.AtomicFiles;
+import dev.freno.server.sources.replication.KnownClusterFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 record DatabaseStateDirectory(@Nullable Path path, @Nullable FileChannel lock, String description)
         implements AutoCloseable {
-    static DatabaseStateDirectory open(SeededStore store, int port, Map<String, String> environment) {
+    private static final String LOCK = "lock";
+
+    /** @throws IOException if the node would have to start without the rules and servers that it has saved */
+    static DatabaseStateDirectory open(SeededStore store, int port, Map<String, String> environment)
+            throws IOException {
         // Root uses its home directory, too, because /var/lib/freno belongs to the user of the installed service.
         Path state = ConfigFileSupport.stateDirectory(environment, "");
         if (state == null) {
@@ -32,22 +41,61 @@ record DatabaseStateDirectory(@Nullable Path path, @Nullable FileChannel lock, S
         }
         String name = AtomicFiles.toFileName(store.storeKey() + "/"
                 + store.seeds().stream().map(InstanceKey::toString).sorted().collect(Collectors.joining(",")));
-        try {
-            Path parent = state.resolve("databases");
-            // A second node for the same database, on another port, has rules of its own.
-            for (Path directory : List.of(parent.resolve(name), parent.resolve(name + "-port-" + port))) {
-                Files.createDirectories(
-                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                FileChannel lock = FileChannel.open(
-                        directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                if (lock.tryLock() != null) {
-                    return new DatabaseStateDirectory(directory, lock, describe(parent));
+        Path parent = state.resolve("databases");
+        Path usual = parent.resolve(name);
+        // A second node for the same database, on another port, has rules of its own, whichever node starts first.
+        Path ofPort = parent.resolve(name + "-port-" + port);
+        for (Path directory : Files.exists(ofPort) ? List.of(ofPort) : List.of(usual, ofPort)) {
+            FileChannel lock;
+            try {
+                lock = tryLock(directory, port);
+            } catch (IOException unwritable) {
+                if (Files.exists(NodeConfig.knownServersDirectoryIn(directory))) {
+                    throw new IOException(
+                            "freno cannot write to " + directory + " (" + unwritable
+                                    + "), which has its rules and known"
+                                    + " servers. Make it writable, or copy " + state + " into a writable directory and"
+                                    + " set XDG_STATE_HOME to that directory",
+                            unwritable);
                 }
-                lock.close();
+                return none(state + " is not writable");
             }
-            return none("another freno uses " + parent.resolve(name));
-        } catch (IOException unwritable) {
-            return none(state + " is not writable");
+            if (lock != null) {
+                adoptKnownServers(directory, parent, store);
+                return new DatabaseStateDirectory(directory, lock, describe(parent));
+            }
+            if (Files.readString(directory.resolve(LOCK)).strip().equals(Integer.toString(port))) {
+                break;
+            }
+        }
+        throw new IOException("another freno serves this database on port " + port
+                + ". Stop it first, or name another port with --http-port");
+    }
+
+    /** Locks a directory, and writes the node's port to the lock file. Returns null if another process has the lock. */
+    private static @Nullable FileChannel tryLock(Path directory, int port) throws IOException {
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        FileChannel lock =
+                FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            return null;
+        }
+        // The text has a fixed length and is overwritten in place, which also works on a full disk.
+        lock.write(StandardCharsets.US_ASCII.encode("%-5s".formatted(port)), 0);
+        return lock;
+    }
+
+    /** Adds the servers that this user's nodes have found under other addresses of the cluster, or on other ports. */
+    private static void adoptKnownServers(Path directory, Path parent, SeededStore store) throws IOException {
+        KnownClusterFile own = new KnownClusterFile(NodeConfig.knownServersDirectoryIn(directory), store.storeKey());
+        try (Stream<Path> directories = Files.list(parent)) {
+            directories
+                    .filter(other -> !other.equals(directory))
+                    .map(NodeConfig::knownServersDirectoryIn)
+                    .sorted(Comparator.comparingLong(other -> other.toFile().lastModified()))
+                    .forEach(other -> own.adoptServersOf(new KnownClusterFile(other, store.storeKey()), store.seeds()));
         }
     }
 

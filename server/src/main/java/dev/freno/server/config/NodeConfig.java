@@ -105,10 +105,15 @@ public record NodeConfig(
                 restartOnlyValues);
     }
 
+    /** Returns the directory of the known servers within the data directory of a node. */
+    public static Path knownServersDirectoryIn(Path dataDirectory) {
+        return dataDirectory.resolve("known-servers");
+    }
+
     /** Returns the directory in which host discovery keeps the servers that it has found; null if there is none. */
     public @Nullable Path knownServersDirectory() {
         Path parent = group instanceof NodeGroupSettings.Standalone alone ? alone.directory() : stateDirectory;
-        return parent == null ? null : parent.resolve("known-servers");
+        return parent == null ? null : knownServersDirectoryIn(parent);
     }
 
     /** Returns the settings of the feature that uses this settings class. */

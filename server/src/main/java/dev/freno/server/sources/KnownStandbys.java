@@ -19,4 +19,8 @@ public record KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, 
         names = Set.copyOf(names);
         usedSlots = Set.copyOf(usedSlots);
     }
+
+    public KnownStandbys withNames(Set<InstanceKey> latest) {
+        return new KnownStandbys(systemIdAndTimeline, latest, usedSlots);
+    }
 }

@@ -2,9 +2,13 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * All that the discovery of one store keeps across a restart.
@@ -27,5 +31,30 @@ record KnownCluster(
         servers = List.copyOf(servers);
         forgotten = Map.copyOf(forgotten);
         appliedCommands = Set.copyOf(appliedCommands);
+    }
+
+    boolean hasAddress(InstanceKey address) {
+        return seeds.contains(address) || servers.stream().anyMatch(server -> server.hasAddress(address));
+    }
+
+    /**
+     * Returns these servers and those that another node has found in the same cluster. A server that was forgotten on
+     * only one of the nodes stays known.
+     */
+    KnownCluster union(KnownCluster other, List<InstanceKey> latestSeeds) {
+        List<KnownServer> all = new ArrayList<>(other.servers);
+        servers.stream()
+                .filter(own -> other.servers.stream()
+                        .noneMatch(server -> server.hasAddress(own.address())
+                                || server.identity().isSameServerAs(own.identity())))
+                .forEach(all::add);
+        Map<InstanceKey, ServerIdentity> retired = new HashMap<>(servers.isEmpty() ? other.forgotten : forgotten);
+        all.forEach(server -> retired.remove(server.address()));
+        // After a promotion, the older list has the standby that is the primary now.
+        KnownStandbys latest = standbys.systemIdAndTimeline().equals(other.standbys.systemIdAndTimeline())
+                ? other.standbys.withNames(Stream.concat(standbys.names().stream(), other.standbys.names().stream())
+                        .collect(Collectors.toSet()))
+                : other.standbys;
+        return new KnownCluster(latestSeeds, all, retired, appliedCommands, latest);
     }
 }

@@ -30,12 +30,16 @@ public final class KnownClusterFile {
     private static final Logger LOG = LoggerFactory.getLogger(KnownClusterFile.class);
 
     private final @Nullable Path file;
+    /** When the file was last saved before this instance was created; 0 if it did not exist. */
+    private final long savedAtStartMillis;
+
     private @Nullable KnownCluster current;
     private @Nullable String writeFailure;
 
     /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
     public KnownClusterFile(@Nullable Path directory, StoreKey store) {
         this.file = directory == null ? null : directory.resolve(AtomicFiles.toFileName(store.toString()) + ".json");
+        this.savedAtStartMillis = file == null ? 0 : file.toFile().lastModified();
     }
 
     /**
@@ -78,6 +82,23 @@ public final class KnownClusterFile {
         }
         current = latest;
         return writeFailure;
+    }
+
+    /**
+     * Adds the servers that another node has found, if that node has saved them later and knows one of the seeds. A node
+     * that is started with another address of the cluster, or beside a running node, thus knows the replicas that are
+     * disconnected. Must be called before this node starts.
+     */
+    public synchronized void adoptServersOf(KnownClusterFile otherNode, List<InstanceKey> seeds) {
+        try {
+            if (otherNode.savedAtStartMillis > savedAtStartMillis
+                    && seeds.stream().anyMatch(otherNode.read()::hasAddress)) {
+                var _ = write(read().union(otherNode.read(), seeds));
+            }
+        } catch (IOException damaged) {
+            // Each node reports its own damaged file, and refuses checks.
+            LOG.debug("no servers adopted", damaged);
+        }
     }
 
     /** Replaces only the standbys. Does nothing before the file has been read. */

@@ -80,4 +80,28 @@ class DiscoveryPostgresIT {
             }
         }
     }
+
+    @Test
+    void slotThatOnlyABaseBackupHasUsedRefusesChecksAfterTheBackup() {
+        try (PostgresCluster cluster = startCluster(1);
+                SeededNode node =
+                        SeededNode.ofPostgres(directory, cluster.primary().address())) {
+            PostgresServer primary = cluster.primary();
+            PostgresServer standby = cluster.standby(0);
+            String connection = standby.queryText("show primary_conninfo");
+            node.awaitAllowed();
+            // The standby streams under the name of pg_basebackup, which is all that identifies that program.
+            node.run("skip-host", "standby.standby0");
+            node.run("skip-host", "standby.pg_basebackup");
+            standby.stop();
+            primary.execute("select pg_create_physical_replication_slot('db2', true)");
+            node.awaitRefusal("slot.db2");
+            standby.start();
+            standby.alterSystemSetting("primary_conninfo", connection.replace("standby0", "pg_basebackup"));
+            standby.alterSystemSetting("primary_slot_name", "db2");
+            node.awaitAllowed();
+            standby.stop();
+            node.awaitRefusal("slot.db2");
+        }
+    }
 }

@@ -90,11 +90,15 @@ final class StandbyLagReader {
             from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo) settings
             """;
 
-    /** Reads the physical slots that have been used or have reserved WAL, and whether a client streams from each. */
+    /**
+     * Reads the physical slots that have been used or have reserved WAL, and whether a client streams from each. A slot
+     * is left out while {@code pg_basebackup} uses it, because the slot's real client is the standby that is being built.
+     */
     private static final String PHYSICAL_SLOTS = """
             select slot_name, active_pid in (select pid from pg_stat_replication
                 where state = 'streaming' or replay_lsn is not null)
             from pg_get_replication_slots() where slot_type = 'physical' and not temporary and wal_status is not null
+              and not exists (select from pg_stat_replication where pid = active_pid and application_name = 'pg_basebackup')
             """;
 
     private static final long SLOTS_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();

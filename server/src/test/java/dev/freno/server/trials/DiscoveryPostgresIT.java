@@ -2,6 +2,7 @@ package dev.freno.server.trials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.FaultProxy;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
@@ -102,6 +103,33 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
             standby.stop();
             node.awaitRefusal("slot.db2");
+        }
+    }
+
+    @Test
+    void strandedStandbyRefusesChecksAfterThePromotionOfACascadingStandby() {
+        try (PostgresCluster cluster = startCluster(2);
+                FaultProxy floating = FaultProxy.startForPort(cluster.primary().port())) {
+            PostgresServer cascading = cluster.standby(1);
+            String connection = cluster.standby(0).queryText("show primary_conninfo");
+            cascading.alterSystemSetting(
+                    "primary_conninfo",
+                    connection
+                            .replaceFirst(" application_name=.*", "")
+                            .replaceFirst(
+                                    "port=\\d+", "port=" + cluster.standby(0).port()));
+            cascading.execute("alter system set cluster_name = 'cascading'");
+            cascading.stop();
+            cascading.start();
+            try (SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + floating.port())) {
+                node.awaitAllowed();
+                cluster.primary().stop();
+                cascading.execute("select pg_promote()");
+                floating.redirectToPort(cascading.port());
+                node.restartAndExpectRefusal("standby.standby0");
+                node.run("skip-host", "standby.standby0");
+                node.awaitAllowed();
+            }
         }
     }
 }

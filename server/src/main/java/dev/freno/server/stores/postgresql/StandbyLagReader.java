@@ -83,10 +83,12 @@ final class StandbyLagReader {
 
     /**
      * Tests whether the primary has been a standby whose {@code primary_conninfo} does not show its name. A primary that
-     * starts a new timeline by a point-in-time recovery has not been a standby.
+     * starts a new timeline by a point-in-time recovery has not been a standby. While {@code primary_conninfo} is set,
+     * a valid {@code cluster_name} was the name, so a promoted cascading standby is not taken for a missing one.
      */
     private static final String WAS_STANDBY_OF_UNKNOWN_NAME = """
             select (pg_last_wal_receive_lsn() is not null or conninfo <> '') and conninfo not like '%application_name=%'
+              and (conninfo = '' or current_setting('cluster_name') !~ '^[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_])?$')
             from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo) settings
             """;
 

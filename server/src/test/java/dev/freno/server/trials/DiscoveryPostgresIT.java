@@ -3,6 +3,7 @@ package dev.freno.server.trials;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.FaultProxy;
+import dev.freno.lab.FreePorts;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
@@ -130,6 +131,24 @@ class DiscoveryPostgresIT {
                 node.run("skip-host", "standby.standby0");
                 node.awaitAllowed();
             }
+        }
+    }
+
+    @Test
+    void formerPrimaryRefusesChecksUntilItReplicatesFromTheNewOne() {
+        try (PostgresCluster cluster = startCluster(1);
+                SeededNode node = SeededNode.ofPostgres(
+                        directory,
+                        cluster.primary().address() + "\", \""
+                                + cluster.standby(0).address())) {
+            PostgresServer former = cluster.primary();
+            PostgresServer promoted = cluster.standby(0);
+            node.awaitAllowed();
+            former.replicateFrom(FreePorts.allocate());
+            promoted.execute("select pg_promote()");
+            node.restartAndExpectRefusal(former.address(), "primary_conninfo");
+            former.replicateFrom(promoted.port());
+            node.awaitAllowed();
         }
     }
 }

@@ -153,6 +153,34 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller)
                         host, ProbeFailureKind.NO_DATA, host + hidden, "GRANT pg_monitor TO " + report.role(), false));
             }
         }
+        findDetachedSeeds(hosts)
+                .forEach(seed -> problems.add(new Problem(
+                        seed,
+                        ProbeFailureKind.REPLICATION_BROKEN,
+                        seed
+                                + " is a standby that receives no WAL. Correct its primary_conninfo, or look for the reason in its"
+                                + " log. To go on without it, run 'freno skip-host " + seed + "'",
+                        "",
+                        true)));
         return problems;
+    }
+
+    /**
+     * Returns the seeds that are standbys without a source, such as a former primary that fails to follow the new one,
+     * which has then never listed it. Aurora has no timeline, and its readers need no source.
+     */
+    private Stream<InstanceKey> findDetachedSeeds(List<InstanceKey> hosts) {
+        return round.seeds().stream().filter(seed -> {
+            PostgresReport standby = poller.reportOf(seed);
+            return standby != null
+                    && standby.isStandby()
+                    && standby.canMonitor()
+                    && standby.source() == null
+                    && reportsAt(hosts)
+                            .anyMatch(primary -> primary.identity().progress() > 0
+                                    && primary.identity()
+                                            .serverId()
+                                            .equals(standby.identity().serverId()));
+        });
     }
 }

@@ -2,6 +2,7 @@ package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The standbys that a PostgreSQL primary has reported. {@code pg_stat_replication} lists only connected standbys, so
@@ -11,8 +12,14 @@ import java.util.Set;
  * @param names the names of the standbys in checks, such as {@code standby.db2}
  * @param usedSlots the physical replication slots that freno has seen in use. Any other inactive physical slot is
  *     evidence of a standby that freno has never seen
+ * @param ofPreviousCluster the standbys of the cluster to which the seed has led before. A proxy that was pointed at
+ *     another cluster by mistake must not erase them
  */
-public record KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, Set<String> usedSlots) {
+public record KnownStandbys(
+        String systemIdAndTimeline,
+        Set<InstanceKey> names,
+        Set<String> usedSlots,
+        @Nullable KnownStandbys ofPreviousCluster) {
     public static final KnownStandbys NONE = new KnownStandbys("", Set.of(), Set.of());
 
     public KnownStandbys {
@@ -20,7 +27,28 @@ public record KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, 
         usedSlots = Set.copyOf(usedSlots);
     }
 
+    public KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, Set<String> usedSlots) {
+        this(systemIdAndTimeline, names, usedSlots, null);
+    }
+
+    /**
+     * Returns the standbys of a cluster, which are empty if it is neither this cluster nor the previous one.
+     *
+     * @param systemId the system identifier, followed by a slash
+     */
+    public KnownStandbys switchToCluster(String systemId) {
+        if (systemIdAndTimeline.startsWith(systemId)) {
+            return this;
+        }
+        boolean isBack = ofPreviousCluster != null && ofPreviousCluster.systemIdAndTimeline.startsWith(systemId);
+        KnownStandbys next = ofPreviousCluster != null && isBack ? ofPreviousCluster : NONE;
+        KnownStandbys previous = names.isEmpty() && !isBack
+                ? ofPreviousCluster
+                : new KnownStandbys(systemIdAndTimeline, names, usedSlots);
+        return new KnownStandbys(next.systemIdAndTimeline, next.names, next.usedSlots, previous);
+    }
+
     public KnownStandbys withNames(Set<InstanceKey> latest) {
-        return new KnownStandbys(systemIdAndTimeline, latest, usedSlots);
+        return new KnownStandbys(systemIdAndTimeline, latest, usedSlots, ofPreviousCluster);
     }
 }

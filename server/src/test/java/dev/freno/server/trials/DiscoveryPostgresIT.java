@@ -151,4 +151,20 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
         }
     }
+
+    @Test
+    void missingStandbyIsStillExpectedAfterTheSeedHasLedToAnotherCluster() {
+        try (PostgresCluster cluster = startCluster(1);
+                PostgresCluster other = startCluster(0);
+                FaultProxy floating = FaultProxy.startForPort(cluster.primary().port());
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + floating.port())) {
+            node.awaitAllowed();
+            cluster.standby(0).stop();
+            floating.redirectToPort(other.primary().port());
+            node.restart();
+            node.awaitAllowed();
+            floating.redirectToPort(cluster.primary().port());
+            node.restartAndExpectRefusal("standby.standby0");
+        }
+    }
 }

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class KnownClusterFile {
     static final int VERSION = 1;
 
+    /** The prefix of the fields for the standbys of the previous cluster. */
+    private static final String PREVIOUS = "Previous";
+
     private static final Logger LOG = LoggerFactory.getLogger(KnownClusterFile.class);
 
     private final @Nullable Path file;
@@ -127,14 +130,19 @@ public final class KnownClusterFile {
         cluster.forgotten()
                 .forEach((address, identity) ->
                         writeServer(json, address, identity).closeObject());
-        return json.closeArray()
-                .put("AppliedCommands", toSortedTexts(cluster.appliedCommands()))
-                .put("Timeline", cluster.standbys().systemIdAndTimeline())
-                .put("Standbys", toSortedTexts(cluster.standbys().names()))
-                .put("UsedSlots", toSortedTexts(cluster.standbys().usedSlots()))
-                .finish()
-                .toString()
-                .getBytes(StandardCharsets.UTF_8);
+        json.closeArray().put("AppliedCommands", toSortedTexts(cluster.appliedCommands()));
+        writeStandbyFields(json, "", cluster.standbys());
+        KnownStandbys previous = cluster.standbys().ofPreviousCluster();
+        if (previous != null) {
+            writeStandbyFields(json, PREVIOUS, previous);
+        }
+        return json.finish().toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void writeStandbyFields(JsonWriter json, String prefix, KnownStandbys standbys) {
+        json.put(prefix + "Timeline", standbys.systemIdAndTimeline())
+                .put(prefix + "Standbys", toSortedTexts(standbys.names()))
+                .put(prefix + "UsedSlots", toSortedTexts(standbys.usedSlots()));
     }
 
     private static JsonWriter writeServer(JsonWriter json, InstanceKey address, ServerIdentity identity) {
@@ -173,10 +181,15 @@ public final class KnownClusterFile {
                                 server.isTrue("HasUnlistedReplicas"))),
                 forgotten,
                 Set.copyOf(json.getStrings("AppliedCommands")),
-                new KnownStandbys(
-                        json.getString("Timeline"),
-                        toHosts(json.getStrings("Standbys")),
-                        Set.copyOf(json.getStrings("UsedSlots"))));
+                toStandbys(json, "", json.hasField(PREVIOUS + "Timeline") ? toStandbys(json, PREVIOUS, null) : null));
+    }
+
+    private static KnownStandbys toStandbys(JsonFields json, String prefix, @Nullable KnownStandbys ofPreviousCluster) {
+        return new KnownStandbys(
+                json.getString(prefix + "Timeline"),
+                toHosts(json.getStrings(prefix + "Standbys")),
+                Set.copyOf(json.getStrings(prefix + "UsedSlots")),
+                ofPreviousCluster);
     }
 
     private static ServerIdentity toIdentity(JsonFields server) {

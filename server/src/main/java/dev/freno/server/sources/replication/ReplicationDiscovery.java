@@ -132,10 +132,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Predicate<InstanceKey> isNamed =
                         host -> command.forgetsHost(host, store.key().name());
                 round.servers().forget(isNamed);
-                standbys.updateAndGet(known -> new KnownStandbys(
-                        known.systemIdAndTimeline(),
-                        known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet()),
-                        known.usedSlots()));
+                standbys.updateAndGet(known -> known.withNames(
+                        known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet())));
             }
         }
         return applied;

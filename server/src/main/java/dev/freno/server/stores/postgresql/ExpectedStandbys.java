@@ -24,6 +24,8 @@ final class ExpectedStandbys {
     /** The standbys of which one is the new primary, because none has reconnected since the promotion; else null. */
     private @Nullable Set<InstanceKey> promotionCandidates;
 
+    private @Nullable KnownStandbys ofPreviousCluster;
+
     /**
      * What a primary reports about its past as a standby.
      *
@@ -50,7 +52,8 @@ final class ExpectedStandbys {
     /** Adopts the standbys that host discovery has saved: some may be from before a restart, others forgotten. */
     void adopt(KnownStandbys saved, String primaryTimeline, long nowNanos) {
         String systemId = primaryTimeline.substring(0, primaryTimeline.indexOf('/') + 1);
-        KnownStandbys known = saved.systemIdAndTimeline().startsWith(systemId) ? saved : KnownStandbys.NONE;
+        KnownStandbys known = saved.switchToCluster(systemId);
+        ofPreviousCluster = known.ofPreviousCluster();
         systemIdAndTimeline = known.systemIdAndTimeline();
         if (promotionCandidates != null && !known.names().containsAll(promotionCandidates)) {
             // The operator may have forgotten the promoted standby, so the remaining ones are really missing.
@@ -63,7 +66,7 @@ final class ExpectedStandbys {
     }
 
     KnownStandbys toKnownStandbys() {
-        return new KnownStandbys(systemIdAndTimeline, connectedNanos.keySet(), usedSlots);
+        return new KnownStandbys(systemIdAndTimeline, connectedNanos.keySet(), usedSlots, ofPreviousCluster);
     }
 
     /**

@@ -97,12 +97,20 @@ abstract class ChangeRunContract {
                 () -> (queryLong(sleeping) > 0) == isExpected);
     }
 
+    /** The probes of the job's cost evaluate the condition first, but the server ends each of them after three seconds. */
+    final void awaitSleepingKeySearch() {
+        String sleeping = kind == TwinDatabases.ServerProduct.POSTGRESQL
+                ? "select count(*) from pg_stat_activity where wait_event = 'PgSleep' and query_start < clock_timestamp() - interval '5s'"
+                : "select count(*) from information_schema.processlist where state = 'User sleep' and time >= 5";
+        Eventually.eventually("the key search sleeps", NodeFixture.SOON, () -> queryLong(sleeping) > 0);
+    }
+
     /** Regression: the job ignored SIGTERM while it collected keys, and that query ran on for up to an hour. */
     @Test
     void sigtermCancelsASlowKeySearchOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job =
                 startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
-            awaitSleepingStatement(true);
+            awaitSleepingKeySearch();
             job.terminate();
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
             assertThat(job.out())

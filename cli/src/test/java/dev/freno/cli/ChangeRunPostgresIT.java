@@ -17,7 +17,7 @@ class ChangeRunPostgresIT extends ChangeRunContract {
     void serverEndsTheSlowKeySearchOfAKilledJob(@TempDir Path directory) {
         try (FrenoProcess job =
                 startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
-            awaitSleepingStatement(true);
+            awaitSleepingKeySearch();
             job.kill();
         }
         awaitSleepingStatement(false);

@@ -34,7 +34,7 @@ class ConfigurationSamplesTest {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
     /** Markers of JSON blocks that are freno's output and not configuration samples. */
-    private static final List<String> ANSWERS = List.of("{\"text\":", "{\"Reason\":", "{\"at\":");
+    private static final List<String> ANSWERS = List.of("{\"text\":", "{\"Reason\":", "{\"at\":", "{\"Finished\":");
 
     private static final List<String> HOSTS = List.of("StaticHostsSettings", "PatroniSettings", "DnsSettings");
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests shutdown: the node accepts no new requests, finishes those in flight, and stops within a time limit. */
 class GracefulStopTest {
-    private static HttpLimits draining(Duration drain) {
+    static HttpLimits draining(Duration drain) {
         return new HttpLimits(Duration.ofSeconds(10), Duration.ofSeconds(75), 8192, 16_384, 65_536, 1_000, drain);
     }
 

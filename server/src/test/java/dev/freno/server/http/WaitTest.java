@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.lab.Eventually;
+import dev.freno.server.config.NodeConfig;
 import dev.freno.server.http.RawHttpClient.Response;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
@@ -219,7 +220,9 @@ class WaitTest {
 
     @Test
     void shutdownOfAFollowerAnswersAllWaitingChecksImmediately() {
-        try (TestNode follower = TestNode.createFollower()) {
+        // The drain time outlasts a stall of the machine, but not the wait of the checks.
+        HttpLimits limits = GracefulStopTest.draining(Duration.ofSeconds(8));
+        try (TestNode follower = new TestNode(limits, 60, NodeConfig.FollowerRequestMode.FORWARD)) {
             follower.group.becomeFollowerOf(LEADER, node.address());
             List<CompletableFuture<Response>> answers = asking(follower, 20);
             awaitWaiting(node, 20);

@@ -56,8 +56,7 @@ class ClientsIT {
         RUBY("ruby/freno.rb", "job.rb", "ruby", "ruby", "ruby", "job.rb"),
         NODE("node/freno.mjs", "job.mjs", "node", "nodejs", "node", "job.mjs"),
         GO("go/freno.go", "job.go", "go", "golang-go", "./job"),
-        PT_ARCHIVER(
-                "../../packaging/pt-archiver/Freno.pm", "job.pl", "pt-archiver", "percona-toolkit", "perl", "job.pl");
+        PT_ARCHIVER("../packaging/pt-archiver/Freno.pm", "job.pl", "pt-archiver", "percona-toolkit", "perl", "job.pl");
 
         private final String file;
         private final String job;

@@ -240,7 +240,10 @@ class ClientsIT {
     @Test
     void everyClientDirectoryIsCoveredByThisTest() throws IOException {
         try (Stream<Path> files = Files.list(CLIENTS)) {
-            assertThat(files.filter(Files::isDirectory).map(directory -> directory.getFileName() + "/"))
+            // The Maven modules are the Java client, which runs in this JVM, and its Spring Boot starter.
+            assertThat(files.filter(Files::isDirectory)
+                            .filter(directory -> !Files.exists(directory.resolve("pom.xml")))
+                            .map(directory -> directory.getFileName() + "/"))
                     .allSatisfy(language ->
                             assertThat(Client.values()).anyMatch(client -> client.file.startsWith(language)));
         }

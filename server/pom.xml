@@ -30,6 +30,12 @@
       <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
+      <!-- Annotations of the driver: the compiler warns of classes whose annotations it does not find. -->
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>

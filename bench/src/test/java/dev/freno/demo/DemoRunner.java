@@ -42,7 +42,9 @@ final class DemoRunner {
         }
         String out = Files.readString(log);
         assertThat(demo.exitValue()).as(out).isZero();
-        assertThat(out.lines()).allMatch(line -> line.length() <= MAX_LINE_LENGTH);
+        // The log lines of freno change begin with the date, and their length depends on what has held the job.
+        assertThat(out.lines().filter(line -> !line.matches("\\d{4}-\\d\\d-\\d\\d .*")))
+                .allMatch(line -> line.length() <= MAX_LINE_LENGTH);
         // Logback prints its own warnings if the class path contains two Logback configuration files.
         assertThat(out).doesNotContain("\u001b", "logback");
         return out;

@@ -102,7 +102,7 @@ final class ChangeFaultInjector implements AutoCloseable {
         return FrenoProcess.start(
                 directory,
                 Stream.of(
-                                List.of("change", "--database", databases.url(), "--chunk-time", "5ms"),
+                                List.of("change", "--database", databases.url(), "--chunk-time", "20ms"),
                                 List.of("--freno", service.url(), "--store", STORE),
                                 work.arguments)
                         .flatMap(List::stream)

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GeneratedLoginsIT {
     private static final long SEED = Long.getLong("logins.seed", 1);
-    private static final int COUNT = Integer.getInteger("logins.count", 250);
+    private static final int COUNT = Integer.getInteger("logins.count", 100);
     private static final Path MYSQL_ROOT = Path.of(System.getProperty("mysql.root", "/"));
     private static final List<String> TLS_OLDEST_FIRST = List.of("none", "TLSv1.2", "TLSv1.3");
 

@@ -29,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -57,6 +58,11 @@ class DatabaseIT {
                 .withSetting("timezone", "Asia/Tokyo"));
         lab.primary().execute("create role job login password 'secret'", "create database shop owner job");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
+    }
+
+    @AfterEach
+    void revokeMonitoring() {
+        lab.primary().execute("revoke pg_monitor from job");
     }
 
     @AfterAll
@@ -241,6 +247,7 @@ class DatabaseIT {
      */
     @Test
     void probesWithVerifyCaAcceptACertificateForAnotherHostName() throws SQLException {
+        lab.primary().execute("grant pg_monitor to job");
         Database database = job(
                 "127.0.0.2:" + lab.primary().port(),
                 "?sslmode=verify-ca&sslrootcert="

@@ -28,6 +28,12 @@ class MySqlReplicationIT {
     private static final double DELAY = 3;
     private static final double SMALL = 1;
 
+    /**
+     * Above the highest lag that MySQL reports for {@link #DELAY}. The server rounds to whole seconds three times: the
+     * end of the delay, the time of the event, and the difference between the two clocks.
+     */
+    private static final double ABOVE_DELAY = DELAY + 3.5;
+
     @Test
     void everyLagMethodWorksWithGtids() {
         try (MySqlPair pair = new MySqlPair(
@@ -65,9 +71,9 @@ class MySqlReplicationIT {
 
     private static void lagOfADelayedReplica(MySqlPair pair) {
         pair.setSourceDelay((int) DELAY);
-        ALL.forEach(query -> pair.awaitValueBetween(query, DELAY, 2 * DELAY));
+        ALL.forEach(query -> pair.awaitValueBetween(query, DELAY, ABOVE_DELAY));
         long delayedNanos = ProbedStore.MOMENTS.now().nanos();
-        pair.awaitSteadyValues("SOURCE_DELAY = 3", ALL, DELAY - 1, 2 * DELAY);
+        pair.awaitSteadyValues("SOURCE_DELAY = 3", ALL, DELAY - 1, ABOVE_DELAY);
         // A stall can only make a heartbeat older.
         for (String query : BY_HEARTBEAT) {
             DoubleSummaryStatistics range = MySqlPair.valueRange(pair.readingsSince(query, delayedNanos));

@@ -69,14 +69,14 @@ public final class ConfigKeys {
                 RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
                 RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
                 DefaultRaftPort | integer, 0–65535 | 0 | original | port for addresses in `RaftBind` and `RaftNodes` that have no port
-                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](high-availability.md#the-secret-of-the-group)
+                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](group-changes.md#the-secret-of-the-group)
                 RaftTLS | object | | protects | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
                 RaftTLS.Certificate | string | "" | | PEM file with this node's certificate chain
                 RaftTLS.Key | string | "" | | PEM file with this node's private key, in PKCS #8
                 RaftTLS.CA | string | "" | | PEM file with the CAs that sign the certificates of all nodes
                 RaftTLS.Mutual | boolean | true | | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
                 RaftInsecure | boolean | false | original | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
-                ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](high-availability.md#in-an-emergency)
+                ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](group-failures.md#in-an-emergency)
                 BackendMySQLHost | string | "" | original | host of the [MySQL backend](mysql-backend.md), without a port
                 BackendMySQLPort | integer, 1–65535 | 3306 | original | port of the MySQL backend
                 BackendMySQLSchema | string | "" | original | schema with freno's tables; required if `BackendMySQLHost` is set
@@ -102,7 +102,7 @@ public final class ConfigKeys {
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
                 Foresight | boolean | false | guards | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
-                ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#questions)
+                ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off
                 DormantProbeMillis | integer, 0–300000 | 0 | | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | | timeout for connecting to a host, and for each query

@@ -75,22 +75,35 @@ final class EffectsAnalyzer {
         ChunkedStatement statement = statements.get(statements.size() - 1);
         Target target = statement.targets().get(0);
         addWrites(statement);
-        List<Node> values = new ArrayList<>();
-        for (Assignment assignment : target.assignments()) {
-            if (!statement.keepsValue(target, assignment)) {
-                values.add(assignment);
-                addPart(statement, assignment, Purpose.VALUE, reads, indirect);
-            }
-        }
-        Set<String> columns = statement.scopes.findColumnsRead(target.table(), values);
-        reads.add(Read.of(chunkedTable.id(), columns, Purpose.VALUE, Rows.OF_CHUNK));
         Expression where = Objects.requireNonNull(((RowSelection) target.statement()).where());
         for (Expression term : where.conjuncts()) {
             if (!term.span().containsChunkPlaceholder()) {
                 terms.add(analyseTerm(statement, target.table(), term));
             }
         }
+        List<Node> values = new ArrayList<>();
+        for (Assignment assignment : target.assignments()) {
+            if (!statement.keepsValue(target, assignment)) {
+                values.add(assignment);
+                addNewValue(statement, assignment);
+            }
+        }
+        Set<String> columns = statement.scopes.findColumnsRead(target.table(), values);
+        reads.add(Read.of(chunkedTable.id(), columns, Purpose.VALUE, Rows.OF_CHUNK));
         return finish();
+    }
+
+    private void addNewValue(ChunkedStatement statement, Assignment assignment) throws SQLException {
+        SequenceBackfill backfill =
+                statement.scopes.root.descendants(Query.class).isEmpty()
+                        ? SequenceBackfill.of(assignment, terms)
+                        : null;
+        if (backfill == null) {
+            addPart(statement, assignment, Purpose.VALUE, reads, indirect);
+        } else {
+            addIndirect(ExpressionEffects.ofDefaultValue(catalog, backfill.call()), Purpose.VALUE, reads, indirect);
+            addCalls(backfill.rest(), Purpose.VALUE, reads, indirect);
+        }
     }
 
     private JobEffects finish() throws SQLException {

@@ -94,7 +94,7 @@ final class EffectsCheck {
                         called.orderDependentCall() + " depends on the order of the rows, and on how often it"
                                 + " is evaluated. Both differ in chunks. First write the keys of the rows, with any new values,"
                                 + " into a table of their own, and use that table."
-                                + " If any unused numbers will do, make a sequence the default of the column, and assign DEFAULT");
+                                + " If any unused numbers will do, update only the rows without a number (WHERE n IS NULL), or make a sequence the default of the column, and assign DEFAULT");
             }
         }
         // A function may append to a log. One that updates a counter returns values in the order of the rows.

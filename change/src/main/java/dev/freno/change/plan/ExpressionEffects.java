@@ -67,7 +67,7 @@ public final class ExpressionEffects {
         return effects;
     }
 
-    /** Analyses a column's default. Whoever asks for the default of a serial column accepts any unused number. */
+    /** Analyses a column's default, or the call of a {@link SequenceBackfill}. For both, any unused number will do. */
     static ExpressionEffects ofDefaultValue(Catalog catalog, SqlTemplate value) throws SQLException {
         ExpressionEffects effects = ofCalls(catalog, value);
         effects.isRandom |= !effects.orderDependentCall.isEmpty();

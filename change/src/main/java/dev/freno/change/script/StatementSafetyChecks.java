@@ -4,6 +4,7 @@ import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.ParsedQuery;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,13 @@ final class StatementSafetyChecks {
     /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
     static @Nullable RefusalReason checkDataChange(SqlTemplate statement) {
         List<ParsedQuery> queries = ParsedQuery.findAllQueries(statement);
+        if (numbersRowsInOrder(statement)) {
+            return new RefusalReason(
+                    "freno chooses the order of the chunks, so the rows would not get their numbers in the order of"
+                            + " ORDER BY. Remove it if any unused numbers will do. Otherwise, first write the keys and"
+                            + " the numbers into a table of their own",
+                    null);
+        }
         for (ParsedQuery query : queries) {
             if (hasBatchLimit(query)) {
                 return new RefusalReason(
@@ -38,6 +46,15 @@ final class StatementSafetyChecks {
             }
         }
         return checkSessionState(statement);
+    }
+
+    /** The usual suggestion, which is the statement without its {@code ORDER BY}, would number the rows differently. */
+    private static boolean numbersRowsInOrder(SqlTemplate statement) {
+        return statement.tokenEquals(0, "UPDATE")
+                && statement.containsKeyword(Set.of("ORDER"))
+                && IntStream.range(0, statement.tokens.size())
+                        .anyMatch(i -> (statement.tokenEquals(i, "NEXTVAL") && statement.tokenEquals(i + 1, "("))
+                                || (statement.tokenEquals(i, "VALUE") && statement.tokenEquals(i + 1, "FOR")));
     }
 
     static boolean containsBatchLimit(SqlTemplate statement) {

@@ -90,6 +90,17 @@ class EffectsPostgresIT extends EffectsContract {
     }
 
     @Test
+    void backfillFromASequenceNumbersEachRowOnce() throws SQLException {
+        execute("CREATE SEQUENCE numbers", "UPDATE orders SET note = CASE WHEN id > 60 THEN 'old' END");
+
+        run("UPDATE orders o SET note = 'No. ' || nextval('numbers'::regclass) WHERE o.note IS NULL");
+
+        assertThat(Sql.queryString(connection, "SELECT count(DISTINCT note) FROM orders WHERE note <> 'old'"))
+                .isEqualTo("60");
+        assertThat(countRows("orders WHERE note IS NULL")).isZero();
+    }
+
+    @Test
     void partitionAndItsParentShareRowsButTwoPartitionsDoNot() throws SQLException {
         execute(
                 "CREATE TABLE events (id INT PRIMARY KEY, n INT) PARTITION BY RANGE (id)",
@@ -107,6 +118,9 @@ class EffectsPostgresIT extends EffectsContract {
     @ValueSource(
             strings = {
                 "UPDATE orders SET total = nextval('numbers') WHERE true",
+                "UPDATE orders SET total = (SELECT nextval('numbers')) WHERE total IS NULL",
+                "UPDATE orders SET total = nextval('numbers') + lastval() WHERE total IS NULL",
+                "UPDATE orders SET total = nextval('numbers') WHERE total IS NULL OR id > 5",
                 "DELETE FROM orders WHERE nextval('numbers') % 2 = 0",
                 "UPDATE orders SET note = txid_current() WHERE true",
                 "UPDATE orders SET note = (SELECT gen_random_uuid()) WHERE true",

@@ -20,6 +20,7 @@ import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.With;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -177,12 +178,8 @@ final class AdditiveUpsertCheck {
             return "";
         }
         Expression summand = sum.argumentsOf(call).get(0);
-        String from = select.from().stream().map(Node::text).collect(Collectors.joining(", "));
-        NumberType source = readType(withoutDefaultOfZero(summand).text(), from);
-        boolean hasOnlyInnerJoins = select.factors().stream()
-                .allMatch(factor -> factor instanceof TableSource.Table && !select.isOnNullableSide(factor));
-        boolean isSummandNeverNull =
-                !withoutDefaultOfZero(summand).equals(summand) || (!source.isNullable() && hasOnlyInnerJoins);
+        NumberType source = findType(withoutDefaultOfZero(summand));
+        boolean isSummandNeverNull = !withoutDefaultOfZero(summand).equals(summand) || !source.isNullable();
         if (sum.equals(value) && !(isSummandNeverNull && select.groupBy() != null)) {
             return value.text() + " can be NULL for one chunk, which would make the total NULL. Write COALESCE("
                     + value.text() + ", 0)";
@@ -204,6 +201,59 @@ final class AdditiveUpsertCheck {
 
     /** The number of decimal places is -1 for a type whose sums depend on their order, such as {@code FLOAT}. */
     private record NumberType(int scale, boolean isNullable) {}
+
+    /**
+     * Determines the type of a summand. PostgreSQL reports neither the decimal places of {@code price * quantity} nor
+     * whether it can be NULL, so sums and products of columns and numbers are computed from their operands.
+     */
+    private NumberType findType(Expression summand) throws SQLException {
+        String from = select.from().stream().map(Node::text).collect(Collectors.joining(", "));
+        boolean hasOnlyInnerJoins = select.factors().stream()
+                .allMatch(factor -> factor instanceof TableSource.Table && !select.isOnNullableSide(factor));
+        long scale = 0;
+        long scaleOfProduct = 0;
+        boolean isNullable = false;
+        int start = summand.span().start();
+        int end = summand.span().end();
+        for (int i = start; i <= end; i++) {
+            if (i < end && !sql.tokenEquals(i, "*") && !sql.tokenEquals(i, "+") && !sql.tokenEquals(i, "-")) {
+                continue;
+            }
+            Expression operand = summand.part(start, i);
+            Name column = operand.asName();
+            if (column == null && (start == i || !operand.text().matches("\\d+(\\.\\d+)?"))) {
+                NumberType reported = readType(summand.text(), from);
+                return new NumberType(reported.scale(), reported.isNullable() || !hasOnlyInnerJoins);
+            }
+            NumberType type = column == null
+                    ? new NumberType(new BigDecimal(operand.text()).scale(), false)
+                    : readType(operand.text(), from);
+            if (type.scale() < 0) {
+                return new NumberType(-1, isNullable);
+            }
+            isNullable |= column != null && (type.isNullable() || !hasOnlyInnerJoins) && !conditionExcludesNull(column);
+            scaleOfProduct = (sql.tokenEquals(start - 1, "*") ? scaleOfProduct : 0) + type.scale();
+            scale = Math.max(scale, scaleOfProduct);
+            start = i + 1;
+        }
+        return new NumberType((int) Math.min(scale, Integer.MAX_VALUE), isNullable);
+    }
+
+    /** Whether the {@code WHERE} clause has a term such as {@code total IS NOT NULL} or {@code total > 0}. */
+    private boolean conditionExcludesNull(Name column) {
+        Expression where = select.where();
+        for (Expression term : where == null ? List.<Expression>of() : where.conjuncts()) {
+            Name tested = term.names().isEmpty() ? null : term.names().get(0);
+            if (tested != null
+                    && tested.span().start() == term.span().start()
+                    && tested.parts().equals(column.parts())
+                    && normalize(term.part(tested.span().end(), term.span().end()))
+                            .matches("(?i)ISNOTNULL|([<>]=?|=|<>|!=)-?[\\d.]+")) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     private NumberType readType(String value, String from) throws SQLException {
         String query = sql.of("SELECT " + value + " FROM " + from + " LIMIT 0").replacePlaceholders(alias -> "FALSE");

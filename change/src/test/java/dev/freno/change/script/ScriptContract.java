@@ -279,6 +279,18 @@ abstract class ScriptContract {
         }
     }
 
+    @Test
+    void addingUpsertRunsIfTheConditionOrTheOperandsExcludeNull() throws SQLException {
+        executeSql("UPDATE orders SET total = NULL WHERE id < 100");
+        String select = "SELECT customer, SUM(%s) FROM orders WHERE %s GROUP BY customer";
+
+        assertSameAsPlain(upsert(select.formatted("total", "total IS NOT NULL"), true));
+        assertSameAsPlain(upsert(select.formatted("total * 2 - id", "id > 5 AND total >= 0"), true));
+        assertNoAdvice(upsert(select.formatted("total", "total > 0 OR id > 5"), true), "can be NULL");
+        assertNoAdvice(upsert(select.formatted("id + total", "id > 5"), true), "can be NULL");
+        assertNoAdvice(upsert(select.formatted("id * 0.5 + 1", "id > 5"), true), "rounded");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"STDDEV_POP(total)", "1 + BIT_OR(total)", "(SELECT MAX(o.total))"})
     void copyWithAnAggregateIsRefused(String aggregate) {

@@ -12,6 +12,7 @@ import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.JobStoppedException;
@@ -416,18 +417,22 @@ public final class ChangeJob implements AutoCloseable {
     /**
      * Takes a snapshot for counting the rows that this run still has to change. Call this method between two steps.
      *
-     * @return null if the job has no single {@code WHERE} condition, works from a key list, or is finished
+     * @return null if no query can count the job's rows, or if the job works from a key list, or is finished
      */
     public @Nullable MatchingRowCounter startRowCount() throws SQLException {
-        ChangePlan.ChangeWithWhereClause matching = plan().matching();
         ChunkExecutor started = chunks;
-        if (matching == null || (started != null && started.checkpoint().list() != null)) {
+        if (started == null) {
+            return MatchingRowCounter.start(sessions, plan(), null);
+        }
+        if (started.checkpoint().list() != null
+                || started.checkpoint().position().finished()) {
             return null;
         }
-        return started != null && started.checkpoint().position().finished()
+        // The rows that a copy has processed still match, so its count needs the remaining range.
+        ChunkRows remaining = started.remainingRows();
+        return remaining == null && plan().matching() == null
                 ? null
-                : MatchingRowCounter.start(
-                        sessions, plan(), matching, started == null ? null : started.remainingRows());
+                : MatchingRowCounter.start(sessions, plan(), remaining);
     }
 
     /**

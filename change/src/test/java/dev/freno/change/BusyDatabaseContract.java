@@ -265,6 +265,24 @@ abstract class BusyDatabaseContract extends CheckpointContract
     }
 
     @Test
+    void rowsOfACopyAndOfAnUpdateWithAJoinAreCounted() throws SQLException {
+        createCounters();
+        executeSql("CREATE TABLE copies (id INT, one INT)");
+        String update = isPostgres()
+                ? "UPDATE counters c SET n = p.one FROM copies p WHERE p.id = c.id AND c.{chunk}"
+                : "UPDATE counters c JOIN copies p ON p.id = c.id SET c.n = p.one WHERE c.{chunk}";
+        String copy = "INSERT INTO copies SELECT id, 1 FROM counters WHERE id <= 700 AND {chunk}";
+
+        for (String statement : List.of(copy, copy.replace("700", "600"), update)) {
+            ChangeJob job = createJob(new ChangeTask.Statements("counters", List.of(statement)));
+            long changed = runOneChunk(job).changed();
+            MatchingRowCounter count = job.startRowCount();
+
+            assertThat(runToEnd(job).changed()).isEqualTo(changed + count.countRows());
+        }
+    }
+
+    @Test
     void moveStopsWithoutDataLossWhenAChildRowIsAddedDuringTheJob() throws SQLException {
         createCartsAndOrders();
         executeSql("CREATE TABLE old_carts (id INT)");

@@ -255,8 +255,15 @@ public final class Freno extends FrenoCommand {
         err.println(TextSanitizer.sanitizeLines(String.valueOf(wrong.getMessage())));
         CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
         // A cause means that the command has understood its arguments and refused a value. A synopsis is no help then.
-        if (!(wrong.getCause() instanceof IllegalArgumentException)) {
-            err.print("Usage: " + line.getHelp().synopsis(0));
+        // And a synopsis of several lines would bury the name of an unknown option.
+        String synopsis = line.getHelp().synopsis(0);
+        boolean isUnknownOption =
+                wrong instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption();
+        if (!(wrong.getCause() instanceof IllegalArgumentException)
+                && !(isUnknownOption
+                        && line.getParent() != null
+                        && synopsis.lines().count() > 1)) {
+            err.print("Usage: " + synopsis);
         }
         err.println(line.getCommandSpec().qualifiedName() + " --help explains the options.");
         err.flush();

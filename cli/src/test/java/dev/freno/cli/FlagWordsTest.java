@@ -117,6 +117,12 @@ class FlagWordsTest {
     }
 
     @Test
+    void unknownOptionIsNotBuriedByALongSynopsis() {
+        assertThat(run("change", "--chunk-tim", "5s")).isEqualTo(2);
+        assertThat(err.toString()).contains("'--chunk-tim'", "--chunk-time").doesNotContain("Usage:");
+    }
+
+    @Test
     void configWithoutASubcommandExitsWith2() {
         assertThat(run("config")).isEqualTo(2);
         assertThat(out.toString()).isEmpty();

@@ -6,15 +6,18 @@ import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
+import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
+import dev.freno.change.syntax.With;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -31,21 +34,108 @@ import org.jspecify.annotations.Nullable;
  * @param caveat what can differ from the plain statement if others write between the two
  */
 record HelperTable(String name, List<String> create, String change, String caveat) {
-    /** Returns null if freno cannot divide the statement. */
-    static @Nullable HelperTable of(Connection connection, SqlTemplate statement) throws SQLException {
+    /** Returns a table for each change of the statement, in the order in which to run them; none if freno cannot divide it. */
+    static List<HelperTable> of(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        String name = "freno_rows";
-        for (int i = 2; dialect.hasTable(connection, name); i++) {
-            name = "freno_rows_" + i;
-        }
         SqlStatement parsed = SqlParser.parse(CteInliner.inline(statement));
         if (parsed.with() != null) {
-            return null;
+            return ofSeveralChanges(connection, dialect, SqlParser.parse(statement));
         }
-        if (parsed instanceof SqlStatement.Update update) {
-            return ofUpdate(connection, dialect, update, name);
+        String name = findUnusedName(connection, dialect, List.of());
+        HelperTable helper = parsed instanceof SqlStatement.Update update
+                ? ofUpdate(connection, dialect, update, name, "")
+                : parsed instanceof SqlStatement.Delete delete && statement.isPostgres()
+                        ? ofDelete(delete, name)
+                        : null;
+        return helper == null ? List.of() : List.of(helper);
+    }
+
+    private static String findUnusedName(Connection connection, Dialect dialect, List<HelperTable> others)
+            throws SQLException {
+        List<String> taken = others.stream().map(HelperTable::name).toList();
+        String name = "freno_rows";
+        for (int i = 2; taken.contains(name) || dialect.hasTable(connection, name); i++) {
+            name = "freno_rows_" + i;
         }
-        return parsed instanceof SqlStatement.Delete delete && statement.isPostgres() ? ofDelete(delete, name) : null;
+        return name;
+    }
+
+    /**
+     * Divides PostgreSQL's {@code WITH noted AS (UPDATE …) DELETE …}. All its parts see the tables as they were at the
+     * start, so each part gets a table. The updates come first, because a foreign key acts only at the end of the plain
+     * statement, after an update may have given a child row another parent.
+     */
+    private static List<HelperTable> ofSeveralChanges(Connection connection, Dialect dialect, SqlStatement statement)
+            throws SQLException {
+        With with = statement.with();
+        if (with == null || with.isRecursive()) {
+            return List.of();
+        }
+        List<SqlStatement> changes = new ArrayList<>();
+        List<String> queries = new ArrayList<>();
+        for (With.Cte cte : with.queries()) {
+            // A later query that is named like a table would hide that table from an earlier change.
+            boolean isUsed = statement.descendants(TableSource.Factor.class).stream()
+                    .anyMatch(factor -> namesQuery(factor, cte)
+                            && (!(cte.body() instanceof Query)
+                                    || factor.span().start() < cte.span().start()));
+            if (isUsed || (cte.body().with() != null && !(cte.body() instanceof Query))) {
+                return List.of();
+            }
+            if (cte.body() instanceof Query) {
+                queries.add(cte.text());
+            } else {
+                changes.add(cte.body());
+            }
+        }
+        changes.add(statement);
+        changes.sort(Comparator.comparing(change -> change instanceof SqlStatement.Delete));
+        String prefix = queries.isEmpty() ? "" : "WITH " + String.join(", ", queries) + " ";
+        List<HelperTable> helpers = new ArrayList<>();
+        for (SqlStatement change : changes) {
+            String name = findUnusedName(connection, dialect, helpers);
+            HelperTable helper = change instanceof SqlStatement.Update update
+                    ? ofUpdate(connection, dialect, update, name, prefix)
+                    : change instanceof SqlStatement.Delete delete
+                            ? ofDeleteByKey(connection, dialect, delete, name, prefix)
+                            : null;
+            if (helper == null) {
+                return List.of();
+            }
+            helpers.add(helper);
+        }
+        return helpers.size() > 1 ? helpers : List.of();
+    }
+
+    private static boolean namesQuery(TableSource.Factor factor, With.Cte cte) {
+        SqlTemplate sql = factor.span().source();
+        return sql.qualifiedNameAt(factor.span().start()).stream()
+                .anyMatch(cte.name().last()::equalsIgnoreCase);
+    }
+
+    /** Lists the rows by their key, which stays the same if an earlier step updates them. */
+    private static @Nullable HelperTable ofDeleteByKey(
+            Connection connection, Dialect dialect, SqlStatement.Delete delete, String name, String with)
+            throws SQLException {
+        Table target = delete.targets().get(0);
+        List<String> key =
+                UniqueKeyFinder.findColumns(connection, dialect, target.name().text());
+        String columns = String.join(", ", key);
+        String selected =
+                key.stream().map(column -> qualifierOf(target) + "." + column).collect(Collectors.joining(", "));
+        return key.isEmpty()
+                ? null
+                : new HelperTable(
+                        name,
+                        List.of(
+                                "CREATE TABLE " + name + " AS " + with + "SELECT DISTINCT " + selected
+                                        + fromAndWhere(delete),
+                                "ALTER TABLE " + name + " ADD PRIMARY KEY (" + columns + ")",
+                                "ANALYZE " + name),
+                        "DELETE FROM " + target.text() + " WHERE (" + columns + ") IN (SELECT " + columns + " FROM "
+                                + name + ")",
+                        "The rows to delete are chosen when " + name
+                                + " is created, and are deleted even if others update them afterwards.");
     }
 
     /**
@@ -70,7 +160,8 @@ record HelperTable(String name, List<String> create, String change, String cavea
     }
 
     private static @Nullable HelperTable ofUpdate(
-            Connection connection, Dialect dialect, SqlStatement.Update update, String name) throws SQLException {
+            Connection connection, Dialect dialect, SqlStatement.Update update, String name, String with)
+            throws SQLException {
         if (!(update.factors().get(0) instanceof Table target) || !assignsIndependentColumnsOf(target, update)) {
             return null;
         }
@@ -101,7 +192,7 @@ record HelperTable(String name, List<String> create, String change, String cavea
         }
         boolean isPostgres = update.span().source().isPostgres();
         String primaryKey = "PRIMARY KEY (" + String.join(", ", keyColumns) + ")";
-        String query = " AS SELECT " + String.join(", ", selected) + fromAndWhere(update);
+        String query = " AS " + with + "SELECT " + String.join(", ", selected) + fromAndWhere(update);
         String set = " SET " + String.join(", ", assignments);
         return key.isEmpty()
                 ? null

@@ -59,7 +59,7 @@ final class ScriptAdvisor {
             }
         }
         try (PlanningSession session = new PlanningSession(sessions)) {
-            String steps = StepPlanner.mayHelp(refusal.reason())
+            String steps = StepPlanner.mayHelp(refusal.reason(), script)
                     ? new StepPlanner(script, this, session, causes).describeSteps(listener)
                     : "";
             return new RefusedException(

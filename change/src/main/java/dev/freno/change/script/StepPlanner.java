@@ -60,10 +60,25 @@ final class StepPlanner {
         this.causes = causes;
     }
 
-    static boolean mayHelp(Reason reason) {
+    static boolean mayHelp(Reason reason, ScriptText script) {
         return reason == Reason.UNSUPPORTED_STATEMENT
                 || reason == Reason.PROBABLE_MISTAKE
-                || NEED_HELPER_TABLE.contains(reason);
+                || NEED_HELPER_TABLE.contains(reason)
+                || script.statements().stream().anyMatch(statement -> isRefusedForSeveralChanges(reason, statement));
+    }
+
+    /** Whether a statement such as {@code WITH noted AS (UPDATE …) DELETE …} is refused because it has no chunks. */
+    private static boolean isRefusedForSeveralChanges(Reason reason, SqlTemplate statement) {
+        return (reason == Reason.NOT_LIMITED_TO_CHUNK
+                        || reason == Reason.NEEDS_ALL_ROWS
+                        || reason == Reason.CHANGES_ROW_TWICE
+                        || NEED_HELPER_TABLE.contains(reason))
+                && statement.tokenEquals(0, "WITH")
+                && IntStream.range(0, statement.tokens.size())
+                                .filter(i ->
+                                        statement.beginsQuery(i) && statement.isKeyword(i, Set.of("UPDATE", "DELETE")))
+                                .count()
+                        > 1;
     }
 
     /** Returns the steps as text that begins with a line break; empty if freno finds none that would work. */
@@ -248,8 +263,12 @@ final class StepPlanner {
         if (outcome.isAccepted()) {
             return 1;
         }
-        if (refusal != null && outcome.refusedStatement() >= 0 && NEED_HELPER_TABLE.contains(refusal.reason())) {
-            int settled = useHelperTable(index, corrected, outcome.refusedStatement());
+        if (refusal != null && outcome.refusedStatement() >= 0) {
+            int refused = outcome.refusedStatement();
+            boolean hasSeveralChanges = isRefusedForSeveralChanges(refusal.reason(), corrected.get(refused));
+            int settled = hasSeveralChanges || NEED_HELPER_TABLE.contains(refusal.reason())
+                    ? useHelperTables(index, corrected, refused, hasSeveralChanges)
+                    : -1;
             if (settled >= 0) {
                 causes.add(String.valueOf(refusal.getMessage()));
                 return settled;
@@ -268,19 +287,24 @@ final class StepPlanner {
         return -1;
     }
 
-    /** Divides a step at a statement that reads what it changes. Returns the number of settled steps, or -1. */
-    private int useHelperTable(int index, List<SqlTemplate> statements, int refused) throws SQLException {
+    /**
+     * Divides a step at a statement that reads what it changes. Returns the number of settled steps, or -1.
+     *
+     * @param mayUseClient whether to leave the statement to {@code psql} if helper tables cannot replace it
+     */
+    private int useHelperTables(int index, List<SqlTemplate> statements, int refused, boolean mayUseClient)
+            throws SQLException {
         List<SqlTemplate> before = statements.subList(0, refused);
         List<SqlTemplate> settings = before.stream()
                 .filter(statement -> StatementKind.of(statement) == StatementKind.SETTING)
                 .toList();
         SqlTemplate statement = statements.get(refused);
-        HelperTable helper;
+        List<HelperTable> helpers;
         try (PlanningSession own = session.newSession()) {
             own.applySettings(settings);
-            helper = HelperTable.of(own.connection(), statement);
+            helpers = HelperTable.of(own.connection(), statement);
         }
-        if (helper == null) {
+        if (helpers.isEmpty() && !mayUseClient) {
             return -1;
         }
         Function<String, SqlTemplate> atLine = text -> new SqlTemplate(statement.syntax, text, statement.lineOf(0));
@@ -291,16 +315,36 @@ final class StepPlanner {
                     List.of(),
                     before));
         }
-        parts.add(new Step(false, settings, helper.create().stream().map(atLine).toList()));
-        parts.add(new Step(true, settings, List.of(atLine.apply(helper.change()))));
-        parts.add(new Step(false, settings, List.of(atLine.apply("DROP TABLE " + helper.name()))));
+        if (helpers.isEmpty()) {
+            parts.add(new Step(false, settings, List.of(statement)));
+            notes.add("The parts of the WITH statement depend on each other, so psql runs it in one transaction.");
+        } else {
+            parts.add(new Step(
+                    false,
+                    settings,
+                    helpers.stream()
+                            .flatMap(helper -> helper.create().stream())
+                            .map(atLine)
+                            .toList()));
+            parts.add(new Step(
+                    true,
+                    settings,
+                    helpers.stream().map(HelperTable::change).map(atLine).toList()));
+            parts.add(new Step(
+                    false,
+                    settings,
+                    helpers.stream()
+                            .map(helper -> "DROP TABLE " + helper.name())
+                            .map(atLine)
+                            .toList()));
+        }
         int settled = parts.size();
         if (refused + 1 < statements.size()) {
             parts.add(new Step(true, settings, statements.subList(refused + 1, statements.size())));
         }
         steps.remove(index);
         steps.addAll(index, parts);
-        notes.add(helper.caveat());
+        helpers.forEach(helper -> notes.add(helper.caveat()));
         return settled;
     }
 

@@ -144,6 +144,20 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
+    void statementWithSeveralChangesGetsStepsInWhichEachPartSeesTheOriginalRows() throws SQLException {
+        String independent = """
+                WITH ranked AS (SELECT id, row_number() OVER (PARTITION BY customer ORDER BY total, id) AS n FROM orders),
+                noted AS (UPDATE orders o SET total = 999 + n FROM ranked r WHERE r.id = o.id AND n = 1 RETURNING o.id)
+                DELETE FROM orders WHERE id IN (SELECT id FROM ranked WHERE n > 5)""";
+        String dependent = "WITH gone AS (DELETE FROM orders WHERE id % 2 = 0 RETURNING customer)"
+                + " UPDATE orders SET note = 'x' WHERE id % 2 = 1 AND id IN (SELECT customer FROM gone)";
+
+        assertThat(refusalOf(scriptTask(independent))).hasMessageContaining("Step 2, in a shell");
+        assertStepsWork(independent, independent);
+        assertStepsWork(dependent, dependent);
+    }
+
+    @Test
     void childrenFirstAcceptsNotInAndNeedsNoKeyList() throws SQLException {
         executeSql("CREATE TABLE tasks (id INT PRIMARY KEY, o INT REFERENCES orders ON DELETE CASCADE)");
         try (Connection session = connect()) {

@@ -182,27 +182,11 @@ public final class ChunkSql {
         String sql = limited == null
                 ? condition
                 : limited.replacePlaceholders(prefix -> {
-                    Condition inner = selectChunk(prefix, rows);
+                    Condition inner = key.of(prefix).chunkCondition(rows);
                     values.addAll(inner.values());
                     return inner.sql();
                 });
         return new Condition("(" + sql + ")", values).and(key.of(alias).chunkCondition(rows));
-    }
-
-    /**
-     * Builds the condition for a chunk's rows in a limited form. PostgreSQL can choose to test {@code = ANY (?)} for each
-     * row of a join, and then parses the list of keys each time. It evaluates {@code unnest} once.
-     */
-    private Condition selectChunk(String prefix, ChunkRows rows) {
-        Condition chunk = key.of(prefix).chunkCondition(rows);
-        TableKey.Column column = key.of(prefix).columns().get(0);
-        return joinsOnPostgres
-                        && rows instanceof ChunkRows.ByKeys
-                        && key.columns().size() == 1
-                        && column.customOperators().isEmpty()
-                ? new Condition(
-                        column.name() + " IN (SELECT unnest(CAST(? AS " + column.castType() + "[])))", chunk.values())
-                : chunk;
     }
 
     /**

@@ -103,8 +103,10 @@ public final class PostgreSqlDialect implements Dialect {
     @Override
     public Condition keyListCondition(List<Column> columns, List<RowKey> keys) {
         List<Parameter> arrays = IntStream.range(0, columns.size())
+                // PostgreSQL parses an untyped parameter once. It would convert a varchar to an array again for each
+                // row that it tests.
                 .mapToObj(i -> new Parameter(
-                        Types.VARCHAR,
+                        Types.OTHER,
                         keys.stream()
                                 .map(key -> "\""
                                         + key.parts()

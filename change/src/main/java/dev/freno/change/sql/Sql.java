@@ -79,6 +79,7 @@ public final class Sql {
             switch (sqlType) {
                 case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(text));
                 case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(text));
+                case Types.OTHER -> statement.setObject(index, text, Types.OTHER);
                 case Types.TIMESTAMP -> {
                     if (text.contains("-00")) {
                         // Bind a date with a zero month or day as a number. MySQL rejects such a date as a string, even

@@ -2,6 +2,7 @@ package dev.freno.change.cost;
 
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RowKey;
@@ -17,6 +18,7 @@ import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -178,7 +180,9 @@ public final class ChunkCostProbe {
         if (tables.isPostgres) {
             Sql.execute(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
         } else if (connection.getMetaData().getDatabaseProductName().equals("MariaDB")) {
-            select = "SET STATEMENT max_statement_time = " + TIMEOUT.toSeconds() + " FOR SELECT ";
+            select = "SET STATEMENT max_statement_time = " + TIMEOUT.toSeconds()
+                    + (runsSubqueriesForEachRow(query) ? ", optimizer_switch = 'semijoin=off,materialization=off'" : "")
+                    + " FOR SELECT ";
         } else {
             select = "SELECT /*+ MAX_EXECUTION_TIME(" + TIMEOUT.toMillis() + ") */ ";
         }
@@ -213,6 +217,23 @@ public final class ChunkCostProbe {
                         select,
                         statement.of(source + (where == null ? "TRUE" : where.text()) + limit),
                         rows);
+    }
+
+    /**
+     * Before version 11.1, MariaDB runs the subqueries of a single-table {@code DELETE} or {@code UPDATE} once for each
+     * row, although it turns those of a {@code SELECT} into a join. A job that reads its own table, has a key list or
+     * moves rows tests its condition with a {@code SELECT}.
+     */
+    private boolean runsSubqueriesForEachRow(RowSelection query) throws SQLException {
+        DatabaseMetaData server = connection.getMetaData();
+        ChangeWithWhereClause matching = plan.matching();
+        boolean testsWithSelect = query instanceof Select
+                || !plan.reasonToCollectKeysFirst().isEmpty()
+                || plan.kind() instanceof JobKind.Move
+                || (matching != null && matching.analysis().readsOwnTable());
+        return !testsWithSelect
+                && query.factors().size() == 1
+                && server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion() < 1101;
     }
 
     private long countRowsRead() throws SQLException {

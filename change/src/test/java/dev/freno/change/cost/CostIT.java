@@ -74,6 +74,15 @@ class CostIT extends CostContract {
         assertCheapWithoutWarning(sql);
     }
 
+    /** One scan of this table reads too few rows to be noticed, but a {@code DELETE} repeats it for each row. */
+    @Test
+    void smallTableIsNotScannedForEachDeletedRow() throws SQLException {
+        executeSql(
+                "CREATE TABLE few_links (PRIMARY KEY (id)) SELECT * FROM links WHERE id <= 3000",
+                "ANALYZE TABLE few_links");
+        assertCheapWithoutWarning("DELETE r FROM replies r JOIN few_links l ON l.unindexed = r.id WHERE l.id % 4 > 0");
+    }
+
     /** The join compares bytes, and would select only one spelling of each case-insensitive group. */
     @Test
     void groupIsNotSplitByAJoinWithAnotherCollation() throws SQLException {

@@ -46,6 +46,8 @@ final class DuplicatesAndJoinsGenerator {
             delete from logins where usr in (select usr from (select max(usr) as usr from logins group by mail) highest) and score < ~
             delete from users where id in (select usr from logins where score > ~) or level = ?
             delete from users where (id in (select usr from logins where score > ~) or level = ?) is not false
+            delete from users where id not in (select usr from logins where usr is not null group by usr having count(*) > 2)
+            delete from users where id not in (select usr from logins where score is not null group by usr having count(*) > 2)
             delete from users where mail in (select mail from logins group by mail having count(*) > 3)
             """;
 
@@ -55,6 +57,13 @@ final class DuplicatesAndJoinsGenerator {
             delete from logins where (usr, score) not in (select usr, max(score) from logins where usr > 0 and score > 0 group by usr)
             with ranked as (select id, row_number() over (partition by GROUPS order by id desc) as place from logins) delete from logins where id in (select id from ranked where place > 1)
             with ranked as (select id, row_number() over (partition by GROUPS order by id) as place from logins) delete from logins l using ranked r where r.id = l.id and r.place > 1
+            delete from logins where (usr, id) not in (select usr, max(id) from logins group by usr)
+            delete from logins where id in (select id from logins except select min(id) from logins group by GROUPS)
+            delete from logins where id not in (select min(id) from logins group by GROUPS union select id from logins where score > ~)
+            delete from users where id not in (select usr from logins where usr is not null and score > ~ union select id from logins where score < ~)
+            delete from users where id not in (select id from logins where score < ~ union all select usr from logins where score > ~)
+            delete from users where id in (select usr from logins where score > ~ intersect (select usr from logins order by id limit 9))
+            delete from users where id in (select usr from logins except all select score % 9 from logins)
             delete from logins l using logins other where other.mail = l.mail and other.id < l.id
             delete from logins l using (select mail, min(id) as id from logins group by mail having count(*) > 1) kept where kept.mail = l.mail and kept.id <> l.id
             delete from logins l using (select usr, avg(score) as mean from logins group by usr) usual where usual.usr = l.usr and l.score < usual.mean

@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -252,7 +253,29 @@ final class Scope {
         Output output = outputs().get(position);
         QueryBody.GroupBy groups = ((Select) query).groupBy();
         // Subtotals, and the MIN of no rows, are NULL even if the column has no NULL.
-        return (groups == null ? output.isExtreme() : groups.hasSubtotals()) ? null : originOf(output.column());
+        Origin origin =
+                (groups == null ? output.isExtreme() : groups.hasSubtotals()) ? null : originOf(output.column());
+        return origin != null && isTestedForNotNull(output.column())
+                ? new Origin(origin.table(), origin.definition(), origin.column(), false)
+                : origin;
+    }
+
+    /** Returns whether one of the terms that {@code AND} joins in the {@code WHERE} clause is {@code column IS NOT NULL}. */
+    private boolean isTestedForNotNull(@Nullable Reference column) throws SQLException {
+        Expression where = query.where();
+        for (Expression term : where == null || column == null ? List.<Expression>of() : where.conjuncts()) {
+            Span span = term.span();
+            SqlTemplate sql = span.source();
+            int is = span.end() - 3;
+            if (is > span.start()
+                    && sql.tokenEquals(is, "IS")
+                    && sql.tokenEquals(is + 1, "NOT")
+                    && sql.tokenEquals(is + 2, "NULL")
+                    && Objects.equals(column, resolve(term.part(span.start(), is)))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the equalities of columns in the {@code WHERE} clause and in the joins, in each direction that holds. */

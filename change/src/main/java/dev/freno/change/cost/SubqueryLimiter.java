@@ -8,13 +8,16 @@ import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.QueryBody.SetOperation;
 import dev.freno.change.syntax.TableSource.Derived;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,12 +35,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>the chunk's own table under another alias, joined by the whole key;
  *   <li>a table in a subquery with groups or windows, if one of its {@link GroupKeys} is bound, or if the subquery
  *       returns the table's own key, which can only come from the row's own group;
- *   <li>on PostgreSQL, a table in an {@code IN} subquery inside of {@code OR}, which the server would read completely;
+ *   <li>on PostgreSQL, a table in an {@code IN} subquery inside of {@code OR} or with a set operation, which the
+ *       server would read completely;
  *   <li>on MySQL, the first table of a correlated join. For a range of keys, MySQL 8.4 would materialize the whole join.
  * </ul>
  *
  * <p>Preconditions: an equality binds only columns of the same type and collation, so that it cannot split a group.
- * {@code NOT IN} binds only if neither side can be NULL. Nothing is bound through {@code LIMIT} or a set operation.
+ * {@code NOT IN} binds only a column that can be NULL on neither side. Nothing is bound through {@code LIMIT}.
  */
 final class SubqueryLimiter {
     /** Each nullable expression doubles the SQL of a limit. Further ones are left out, which enlarges the groups. */
@@ -116,7 +120,38 @@ final class SubqueryLimiter {
             if (inner != null) {
                 Map<Integer, Column> outputs = test == null ? Map.of() : findBoundOutputs(scope, test, inner);
                 enter(subquery, inner, outputs, test != null && test.isAlternative() && scope.tables.isPostgres);
+            } else if (test != null && scope.tables.isPostgres) {
+                enterSetOperation(scope, test);
             }
+        }
+    }
+
+    /**
+     * Enters each operand of {@code UNION}, {@code INTERSECT} or {@code EXCEPT}. Whether a value is in the result depends
+     * only on the operands' rows with that value, provided that the column has the same type in all operands.
+     */
+    private void enterSetOperation(Scope scope, Membership test) throws SQLException {
+        if (!(test.subquery().body() instanceof SetOperation operation)
+                || test.subquery().limit() != null) {
+            return;
+        }
+        Map<Query, Scope> operands = new LinkedHashMap<>();
+        Map<Integer, Column> outputs = new TreeMap<>();
+        for (QueryBody body : operation.operands()) {
+            Query operand = body instanceof Query query ? query : new Query(body.span(), null, body, null, null, null);
+            Scope inner = scope.ofSubquery(operand);
+            if (inner == null) {
+                return;
+            }
+            Map<Integer, Column> boundOutputs = findBoundOutputs(scope, test, inner);
+            if (operands.isEmpty()) {
+                outputs.putAll(boundOutputs);
+            }
+            outputs.keySet().retainAll(boundOutputs.keySet());
+            operands.put(operand, inner);
+        }
+        for (Map.Entry<Query, Scope> operand : operands.entrySet()) {
+            enter(operand.getKey(), operand.getValue(), outputs, true);
         }
     }
 
@@ -167,7 +202,8 @@ final class SubqueryLimiter {
             Origin left = Scope.originOf(tested);
             Origin right = inner.originOfOutput(i);
             if (test.isNegated() && (left == null || left.isNullable() || right == null || right.isNullable())) {
-                return Map.of();
+                // Two rows are unequal if one pair of their values is, whatever NULLs the other pairs have.
+                continue;
             }
             Column chunkColumn = bound.get(tested);
             if (chunkColumn != null && hasTypeOf(chunkColumn, right)) {

@@ -72,6 +72,10 @@ class CostPostgresIT extends CostContract {
                 "WITH r AS (SELECT id, row_number() OVER (PARTITION BY mail ORDER BY id) AS n FROM visits)"
                         + " UPDATE visits SET score = n FROM r WHERE r.id = visits.id",
                 "DELETE FROM links USING links l LEFT JOIN replies r ON r.id = l.reply WHERE r.kind = 4 AND links.id = l.id",
+                "DELETE FROM visits WHERE (url, id) NOT IN (SELECT url, max(id) FROM visits GROUP BY url)",
+                "DELETE FROM visits WHERE id IN (SELECT id FROM visits EXCEPT SELECT min(id) FROM visits GROUP BY url)",
+                "DELETE FROM replies WHERE id NOT IN (SELECT reply FROM links WHERE reply IS NOT NULL AND id % 2 = 0"
+                        + " UNION SELECT id FROM visits WHERE team < 9)",
                 "UPDATE links l SET kind = r.kind FROM replies r WHERE r.id = l.reply",
             })
     void joinReadsAboutAsMuchAsThePlainStatement(String sql) throws SQLException {

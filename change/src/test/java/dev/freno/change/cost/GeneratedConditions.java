@@ -20,13 +20,21 @@ final class GeneratedConditions {
         String rows = subquery(tested.equals("word") ? tested : oneOf(tested, tested, tested, "b"));
         String filter = oneOf("n > 1", "n = 1", "n < 4", "TRUE");
         String keys = "SELECT k FROM " + rows + " s WHERE " + filter;
+        String other = tested.equals("word") ? tested : oneOf("id", "a", "b", "c");
+        String otherKeys = "SELECT " + other + " FROM mixed WHERE "
+                + oneOf("c = 2", other + " IS NOT NULL AND c = 2", other + " IS NOT NULL OR c = 2", "b IS NOT NULL")
+                + oneOf("", " GROUP BY 1");
         String joined = "s.k = mixed." + tested;
         String condition = oneOf(
                 tested + " IN (" + keys + ")",
                 tested + " NOT IN (" + keys + ")",
+                tested + oneOf(" IN (", " NOT IN (") + keys + oneOf(" UNION ", " UNION ALL ", " EXCEPT ", " INTERSECT ")
+                        + otherKeys + ")",
+                tested + " NOT IN (" + otherKeys + ")",
                 "NOT (" + tested + " IN (" + keys + "))",
                 "(" + tested + " IN (" + keys + ")) IS NULL",
                 "(" + tested + ", c) IN (SELECT k, n FROM " + rows + " s)",
+                "(" + tested + ", b) NOT IN (SELECT k, NULLIF(n, 2) FROM " + rows + " s)",
                 "EXISTS (SELECT 1 FROM " + rows + " s WHERE " + joined + " AND " + filter + ")",
                 "NOT EXISTS (SELECT 1 FROM " + rows + " s WHERE " + joined + " AND " + filter + ")",
                 "EXISTS (SELECT 1 FROM " + rows + " s WHERE " + joined + " OR n = mixed.c)",

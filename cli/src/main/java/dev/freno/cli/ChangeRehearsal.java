@@ -8,6 +8,7 @@ import dev.freno.server.config.ConfigLoader;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,13 +16,15 @@ import java.util.jar.JarEntry;
 import java.util.regex.Pattern;
 
 /**
- * Runs as much of {@code freno change} as is possible without a database, so that the JVM can archive the classes in
+ * Runs as much of {@code freno change} as is possible without a real database, so that the JVM can archive the classes in
  * {@code change.aot}. Without that archive, loading and linking them takes longer than a small purge. The script {@code
  * lib/train} calls this class after an installation.
  */
 final class ChangeRehearsal {
     /** A database address at which no server listens, so that each login of the training run fails at once. */
     private static final String NO_SERVER = "127.0.0.1:1";
+
+    private static final String STATEMENT = "DELETE FROM t WHERE a < NOW() AND b IN (SELECT b FROM u WHERE c = 'c')";
 
     private static final String STORES = """
             {"MySQL": {"User": "train", "ThrottleThreshold": 1,
@@ -43,18 +46,14 @@ final class ChangeRehearsal {
 
     private static final Pattern NEEDED_AFTER_LOGIN =
             Pattern.compile("(dev/freno/(cli/(change|login|watch)|change|client"
-                    + "|core|server/(net|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
+                    + "|core|server/(net|sources|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
                     + "|org/postgresql/(core|hostchooser|jdbc|util))/.*\\.class");
 
     private ChangeRehearsal() {}
 
-    public static void main(String[] ignored) throws IOException {
-        for (String kind : List.of("mysql", "postgresql")) {
-            String[] arguments = {
-                "change", "--database", kind + "://train@" + NO_SERVER + "/train", "--delete-from=t", "--where=true"
-            };
-            Freno.commandLine(arguments).execute(arguments);
-        }
+    public static void main(String[] ignored) throws IOException, GeneralSecurityException {
+        runCommand("change", "--database=postgresql://train@" + NO_SERVER + "/train", STATEMENT);
+        runCommandsWithStandIn();
         try (EmbeddedNode node =
                 EmbeddedNode.start(ConfigLoader.parseStores(STORES, Map.of(), Features.PLUGINS), event -> {})) {
             for (String store : List.of("mysql/train", "postgresql/train")) {
@@ -69,6 +68,19 @@ final class ChangeRehearsal {
         }
         LogLevels.flushAndStop();
         System.exit(0);
+    }
+
+    /** Each command logs in, searches for replicas, starts its node, and fails because its table does not exist. */
+    private static void runCommandsWithStandIn() throws IOException, GeneralSecurityException {
+        try (RehearsalServer server = new RehearsalServer()) {
+            String database = "--database=" + server.databaseUrl();
+            runCommand("change", database, STATEMENT);
+            runCommand("change", database, "--delete-from=t", "--where=a < 1");
+        }
+    }
+
+    private static void runCommand(String... arguments) {
+        Freno.commandLine(arguments).execute(arguments);
     }
 
     /** Loads the classes that a job needs from the jar that contains {@code member}, without initializing them. */

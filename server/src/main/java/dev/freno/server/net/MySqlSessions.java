@@ -71,6 +71,12 @@ public final class MySqlSessions {
             return (SessionState)
                     Objects.requireNonNull(options.nonMappedOptions().get(STATE_OPTION));
         }
+
+        /** The driver writes each option into a URL. The generated method of a record would take 25 ms to link. */
+        @Override
+        public String toString() {
+            return STATE_OPTION;
+        }
     }
 
     private MySqlSessions() {}

@@ -1,0 +1,118 @@
+package dev.freno.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.freno.server.config.GroupSecret;
+import dev.freno.server.group.NodeCertificate;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A stand-in for MariaDB on the loopback interface, with which {@link ChangeRehearsal} gets past the TLS handshake and
+ * the login. It has no tables, and each of its variables is 0.
+ */
+final class RehearsalServer implements AutoCloseable {
+    /** The greeting of protocol version 10. Its capabilities include TLS and authentication plugins. */
+    private static final String GREETING = "\n5.5.5-10.11.0-MariaDB\0" + "\1\0\0\0" + "12345678\0" + "\016\252" + "\55"
+            + "\2\0" + "\10\0" + "\25" + "\0".repeat(10) + "123456789012\0" + "mysql_native_password\0";
+
+    private static final String OK = "\0\0\0\2\0\0\0";
+    private static final String END = "\376\0\0\2\0";
+
+    private static final Pattern LABEL = Pattern.compile(" AS (\\w+)");
+
+    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
+    private final SSLContext tls = SSLContext.getInstance("TLS");
+
+    RehearsalServer() throws IOException, GeneralSecurityException {
+        tls.init(new KeyManager[] {NodeCertificate.create("train", List.of(GroupSecret.random()))}, null, null);
+        Thread.ofPlatform().daemon().start(this::acceptSessions);
+    }
+
+    String databaseUrl() {
+        return "mysql://train@127.0.0.1:" + listener.getLocalPort() + "/train?protocol=tcp&ssl-mode=REQUIRED";
+    }
+
+    private void acceptSessions() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                Thread.ofPlatform().daemon().start(() -> serveSession(client));
+            }
+        } catch (IOException closed) {
+            // The rehearsal is over.
+        }
+    }
+
+    private void serveSession(Socket client) {
+        try (client) {
+            client.setTcpNoDelay(true);
+            writePackets(client, 0, List.of(GREETING));
+            readPacket(client); // The request for TLS.
+            Socket encrypted = tls.getSocketFactory().createSocket(client, null, true);
+            readPacket(encrypted); // The login.
+            writePackets(encrypted, 3, List.of(OK));
+            while (true) {
+                writePackets(encrypted, 1, answerCommand(readPacket(encrypted)));
+            }
+        } catch (IOException closed) {
+            // The client has ended its session.
+        }
+    }
+
+    private static List<String> answerCommand(String command) {
+        if (!command.matches("(?is).(select|show).*")) {
+            return List.of(OK);
+        }
+        List<String> labels = new ArrayList<>(List.of("variable_name", "value"));
+        LABEL.matcher(command).results().forEach(label -> labels.add(label.group(1)));
+        List<String> packets = new ArrayList<>(List.of(Character.toString(labels.size())));
+        labels.forEach(label -> packets.add(defineTextColumn(label)));
+        packets.add(END);
+        if (command.matches("(?is).(select|show global status).*") && !command.contains("information_schema")) {
+            packets.add(prefixWithLength("0").repeat(labels.size()));
+        }
+        packets.add(END);
+        return packets;
+    }
+
+    private static String defineTextColumn(String label) {
+        return "\3def\0\0\0" + prefixWithLength(label) + "\0\14\55\0\100\0\0\0\375\0\0\0\0\0";
+    }
+
+    private static String prefixWithLength(String text) {
+        return Character.toString(text.length()) + text;
+    }
+
+    /** A packet begins with its length in three bytes, lowest first, and its sequence number. */
+    private static String readPacket(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return new String(in.readNBytes(Integer.reverseBytes(in.readInt()) & 0xffffff), ISO_8859_1);
+    }
+
+    private static void writePackets(Socket socket, int firstNumber, List<String> packets) throws IOException {
+        for (int i = 0; i < packets.size(); i++) {
+            byte[] content = packets.get(i).getBytes(ISO_8859_1);
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(Integer.BYTES + content.length)
+                            .putInt(Integer.reverseBytes(content.length | ((firstNumber + i) << 24)))
+                            .put(content)
+                            .array());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+    }
+}

@@ -1,0 +1,20 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
+
+class RehearsalServerTest {
+    /** If the command failed earlier, the class archive would silently lack the classes of the later steps. */
+    @Test
+    void commandGetsThroughTlsAndTheSearchForReplicasToThePlanningOfItsJob() throws Exception {
+        try (RehearsalServer server = new RehearsalServer()) {
+            String[] arguments = {"change", "--database", server.databaseUrl(), "DELETE FROM t WHERE a < 1"};
+            StringWriter errors = new StringWriter();
+            Freno.commandLine(arguments).setErr(new PrintWriter(errors, true)).execute(arguments);
+            assertThat(errors.toString()).contains("there is no table t");
+        }
+    }
+}

@@ -102,7 +102,7 @@ class ServePairIT {
     }
 
     @Test
-    void failoverOfAPrimaryKnownOnlyByItsVirtualIpNeedsNoOperator() {
+    void formerPrimaryKnownOnlyByItsVirtualIpRefusesChecksUntilForgetHost() {
         try (FaultProxy floating = FaultProxy.startForPort(first.port())) {
             lab.changeReplicationSource(0, floating.port());
             eventually(
@@ -114,6 +114,7 @@ class ServePairIT {
                 freno.awaitAdvice("127.0.0.1:" + floating.port(), "");
                 lab.promote(0);
                 floating.redirectToPort(second.port());
+                freno.followAdvice("forget-host", second.address());
                 freno.awaitAllowed();
                 freno.restart();
                 freno.awaitAllowed();

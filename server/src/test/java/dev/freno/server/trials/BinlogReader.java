@@ -20,11 +20,19 @@ final class BinlogReader implements AutoCloseable {
 
     /** @param port the port that the reader reports, on which nothing listens */
     BinlogReader(DatabaseServer source, int serverId, int port) throws SQLException {
+        this(source, serverId, port, "");
+    }
+
+    /** @param uuid the {@code server_uuid} with which a MySQL replica would register; empty for none */
+    BinlogReader(DatabaseServer source, int serverId, int port, String uuid) throws SQLException {
         connection =
                 source.connect(new DatabaseAccount("copier", ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
         try (Statement statement = connection.createStatement()) {
             statement.execute("set @master_binlog_checksum = @@global.binlog_checksum, @mariadb_slave_capability = 4,"
                     + " @master_heartbeat_period = 100000000");
+            if (!uuid.isEmpty()) {
+                statement.execute("set @slave_uuid = '" + uuid + "', @replica_uuid = '" + uuid + "'");
+            }
         }
         byte[] host = "127.0.0.1".getBytes(StandardCharsets.US_ASCII);
         var client = connection.unwrap(org.mariadb.jdbc.Connection.class).getClient();

@@ -140,6 +140,66 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void replicaThatDisconnectedWhileIgnoredRefusesChecksOnceItIsNoLongerIgnored() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+        }
+        third.execute("stop replica");
+        awaitUnlisted(third, first);
+        for (String name : List.of(third.address(), "server_id=" + third.queryLong("select @@server_id"))) {
+            try (SeededNode node = SeededNode.startAlone(
+                    directory, SeededNode.mySqlStores(first.address(), "\"IgnoreHosts\": [\"" + name + "\"],"))) {
+                node.awaitAllowed();
+            }
+        }
+        try (SeededNode node = startNode()) {
+            node.expectRefusalWithoutAny200(third.address());
+        }
+    }
+
+    @Test
+    void disconnectedReplicaStaysKnownWhenTheSeedIsChangedToANewReplica() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+        }
+        second.execute("stop replica");
+        awaitUnlisted(second, first);
+        set.replicate(third, first);
+        try (SeededNode node = SeededNode.ofMySql(directory, third.address())) {
+            node.expectRefusalWithoutAny200(second.address());
+        }
+    }
+
+    @Test
+    void replicaWhoseAddressHasGoneToAnotherKnownReplicaRefusesChecksUntilForgetHost() throws IOException {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+        }
+        long serverId = third.queryLong("select @@server_id");
+        set.shutDown(third);
+        awaitUnlisted(third, first);
+        // As if the remaining replica had moved from a third address to that of the stopped replica.
+        Path file = directory
+                .resolve("known-servers")
+                .toFile()
+                .listFiles((_, name) -> name.endsWith(".json"))[0]
+                .toPath();
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replace('"' + second.address() + '"', "\"127.0.0.1:" + FreePorts.allocate() + '"'));
+        try (var _ = FaultProxy.start(
+                        new InetSocketAddress(third.host(), third.port()),
+                        new InetSocketAddress(second.host(), second.port()));
+                SeededNode node = startNode()) {
+            node.expectRefusalWithoutAny200("server_id " + serverId, "freno forget-host " + first.address());
+            node.run("forget-host", first.address());
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
     void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");

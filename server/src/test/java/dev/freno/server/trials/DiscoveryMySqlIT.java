@@ -1,5 +1,10 @@
 package dev.freno.server.trials;
 
+import static dev.freno.lab.Eventually.eventually;
+
+import dev.freno.lab.FreePorts;
+import java.sql.SQLException;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +23,25 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
     @Override
     String listingPrivilege() {
         return "replication slave";
+    }
+
+    @Test
+    void unreachableReplicaThatWasListedBrieflyRefusesChecksUntilForgetHost() throws SQLException {
+        int port = FreePorts.allocate();
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            // With a UUID and the account of the replicas, this reader looks like a replica behind a firewall.
+            try (var _ = new BinlogReader(first, 77, port, UUID.randomUUID().toString())) {
+                node.awaitRefusal("server_id 77");
+            }
+            eventually("the source no longer lists the reader", () -> {
+                set.insertOrder(first);
+                return !set.listedPorts(first).contains(Integer.toString(port));
+            });
+            node.restartAndExpectRefusal("server_id 77", "has disconnected", "freno forget-host " + first.address());
+            node.run("forget-host", first.address());
+            expectWatched(node, second, first);
+        }
     }
 
     /** Regression: {@code SHOW REPLICAS} lists only one replica per server_id, so the other replica was not probed. */

@@ -108,7 +108,7 @@ class DiscoveryPostgresIT {
     }
 
     @Test
-    void strandedStandbyRefusesChecksAfterThePromotionOfACascadingStandby() {
+    void strandedStandbyRefusesChecksAfterThePromotionOfAnUnnamedCascadingStandby() {
         try (PostgresCluster cluster = startCluster(2);
                 FaultProxy floating = FaultProxy.startForPort(cluster.primary().port())) {
             PostgresServer cascading = cluster.standby(1);
@@ -119,7 +119,7 @@ class DiscoveryPostgresIT {
                             .replaceFirst(" application_name=.*", "")
                             .replaceFirst(
                                     "port=\\d+", "port=" + cluster.standby(0).port()));
-            cascading.execute("alter system set cluster_name = 'cascading'");
+            cascading.execute("alter system set cluster_name = ''");
             cascading.stop();
             cascading.start();
             try (SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + floating.port())) {
@@ -127,8 +127,8 @@ class DiscoveryPostgresIT {
                 cluster.primary().stop();
                 cascading.execute("select pg_promote()");
                 floating.redirectToPort(cascading.port());
-                node.restartAndExpectRefusal("standby.standby0");
-                node.run("skip-host", "standby.standby0");
+                node.restartAndExpectRefusal(cluster.standby(0).address(), "receives no WAL", "freno forget-host");
+                node.run("forget-host", cluster.standby(0).address());
                 node.awaitAllowed();
             }
         }
@@ -146,6 +146,29 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
             former.replicateFrom(FreePorts.allocate());
             promoted.execute("select pg_promote()");
+            node.restartAndExpectRefusal(former.address(), "primary_conninfo");
+            former.replicateFrom(promoted.port());
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void formerPrimaryBehindAFloatingAddressRefusesChecksWhileItRunsWithoutReplicating() {
+        try (PostgresCluster cluster = startCluster(1);
+                FaultProxy floating = FaultProxy.startForPort(cluster.primary().port());
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + floating.port())) {
+            PostgresServer former = cluster.primary();
+            PostgresServer promoted = cluster.standby(0);
+            node.awaitAllowed();
+            former.stop();
+            promoted.execute("select pg_promote()");
+            floating.redirectToPort(promoted.port());
+            node.restart();
+            node.awaitAllowed();
+
+            former.start();
+            node.awaitRefusal(former.address());
+            former.replicateFrom(FreePorts.allocate());
             node.restartAndExpectRefusal(former.address(), "primary_conninfo");
             former.replicateFrom(promoted.port());
             node.awaitAllowed();

@@ -130,6 +130,44 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
+    void replicaThatWasConnectedOnlyWhileListingWasRevokedRefusesChecksUntilForgetHost() {
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            first.execute("set sql_log_bin = 0", "revoke " + listingPrivilege() + " on *.* from watcher");
+            try {
+                node.restartAndExpectRefusal("lacks the privilege to list replicas");
+                set.replicate(third, first);
+                node.awaitRefusal("has 2 replicas");
+                detach(third, first);
+            } finally {
+                first.execute("set sql_log_bin = 0", "grant " + listingPrivilege() + " on *.* to watcher");
+            }
+            node.restartAndExpectRefusal("has disconnected while", "freno forget-host " + first.address());
+            node.run("forget-host", first.address());
+            expectWatched(node, second, first);
+        }
+    }
+
+    @Test
+    void replicaThatIsPointedAtAnUnrelatedPrimaryRefusesChecksUntilForgetHost() {
+        detach(third, first);
+        third.execute("set sql_log_bin = 0", "delete from app.orders");
+        set.resetBinaryLogs(third);
+        set.setReadOnly(third, false);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            detach(second, first);
+            set.resetBinaryLogs(second);
+            set.replicate(second, third);
+            node.restartAndExpectRefusal("replicates from " + third.address(), "freno forget-host " + second.address());
+            node.run("forget-host", second.address());
+            node.awaitAllowed();
+            assertThat(node.hasHost(third.address())).isFalse();
+        }
+    }
+
+    @Test
     void binlogReaderRefusesChecksOnlyWhileConnectedAndNotSkipped() throws SQLException {
         int port = FreePorts.allocate();
         try (SeededNode node = startNode()) {

@@ -34,9 +34,17 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
         return rules.isHostSkipped(host, store().key().name(), now.epochMillis());
     }
 
-    /** Returns whether an operator has ignored a name that is no address, such as {@code server-id-7}. */
-    boolean isNameIgnored(String name) {
+    private boolean isNameIgnored(String name) {
         return store().ignoredHosts().contains(name) || store().ignoredHosts().contains("=" + name);
+    }
+
+    /** Returns whether an operator has ignored a replica as {@code server_id=7}, or in the older form {@code server-id-7}. */
+    boolean isServerIdIgnored(String serverId) {
+        return isNameIgnored("server_id=" + serverId) || isNameIgnored("server-id-" + serverId);
+    }
+
+    boolean isServerIdLeftOut(String serverId) {
+        return isServerIdIgnored(serverId) || isNameLeftOut("server-id-" + serverId);
     }
 
     /** Returns whether an operator has ignored or skipped a name that is no address. */
@@ -52,6 +60,11 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
     /** Returns how to leave something out for good, with a flag or in the configuration, as part of a sentence. */
     String adviseIgnoring(String name) {
         return settings.isFromFlags() ? "add --ignore " + name : "add \"=" + name + "\" to IgnoreHosts";
+    }
+
+    String adviseIgnoringServerId(String serverId) {
+        String name = "server_id=" + serverId;
+        return settings.isFromFlags() ? adviseIgnoring(name) : "add \"" + name + "\" to IgnoreHosts";
     }
 
     /**

@@ -123,8 +123,16 @@ public final class KnownClusterFile {
             writeServer(json, server.address(), server.identity())
                     .put("Aliases", toSortedTexts(server.aliases()))
                     .put("IsReplica", server.isReplica())
-                    .put("HasUnlistedReplicas", server.hasUnlistedReplicas())
-                    .closeObject();
+                    .put("LeastReplicaCount", server.unreached().leastCount())
+                    .openArray("UnreachedReplicas");
+            for (UnreachedReplicas.Row row : server.unreached().rows()) {
+                json.openObject()
+                        .put("ServerId", row.serverId())
+                        .put("Uuid", row.uuid())
+                        .put("ConfirmAtMillis", row.confirmAtMillis())
+                        .closeObject();
+            }
+            json.closeArray().closeObject();
         }
         json.closeArray().openArray("Forgotten");
         cluster.forgotten()
@@ -178,10 +186,19 @@ public final class KnownClusterFile {
                                 toHosts(server.getStrings("Aliases")),
                                 toIdentity(server),
                                 server.isTrue("IsReplica"),
-                                server.isTrue("HasUnlistedReplicas"))),
+                                toUnreachedReplicas(server))),
                 forgotten,
                 Set.copyOf(json.getStrings("AppliedCommands")),
                 toStandbys(json, "", json.hasField(PREVIOUS + "Timeline") ? toStandbys(json, PREVIOUS, null) : null));
+    }
+
+    private static UnreachedReplicas toUnreachedReplicas(JsonFields server) {
+        return new UnreachedReplicas(
+                (int) server.getLong("LeastReplicaCount", 0),
+                server.mapObjectArray(
+                        "UnreachedReplicas",
+                        row -> new UnreachedReplicas.Row(
+                                row.getString("ServerId"), row.getString("Uuid"), row.getLong("ConfirmAtMillis", 0))));
     }
 
     private static KnownStandbys toStandbys(JsonFields json, String prefix, @Nullable KnownStandbys ofPreviousCluster) {

@@ -9,22 +9,21 @@ import java.util.Set;
  * @param address the one address at which the store probes the server
  * @param aliases other addresses that led to the server, such as a floating address
  * @param isReplica whether it had a replication source when it last answered, or a source has listed it
- * @param hasUnlistedReplicas whether it has had replicas that the account may not list. They may merely have
- *     disconnected since, so only a successful {@code SHOW REPLICAS} clears this
+ * @param unreached its replicas for which freno has no working address
  */
 record KnownServer(
         InstanceKey address,
         Set<InstanceKey> aliases,
         ServerIdentity identity,
         boolean isReplica,
-        boolean hasUnlistedReplicas) {
+        UnreachedReplicas unreached) {
     KnownServer {
         aliases = Set.copyOf(aliases);
     }
 
     /** Creates a server that freno has not been able to log in to yet. */
     static KnownServer neverReached(InstanceKey address, boolean isReplica) {
-        return new KnownServer(address, Set.of(), ServerIdentity.UNKNOWN, isReplica, false);
+        return new KnownServer(address, Set.of(), ServerIdentity.UNKNOWN, isReplica, UnreachedReplicas.NONE);
     }
 
     boolean hasAddress(InstanceKey other) {
@@ -32,6 +31,10 @@ record KnownServer(
     }
 
     KnownServer withAddresses(InstanceKey latest, Set<InstanceKey> latestAliases) {
-        return new KnownServer(latest, latestAliases, identity, isReplica, hasUnlistedReplicas);
+        return new KnownServer(latest, latestAliases, identity, isReplica, unreached);
+    }
+
+    KnownServer withUnreached(UnreachedReplicas latest) {
+        return new KnownServer(address, aliases, identity, isReplica, latest);
     }
 }

@@ -1,6 +1,8 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The servers of a store during one round of discovery, each at exactly one address. Of a seed and another address of
  * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
- * server after a switchover. Not thread-safe.
+ * server after a switchover.
+ *
+ * <p>A server leaves only by {@code forget-host}, by being replaced with a server of its {@code server_id} or its
+ * location, or because the seed leads to another cluster. Not thread-safe.
  */
 final class KnownServers {
     /** The most retired addresses that are remembered. Beyond this number, the store starts with an empty list. */
@@ -23,6 +28,8 @@ final class KnownServers {
     private final boolean prefersOtherAddresses;
     private final ServerPoller<?> poller;
     private final Map<InstanceKey, KnownServer> servers = new LinkedHashMap<>();
+    private final List<KnownServer> setAside = new ArrayList<>();
+    private final List<UnreachedReplicas.Row> unassignedRows = new ArrayList<>();
     private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
 
     /** @param prefersOtherAddresses false to keep a server at its seed, as if {@code Primary} names that address */
@@ -66,7 +73,25 @@ final class KnownServers {
         servers.values().removeIf(condition);
     }
 
-    /** Retires the servers that have an address which an operator has named in {@code forget-host}. */
+    /** Leaves servers out of this round, but not out of {@link #toSave}, so that they count again once they are wanted. */
+    void setAsideIf(Predicate<KnownServer> condition) {
+        all().stream().filter(condition).forEach(server -> setAside.add(servers.remove(server.address())));
+    }
+
+    /** Returns the servers of this round, and those that were set aside and have not appeared at another address. */
+    List<KnownServer> toSave() {
+        return Stream.concat(
+                        all().stream(),
+                        setAside.stream()
+                                .filter(aside -> !anyMatch(server -> server.hasAddress(aside.address())
+                                        || server.identity().isSameServerAs(aside.identity()))))
+                .toList();
+    }
+
+    /**
+     * Retires the servers that have an address which an operator has named in {@code forget-host}. A replica without an
+     * address is named by its source, so a running source with such replicas stays, and only they are forgotten.
+     */
     void forget(Predicate<InstanceKey> isNamed) {
         if (forgotten.size() >= MAX_FORGOTTEN) {
             forgotten.clear();
@@ -74,11 +99,22 @@ final class KnownServers {
         for (KnownServer server : all()) {
             List<InstanceKey> addresses = Stream.concat(Stream.of(server.address()), server.aliases().stream())
                     .toList();
-            if (addresses.stream().anyMatch(isNamed)) {
+            if (addresses.stream().noneMatch(isNamed)) {
+                continue;
+            }
+            if (!server.unreached().equals(UnreachedReplicas.NONE) && isRunning(server)) {
+                put(server.withUnreached(UnreachedReplicas.NONE));
+            } else {
                 servers.remove(server.address());
+                unassignedRows.addAll(server.unreached().confirmedRows());
                 addresses.forEach(address -> forgotten.put(address, server.identity()));
             }
         }
+    }
+
+    private boolean isRunning(KnownServer server) {
+        poller.poll(List.of(server.address()));
+        return leadsTo(server.address(), server);
     }
 
     /**
@@ -89,14 +125,31 @@ final class KnownServers {
      */
     void startAfreshIfClusterIsNew(boolean hasOtherSeeds) {
         boolean hasAnsweringSeed = seeds.stream().anyMatch(seed -> poller.reportOf(seed) != null);
-        Stream<InstanceKey> witnesses =
-                hasOtherSeeds ? seeds.stream() : Stream.concat(seeds.stream(), addresses().stream());
+        Stream<InstanceKey> witnesses = hasOtherSeeds
+                ? findSeedsAndTheirSources().stream()
+                : Stream.concat(seeds.stream(), addresses().stream());
         if (hasAnsweringSeed
                 && (hasOtherSeeds || anyMatch(server -> server.identity().isKnown()))
                 && witnesses.noneMatch(this::leadsToKnownCluster)) {
             servers.clear();
+            unassignedRows.clear();
             forgotten.clear();
         }
+    }
+
+    /** A new seed may be a new replica, which on MariaDB shows the known history only through its sources. */
+    private List<InstanceKey> findSeedsAndTheirSources() {
+        List<InstanceKey> found = new ArrayList<>(seeds);
+        for (int i = 0; i < found.size(); i++) {
+            ServerPoller.Report report = poller.reportOf(found.get(i));
+            if (report != null) {
+                poller.poll(report.sources());
+                report.sources().stream()
+                        .filter(source -> !found.contains(source))
+                        .forEach(found::add);
+            }
+        }
+        return found;
     }
 
     private boolean leadsToKnownCluster(InstanceKey address) {
@@ -104,9 +157,16 @@ final class KnownServers {
         ServerPoller.PollFailure failure = poller.failureOf(address);
         return report == null
                 // A server that refuses the login is running, and may well be the known one.
-                ? failure != null && failure.kind().isLoginRefused()
+                ? (failure != null && failure.kind().isLoginRefused()) || isSourceOfAnsweringSeed(address)
                 : Stream.concat(all().stream().map(KnownServer::identity), forgotten.values().stream())
                         .anyMatch(report.identity()::continuesHistoryOf);
+    }
+
+    private boolean isSourceOfAnsweringSeed(InstanceKey address) {
+        return hasAddress(address)
+                && seeds.stream()
+                        .flatMap(seed -> Stream.ofNullable(poller.reportOf(seed)))
+                        .anyMatch(seed -> seed.sources().contains(address));
     }
 
     /**
@@ -135,14 +195,14 @@ final class KnownServers {
         forgotten.remove(address);
         all().stream()
                 .filter(server -> server.hasAddress(address) && !identity.isSameServerAs(server.identity()))
-                .forEach(server -> takeAddressFrom(server, address));
+                .forEach(server -> takeAddressFrom(server, address, identity));
         KnownServer same = servers.values().stream()
                 .filter(server -> identity.isSameServerAs(server.identity()))
                 .findFirst()
                 .orElse(null);
         if (same == null) {
             removeIf(server -> hasMovedAway(server, identity));
-            put(new KnownServer(address, Set.of(), identity, isReplica, false));
+            put(new KnownServer(address, Set.of(), identity, isReplica, UnreachedReplicas.NONE));
             return;
         }
         InstanceKey chosen = isBetterAddress(address, same) ? address : same.address();
@@ -155,11 +215,37 @@ final class KnownServers {
         if (!chosen.equals(same.address())) {
             servers.remove(same.address());
         }
-        put(new KnownServer(chosen, aliases, identity, isReplica, same.hasUnlistedReplicas()));
+        put(new KnownServer(chosen, aliases, identity, isReplica, same.unreached()));
     }
 
-    /** Handles a server one of whose addresses now leads elsewhere. The server stays known if it has another address. */
-    private void takeAddressFrom(KnownServer server, InstanceKey address) {
+    /**
+     * Moves the evidence of servers without an address to a running server, by preference the primary, because only the
+     * evidence of running servers is evaluated. The last resort is any server, so that the evidence is saved.
+     */
+    void assignUnreachedReplicasToARunningServer() {
+        KnownServer holder = all().stream()
+                .min(Comparator.comparing((KnownServer server) -> poller.reportOf(server.address()) == null)
+                        .thenComparing(KnownServer::isReplica))
+                .orElse(null);
+        if (holder == null) {
+            return;
+        }
+        for (KnownServer server : all()) {
+            if (!server.equals(holder) && poller.reportOf(server.address()) == null) {
+                unassignedRows.addAll(server.unreached().confirmedRows());
+                put(server.withUnreached(
+                        new UnreachedReplicas(server.unreached().leastCount(), List.of())));
+            }
+        }
+        put(holder.withUnreached(holder.unreached().withRows(unassignedRows)));
+        unassignedRows.clear();
+    }
+
+    /**
+     * Handles a server one of whose addresses now leads elsewhere, as after a switchover or when two pods restart. If
+     * that was its last address, the server is remembered by its ids, unless the successor is the same one rebuilt.
+     */
+    private void takeAddressFrom(KnownServer server, InstanceKey address, ServerIdentity successor) {
         Set<InstanceKey> aliases = new HashSet<>(server.aliases());
         aliases.remove(address);
         if (!server.address().equals(address)) {
@@ -169,10 +255,19 @@ final class KnownServers {
         servers.remove(address);
         poller.poll(aliases);
         aliases.removeIf(alias -> poller.reportOf(alias) != null && !leadsTo(alias, server));
-        aliases.stream().sorted().findFirst().ifPresent(alias -> {
+        InstanceKey alias = aliases.stream().sorted().findFirst().orElse(null);
+        if (alias != null) {
             aliases.remove(alias);
             put(server.withAddresses(alias, aliases));
-        });
+            return;
+        }
+        ServerIdentity displaced = server.identity();
+        unassignedRows.addAll(server.unreached().confirmedRows());
+        boolean isRebuilt = displaced.location().equals(successor.location())
+                || displaced.serverId().equals(successor.serverId());
+        if (displaced.isKnown() && !isRebuilt) {
+            unassignedRows.add(new UnreachedReplicas.Row(displaced.serverId(), displaced.uuid(), 0));
+        }
     }
 
     /** Returns whether an unreachable server is the one that has just appeared at a new address, like a restarted pod. */

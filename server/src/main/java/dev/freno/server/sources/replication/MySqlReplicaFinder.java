@@ -6,7 +6,6 @@ import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +18,8 @@ import java.util.stream.Stream;
  *
  * <p>A row of {@code SHOW REPLICAS} at whose address no database answers is a replica behind a firewall, or a program
  * that reads the binary log, such as gh-ost. It holds jobs while it is listed. It counts as a program, which may leave,
- * if it leaves soon or has another account than the known replicas. Otherwise, it becomes a known server.
+ * if it has another account than the known replicas, or leaves soon and has no UUID. Otherwise, it is remembered: as a
+ * known server if it stays at one address, and else by the {@link UnreachedReplicaTracker}.
  *
  * @param report the report of the source
  */
@@ -30,14 +30,6 @@ record MySqlReplicaFinder(
 
     /** The most addresses that are tried for the replicas of one source in a round. */
     private static final int MAX_CANDIDATES = 256;
-
-    /** For how long a reader of the binary log that may be a replica can be listed without becoming a known server. */
-    private static final Duration MAX_VISIT = Duration.ofSeconds(30);
-
-    /** Returns the name with which an operator can leave out a replica whose address is unknown. */
-    static String nameOf(String serverId) {
-        return "server-id-" + serverId;
-    }
 
     /** Logs in to the possible addresses of the source's replicas, and adds those that replicate from the source. */
     void addReplicas() {
@@ -66,7 +58,7 @@ record MySqlReplicaFinder(
             }
         }
         List<ListedReplica> unknown = findUnknownRows();
-        boolean arePrograms = countSessionsOfOtherAccounts() >= unknown.size();
+        boolean arePrograms = areUnknownRowsPrograms();
         unknown.stream()
                 .flatMap(row -> possibleAddresses(row).stream()
                         .filter(address -> refusesLogin(address) || (!arePrograms && staysUnreachable(row, address))))
@@ -76,11 +68,12 @@ record MySqlReplicaFinder(
                     round.servers().forgotten().remove(address);
                     round.servers().put(KnownServer.neverReached(address, true));
                 });
+        new UnreachedReplicaTracker(round, poller, source, report).record(findUnexplainedRows(), arePrograms);
     }
 
     private List<ListedReplica> wantedRows() {
         return report.listedReplicas().stream()
-                .filter(row -> !round.isNameIgnored(nameOf(row.serverId())))
+                .filter(row -> !round.isServerIdIgnored(row.serverId()))
                 .toList();
     }
 
@@ -91,26 +84,30 @@ record MySqlReplicaFinder(
                         && !round.seeds().contains(server.address()));
     }
 
-    /** Counts the readers of the binary log whose account no known replica uses; 0 while no such account is known. */
-    private long countSessionsOfOtherAccounts() {
+    /**
+     * Returns whether the known replicas explain all sessions that use their accounts, so that any other row is a program.
+     * Returns false while the accounts of the replicas or of the sessions are unknown.
+     */
+    private boolean areUnknownRowsPrograms() {
         Set<String> accounts = round.servers().addresses().stream()
                 .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
                 .flatMap(this::channelsToSource)
                 .map(Channel::user)
                 .collect(Collectors.toSet());
-        return accounts.isEmpty()
-                ? 0
-                : report.dumpAccounts().stream()
-                        .filter(account -> !accounts.contains(account))
-                        .count();
+        return !accounts.isEmpty()
+                && !report.dumpAccounts().isEmpty()
+                && report.dumpAccounts().stream().filter(accounts::contains).count()
+                        <= report.listedReplicas().stream()
+                                .filter(this::isKnown)
+                                .count();
     }
 
     private boolean staysUnreachable(ListedReplica row, InstanceKey address) {
         ServerPoller.PollFailure failure = poller.failureOf(address);
         return failure != null
-                && round.now().nanos() - failure.sinceNanos() >= MAX_VISIT.toNanos()
+                && round.now().nanos() - failure.sinceNanos() >= UnreachedReplicaTracker.MAX_VISIT.toNanos()
                 && !isForgotten(row)
-                && !round.isNameLeftOut(nameOf(row.serverId()))
+                && !round.isServerIdLeftOut(row.serverId())
                 && !round.isSkipped(address);
     }
 
@@ -132,7 +129,7 @@ record MySqlReplicaFinder(
         boolean isListed = wantedRows().stream().anyMatch(row -> row.isServer(identity));
         // MariaDB's ids are often equal in unrelated clusters, so only a UUID identifies a source without a row.
         boolean isHiddenByTwin = !identity.uuid().isEmpty()
-                && !round.isNameIgnored(nameOf(identity.serverId()))
+                && !round.isServerIdIgnored(identity.serverId())
                 && channelsToSource(candidate).anyMatch(Channel::isConnected);
         return (isListed && !List.of().equals(candidate.channels())) || isHiddenByTwin;
     }
@@ -141,12 +138,22 @@ record MySqlReplicaFinder(
         return replica.readableChannels().stream().filter(channel -> channel.leadsTo(report.identity()));
     }
 
+    private boolean isKnown(ListedReplica row) {
+        return round.servers()
+                .anyMatch(server ->
+                        row.isServer(server.identity()) && !server.identity().isSameServerAs(report.identity()));
+    }
+
     private List<ListedReplica> findUnknownRows() {
-        return wantedRows().stream()
-                .filter(row -> !round.servers()
-                        .anyMatch(server -> row.isServer(server.identity())
-                                && !server.identity().isSameServerAs(report.identity())))
+        return wantedRows().stream().filter(row -> !isKnown(row)).toList();
+    }
+
+    /** Returns the unknown rows that no operator has left out, and that no host of the store stands for. */
+    private List<ListedReplica> findUnexplainedRows() {
+        List<ListedReplica> unknown = findUnknownRows().stream()
+                .filter(row -> !round.isServerIdLeftOut(row.serverId()) && !isForgotten(row))
                 .toList();
+        return unknown.stream().filter(row -> !isAccountedFor(row, unknown)).toList();
     }
 
     /**
@@ -202,16 +209,11 @@ record MySqlReplicaFinder(
                         source + " is in a replication group: " + round.adviseNaming("the other members"), ""));
             case NONE -> {}
         }
+        problems.addAll(new UnreachedReplicaTracker(round, poller, source, report).findProblems());
         if (round.isNameLeftOut(UNLISTED)) {
             problems.clear();
         }
-        List<ListedReplica> unknown = findUnknownRows().stream()
-                .filter(row -> !round.isNameLeftOut(nameOf(row.serverId())) && !isForgotten(row))
-                .toList();
-        unknown.stream()
-                .filter(row -> !isAccountedFor(row, unknown))
-                .map(this::describeUnknownRow)
-                .forEach(problems::add);
+        findUnexplainedRows().stream().map(this::describeUnknownRow).forEach(problems::add);
         List<DumpThread> surplus = findSurplusThreads();
         if (!surplus.isEmpty() && surplus.stream().noneMatch(this::isLeftOut)) {
             problems.add(problemOfSource(
@@ -243,14 +245,10 @@ record MySqlReplicaFinder(
     private List<Problem> findListingProblems() {
         KnownServer server = round.servers().at(source);
         boolean hasUnlisted = report.replicas() == null
-                && (report.connectedReplicas() > 0 || (server != null && server.hasUnlistedReplicas()));
-        if (server != null) {
-            round.servers()
-                    .put(new KnownServer(source, server.aliases(), server.identity(), server.isReplica(), hasUnlisted));
-        }
-        // MySQL does not reveal whether it has replicas. Only a primary or seed is assumed to have some: the account of
-        // a
-        // replica often has fewer privileges, and a replica seldom has replicas of its own.
+                && (report.connectedReplicas() > 0
+                        || (server != null && server.unreached().leastCount() > 0));
+        // MySQL does not reveal whether it has replicas. Only a primary or seed is assumed to have some: the account
+        // on a replica often has fewer privileges, and a replica seldom has replicas of its own.
         boolean mayHaveUnlisted = report.replicas() == null
                 && report.connectedReplicas() < 0
                 && (server == null
@@ -320,7 +318,7 @@ record MySqlReplicaFinder(
         }
         return problemOfSource(
                 "freno finds no address of " + replica + ". " + ifProgram + "wait until it disconnects, or "
-                        + round.adviseIgnoring(nameOf(row.serverId()))
+                        + round.adviseIgnoringServerId(row.serverId())
                         + ". Otherwise, set report_host and report_port on the replica, or "
                         + round.adviseNaming("all replicas")
                         + (report.hidesDumpThreads() ? ", or let freno see their connections" : ""),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the rows of {@code SHOW REPLICAS}; null if the account may not list them
  * @param dumpThreads the sessions that read its binary log, as far as the account may see them
  * @param dumpAccounts the account of each session that reads its binary log, also on MariaDB
- * @param connectedReplicas MariaDB's {@code Slaves_connected}, if the replicas cannot be listed; otherwise -1
+ * @param connectedReplicas the number of sessions that read its binary log; -1 on MySQL if the account sees none
  * @param isReplicating MariaDB's {@code Slave_running}, if the channels cannot be read
  * @param cluster whether it has peers that {@code SHOW REPLICAS} omits
  */
@@ -73,6 +73,11 @@ record MySqlReport(
     /** Returns whether the process list lacks the sessions of the replicas, as it does without {@code PROCESS}. */
     boolean hidesDumpThreads() {
         return dumpThreads.isEmpty() && listedReplicas().stream().anyMatch(replica -> replica.host.isEmpty());
+    }
+
+    @Override
+    public List<InstanceKey> sources() {
+        return readableChannels().stream().map(Channel::source).toList();
     }
 
     @Override

@@ -77,7 +77,7 @@ final class MySqlReportReader {
                 replicas,
                 threads,
                 readers.stream().map(DumpThread::user).toList(),
-                replicas == null ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : -1,
+                threads.isEmpty() ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : threads.size(),
                 channels == null && "ON".equals(status.get("slave_running")),
                 !status.getOrDefault("wsrep_cluster_size", "").matches("0?|1")
                         ? ClusterMembership.GALERA
@@ -91,6 +91,10 @@ final class MySqlReportReader {
         String location = server.get("hostname") + ":" + server.get("port") + ":" + server.get("datadir");
         Set<String> origins = new HashSet<>();
         origins.add(version.mariaDb() ? server.get("id") + ":" + server.get("datadir") : server.get("uuid"));
+        if (version.mariaDb()) {
+            // The data directory of a server may be moved to another disk.
+            origins.add(server.get("id") + "@" + server.get("hostname") + ":" + server.get("port"));
+        }
         UUID.matcher(server.get("gtids")).results().forEach(uuid -> origins.add(uuid.group()));
         long progress = !version.mariaDb()
                 ? 0

@@ -30,21 +30,23 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                     findAssumedPrimary());
         }
         KnownServers servers = round.servers();
-        servers.removeIf(this::isNoLongerWanted);
+        servers.setAsideIf(this::isIgnored);
         servers.addresses().forEach(this::recordIfAnswering);
         round.seeds().forEach(this::addSeed);
         if (servers.addresses().isEmpty()) {
             servers.forgotten().clear();
             round.seeds().forEach(this::addSeed);
         }
+        servers.assignUnreachedReplicasToARunningServer();
         Set<InstanceKey> visited = new HashSet<>();
         for (InstanceKey next = findUnvisited(visited); next != null; next = findUnvisited(visited)) {
             MySqlReport report = poller.reportOf(next);
             if (report != null && !isSplitOff(next, report)) {
-                addSourcesOf(report);
+                addSourcesOf(next, report);
                 new MySqlReplicaFinder(round, poller, next, report).addReplicas();
             }
         }
+        servers.assignUnreachedReplicasToARunningServer();
         dropRetiredServersThatHaveLeft();
         return new DiscoveryRound.Result(
                 servers.addresses(),
@@ -90,20 +92,10 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         return null;
     }
 
-    /** Returns whether a server is ignored, or had refused the login and has turned out to be no replica. */
-    private boolean isNoLongerWanted(KnownServer server) {
-        MySqlReport report = poller.reportOf(server.address());
-        boolean isStranger = !server.identity().isKnown()
-                && server.isReplica()
-                && report != null
-                && List.of().equals(report.channels())
-                && !round.servers().anyMatch(other -> report.identity().continuesHistoryOf(other.identity()))
-                && report.listedReplicas().isEmpty();
+    private boolean isIgnored(KnownServer server) {
         return !round.seeds().contains(server.address())
-                && (isStranger
-                        || round.isIgnored(server.address())
-                        || round.isNameIgnored(
-                                MySqlReplicaFinder.nameOf(server.identity().serverId())));
+                && (round.isIgnored(server.address())
+                        || round.isServerIdIgnored(server.identity().serverId()));
     }
 
     private void recordIfAnswering(InstanceKey address) {
@@ -147,7 +139,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         return replica.readableChannels().stream().anyMatch(channel -> channel.leadsTo(source));
     }
 
-    private void addSourcesOf(MySqlReport replica) {
+    private void addSourcesOf(InstanceKey replicaAddress, MySqlReport replica) {
         KnownServers servers = round.servers();
         List<Channel> channels = replica.readableChannels().stream()
                 .filter(channel -> followsSources && !round.isIgnored(channel.source()))
@@ -165,11 +157,64 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             poller.poll(List.of(address));
             MySqlReport source = poller.reportOf(address);
             if (source != null && (channel.leadsTo(source.identity()) || !channel.isConnected())) {
-                recordIfAnswering(address);
+                boolean isKnown = servers.anyMatch(server -> source.identity().isSameServerAs(server.identity()));
+                if (isKnown || findPrimaryApartFrom(replicaAddress) == null) {
+                    recordIfAnswering(address);
+                }
             } else if (source == null && !isSourceKnown(channel)) {
                 servers.put(KnownServer.neverReached(address, false));
             }
         }
+    }
+
+    /**
+     * Returns a running primary of the store that does not depend on a replica; null if there is none. While there is
+     * one, an unknown source of that replica belongs to another cluster, against which the replica would show no lag.
+     */
+    private @Nullable InstanceKey findPrimaryApartFrom(InstanceKey replica) {
+        return round.servers().addresses().stream()
+                .filter(address -> !round.isSkipped(address) && isPrimaryApartFrom(replica, address))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A primary has no source, or replicates from a server that replicates from it in turn. */
+    private boolean isPrimaryApartFrom(InstanceKey replica, InstanceKey address) {
+        MySqlReport report = poller.reportOf(address);
+        return report != null
+                && !address.equals(replica)
+                && (List.of().equals(report.channels())
+                        || round.servers().anyMatch(other -> {
+                            MySqlReport partner = poller.reportOf(other.address());
+                            return partner != null
+                                    && !other.address().equals(replica)
+                                    && replicatesFrom(report, partner.identity())
+                                    && replicatesFrom(partner, report.identity());
+                        }));
+    }
+
+    /** Returns the problem of a replica all of whose sources are outside of the store; otherwise null. */
+    private @Nullable Problem findForeignSource(InstanceKey address, MySqlReport replica) {
+        boolean isForeign = followsSources
+                && !replica.readableChannels().isEmpty()
+                && replica.readableChannels().stream()
+                        .allMatch(channel -> poller.reportOf(channel.source()) != null
+                                && !isAddressKnown(channel)
+                                && !(channel.isConnected() && isSourceKnown(channel)));
+        InstanceKey primary = isForeign ? findPrimaryApartFrom(address) : null;
+        if (primary == null) {
+            return null;
+        }
+        InstanceKey source = replica.sources().getFirst();
+        return new Problem(
+                address,
+                ProbeFailureKind.REPLICATION_BROKEN,
+                address + " replicates from " + source + ", which does not replicate from the primary " + primary
+                        + ". Point it at " + primary
+                        + ", or if it has left this cluster for good, run 'freno forget-host "
+                        + address + "'. If " + source + " is the new primary, run 'freno skip-host " + primary + "'",
+                "",
+                true);
     }
 
     private boolean isAddressKnown(Channel channel) {
@@ -196,6 +241,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             if (other != null) {
                 problems.add(describeHiddenReplica(server, other));
             } else if (report != null && !isSplitOff(address, report)) {
+                Stream.ofNullable(findForeignSource(address, report)).forEach(problems::add);
                 problems.addAll(new MySqlReplicaFinder(round, poller, address, report).findProblems());
             } else if (report == null && !server.isReplica()) {
                 Stream.ofNullable(round.findUnansweredListing(address, poller.failureOf(address)))

@@ -2,6 +2,7 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,8 +16,11 @@ import java.util.stream.Stream;
 /**
  * One round of discovery on PostgreSQL. The store needs only the primary, which reports the lag of its standbys. The
  * known servers are the primary and the addresses at which a new primary may appear after a failover.
+ *
+ * <p>A promotion leaves servers behind that the new primary has never listed: the former primary, the standby from
+ * which a cascading standby replicated, and the other standbys. These are polled until they receive WAL of the new timeline.
  */
-record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller) {
+record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller, KnownStandbys knownStandbys) {
     /** The most standbys whose addresses are remembered for a failover. */
     private static final int MAX_STANDBY_ADDRESSES = 32;
 
@@ -41,6 +45,11 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller)
         if (findPrimaries(visited, clusters).isEmpty()) {
             followSources(
                     Stream.concat(named.stream(), findKnown(true).stream()).toList(), visited);
+        }
+        if (named.isEmpty()) {
+            rememberServersLeftBehind(findPrimaries(visited, clusters));
+            poller.pollSparingly(findServersLeftBehind());
+            followSources(findServersLeftBehind(), visited);
         }
         List<InstanceKey> primaries = findPrimaries(visited, clusters);
         if (!primaries.isEmpty()) {
@@ -100,6 +109,54 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller)
         return primaries;
     }
 
+    /** Returns the known standbys that have an identity. The addresses that a primary has reported have none. */
+    private List<InstanceKey> findServersLeftBehind() {
+        return round.servers().all().stream()
+                .filter(server -> server.isReplica() && server.identity().isKnown())
+                .map(KnownServer::address)
+                .filter(address -> !round.isIgnored(address))
+                .toList();
+    }
+
+    /** If a primary is on a later timeline than a known one, remembers the servers of the earlier timeline. */
+    private void rememberServersLeftBehind(List<InstanceKey> primaries) {
+        KnownServers servers = round.servers();
+        for (PostgresReport primary : reportsAt(primaries).toList()) {
+            List<KnownServer> replaced = servers.all().stream()
+                    .filter(server -> !server.isReplica()
+                            && server.identity().progress() < primary.identity().progress())
+                    .toList();
+            if (!replaced.isEmpty()) {
+                Stream.of(
+                                replaced.stream().map(KnownServer::address).toList(),
+                                primary.formerSources(),
+                                findKnown(true))
+                        .flatMap(List::stream)
+                        .filter(address -> !servers.forgotten().containsKey(address))
+                        .forEach(address -> servers.put(new KnownServer(
+                                address, Set.of(), replaced.getFirst().identity(), true, UnreachedReplicas.NONE)));
+            }
+        }
+    }
+
+    /** Returns whether an address leads to a current primary, or to a standby that receives the WAL of one. */
+    private boolean followsTimeline(InstanceKey address, long timeline) {
+        PostgresReport report = poller.reportOf(address);
+        return report != null
+                && (report.isStandby()
+                                ? report.receivedTimeline()
+                                : report.identity().progress())
+                        == timeline;
+    }
+
+    /** Returns whether a standby streams from the host of an address at which freno cannot log in. */
+    private boolean isListedButUnreachable(InstanceKey address, List<InstanceKey> primaries) {
+        return poller.reportOf(address) == null
+                && primaries.stream().anyMatch(primary -> primary.port() == address.port())
+                && reportsAt(primaries)
+                        .anyMatch(primary -> primary.standbyHosts().contains(address.host()));
+    }
+
     /**
      * Replaces the known primaries with those that answer. An unreachable one stays if it was on a later timeline,
      * because the server that answers is then an old primary that has returned.
@@ -112,13 +169,16 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller)
                 .orElse(0);
         servers.removeIf(server -> !server.isReplica()
                 && (server.identity().progress() <= timeline || poller.reportOf(server.address()) != null));
+        findServersLeftBehind().stream()
+                .filter(address -> followsTimeline(address, timeline) || isListedButUnreachable(address, primaries))
+                .forEach(address -> servers.put(KnownServer.neverReached(address, true)));
         for (InstanceKey address : primaries) {
             PostgresReport report = Objects.requireNonNull(poller.reportOf(address));
             boolean isRetired = servers.forgotten().containsKey(address)
                     && report.identity().progress() < timeline;
             if (!isRetired) {
                 servers.forgotten().remove(address);
-                servers.put(new KnownServer(address, Set.of(), report.identity(), false, false));
+                servers.put(new KnownServer(address, Set.of(), report.identity(), false, UnreachedReplicas.NONE));
                 rememberStandbyAddresses(report, address.port());
             }
         }
@@ -153,34 +213,57 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller)
                         host, ProbeFailureKind.NO_DATA, host + hidden, "GRANT pg_monitor TO " + report.role(), false));
             }
         }
-        findDetachedSeeds(hosts)
-                .forEach(seed -> problems.add(new Problem(
-                        seed,
+        findDetachedStandbys(hosts)
+                .forEach(standby -> problems.add(new Problem(
+                        standby,
                         ProbeFailureKind.REPLICATION_BROKEN,
-                        seed
+                        standby
                                 + " is a standby that receives no WAL. Correct its primary_conninfo, or look for the reason in its"
-                                + " log. To go on without it, run 'freno skip-host " + seed + "'",
+                                + " log. To go on without it, run 'freno skip-host " + standby + "'"
+                                + (round.seeds().contains(standby)
+                                        ? ""
+                                        : ", or if it is retired, 'freno forget-host " + standby + "'"),
                         "",
                         true)));
         return problems;
     }
 
+    /** Returns whether the store holds jobs for a standby under its name already, so that one skip is enough. */
+    private boolean isReportedMissing(InstanceKey address, PostgresReport standby, List<InstanceKey> hosts) {
+        // Until the store has probed the new primary, the names include one that it may take for the promoted standby.
+        boolean areNamesCurrent = reportsAt(hosts)
+                .anyMatch(primary -> knownStandbys
+                        .systemIdAndTimeline()
+                        .endsWith("/%08X".formatted(primary.identity().progress())));
+        return areNamesCurrent
+                && Stream.of(standby.clusterName(), address.host())
+                        .anyMatch(name -> knownStandbys.names().stream()
+                                        .anyMatch(known -> known.host().equals("standby." + name))
+                                && reportsAt(hosts)
+                                        .noneMatch(primary -> primary.standbyNames()
+                                                        .contains(name)
+                                                || primary.standbyHosts().contains(name)));
+    }
+
     /**
-     * Returns the seeds that are standbys without a source, such as a former primary that fails to follow the new one,
-     * which has then never listed it. Aurora has no timeline, and its readers need no source.
+     * Returns the seeds and the servers left behind that are standbys without a source, such as a former primary that
+     * fails to follow the new one. Aurora has no timeline, and its readers need no source.
      */
-    private Stream<InstanceKey> findDetachedSeeds(List<InstanceKey> hosts) {
-        return round.seeds().stream().filter(seed -> {
-            PostgresReport standby = poller.reportOf(seed);
-            return standby != null
-                    && standby.isStandby()
-                    && standby.canMonitor()
-                    && standby.source() == null
-                    && reportsAt(hosts)
-                            .anyMatch(primary -> primary.identity().progress() > 0
-                                    && primary.identity()
-                                            .serverId()
-                                            .equals(standby.identity().serverId()));
-        });
+    private Stream<InstanceKey> findDetachedStandbys(List<InstanceKey> hosts) {
+        return Stream.concat(round.seeds().stream(), findServersLeftBehind().stream())
+                .distinct()
+                .filter(address -> {
+                    PostgresReport standby = poller.reportOf(address);
+                    return standby != null
+                            && standby.isStandby()
+                            && standby.canMonitor()
+                            && standby.source() == null
+                            && !isReportedMissing(address, standby, hosts)
+                            && reportsAt(hosts)
+                                    .anyMatch(primary -> primary.identity().progress() > 0
+                                            && primary.identity()
+                                                    .serverId()
+                                                    .equals(standby.identity().serverId()));
+                });
     }
 }

@@ -106,13 +106,13 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             servers.startAfreshIfClusterIsNew(!before.seeds().equals(settings.seeds()));
             result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
         } else {
-            result = new PostgresSearch(round, postgres).run();
+            result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run();
         }
         // Until a new seed has answered, it is open whether it belongs to the known cluster.
         boolean hasAnsweringSeed = settings.seeds().stream().anyMatch(seed -> poller.reportOf(seed) != null);
         KnownCluster latest = new KnownCluster(
                 hasAnsweringSeed || before.seeds().isEmpty() ? settings.seeds() : before.seeds(),
-                servers.all(),
+                servers.toSave(),
                 servers.forgotten(),
                 applied,
                 Objects.requireNonNull(standbys.get()));

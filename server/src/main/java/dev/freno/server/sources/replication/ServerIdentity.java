@@ -10,7 +10,8 @@ import java.util.Set;
  * @param uuid MySQL's {@code server_uuid}; otherwise empty
  * @param location the server's own host name, port and data directory, which tell clones with equal ids apart
  * @param origins what the servers of one cluster share: the UUIDs in MySQL's GTID set, or PostgreSQL's system
- *     identifier. MariaDB has no such id, so its {@code server_id} and data directory are used
+ *     identifier. MariaDB has no such id, so its {@code server_id} is used, with the data directory and with the
+ *     host name and port
  * @param progress a number that a server does not lose: the highest sequence number in MariaDB's GTIDs, rounded down to
  *     a power of two so that it seldom changes, or PostgreSQL's timeline; 0 on MySQL
  */

@@ -27,6 +27,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     /** The time limit for a login, and for each query. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    private static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(15);
     private static final int MAX_PARALLEL_POLLS = 32;
 
     private final DiscoveryLogin login;
@@ -40,6 +41,9 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     /** What a server reports about itself and its replication. */
     interface Report {
         ServerIdentity identity();
+
+        /** Returns the addresses from which the server replicates. */
+        List<InstanceKey> sources();
 
         /** Returns whether the account lacked a privilege. A global {@code GRANT} affects only new sessions. */
         boolean lacksPrivilege();
@@ -84,6 +88,21 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         }
     }
 
+    /**
+     * Polls like {@link #poll}, but only now and then an address that has let an attempt time out. A former primary may
+     * be switched off for good, and must not slow down every round.
+     */
+    void pollSparingly(Collection<InstanceKey> addresses) {
+        long nowNanos = moments.now().nanos();
+        for (InstanceKey address : addresses) {
+            Session session = sessions.get(address);
+            if (session != null && session.hasTimedOutRecently(nowNanos)) {
+                polledInRound.put(address, session);
+            }
+        }
+        poll(addresses);
+    }
+
     /** Returns this round's report from an address; null if the address gave none, or was not polled. */
     @Nullable R reportOf(InstanceKey address) {
         Session session = polledInRound.get(address);
@@ -109,13 +128,22 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private @Nullable R report;
         private @Nullable PollFailure failure;
         private boolean hasEverAnswered;
+        private long attemptStartNanos;
+        private long attemptEndNanos;
 
         Session(InstanceKey address) {
             this.address = address;
         }
 
+        boolean hasTimedOutRecently(long nowNanos) {
+            return failure != null
+                    && attemptEndNanos - attemptStartNanos >= TIMEOUT.toNanos() / 2
+                    && nowNanos - attemptEndNanos < PAUSE_AFTER_TIMEOUT.toNanos();
+        }
+
         void poll() {
-            boolean mayLogIn = nextLogin.isDue(moments.now().nanos());
+            attemptStartNanos = moments.now().nanos();
+            boolean mayLogIn = nextLogin.isDue(attemptStartNanos);
             if (mayLogIn && report != null && report.lacksPrivilege()) {
                 disconnect();
             }
@@ -124,6 +152,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
             if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
                 readReport();
             }
+            attemptEndNanos = moments.now().nanos();
         }
 
         private boolean readReport() {

@@ -30,9 +30,17 @@ final class ExpectedStandbys {
      * What a primary reports about its past as a standby.
      *
      * @param probableName the name that its settings would give it as a standby
-     * @param wasStandbyOfUnknownName whether it has been a standby, and {@code primary_conninfo} has no name for it
      */
-    record FormerStandby(InstanceKey probableName, boolean wasStandbyOfUnknownName) {}
+    record FormerStandby(InstanceKey probableName, FormerRole role) {}
+
+    /** What a primary was before it started its timeline. */
+    enum FormerRole {
+        /** It shows no trace of streaming replication, as after a point-in-time recovery. */
+        NO_STANDBY,
+        NAMED_STANDBY,
+        /** A standby whose settings do not show under which name the former primary has listed it. */
+        UNNAMED_STANDBY
+    }
 
     /**
      * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
@@ -87,8 +95,10 @@ final class ExpectedStandbys {
         while (connectedNanos.containsKey(numberedName(primary.probableName(), last + 1))) {
             last++;
         }
-        boolean isIdentified = connectedNanos.remove(numberedName(primary.probableName(), last)) != null;
-        if (isIdentified || !primary.wasStandbyOfUnknownName()) {
+        // Servers often share a cluster_name, so a matching name alone does not show that the primary was that standby.
+        boolean isIdentified = primary.role() != FormerRole.NO_STANDBY
+                && connectedNanos.remove(numberedName(primary.probableName(), last)) != null;
+        if (isIdentified || primary.role() != FormerRole.UNNAMED_STANDBY) {
             finishPromotion(primaryTimeline);
         } else {
             promotionCandidates = new HashSet<>(connectedNanos.keySet());

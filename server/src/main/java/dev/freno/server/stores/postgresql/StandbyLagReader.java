@@ -12,6 +12,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerRole;
 import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerStandby;
 import dev.freno.server.stores.postgresql.WalSenderTracker.WalSender;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
@@ -82,12 +83,14 @@ final class StandbyLagReader {
             """;
 
     /**
-     * Tests whether the primary has been a standby whose {@code primary_conninfo} does not show its name. A primary that
-     * starts a new timeline by a point-in-time recovery has not been a standby. While {@code primary_conninfo} is set,
-     * a valid {@code cluster_name} was the name, so a promoted cascading standby is not taken for a missing one.
+     * Tests whether the primary has been a standby, and whether its settings hide its name as a standby. A primary also
+     * starts a new timeline by a point-in-time recovery, or when Pacemaker restarts it in recovery and promotes it. It
+     * has then replayed more WAL than it has received by streaming. While {@code primary_conninfo} is set, a valid
+     * {@code cluster_name} was the name, so a promoted cascading standby is not taken for a missing one.
      */
-    private static final String WAS_STANDBY_OF_UNKNOWN_NAME = """
-            select (pg_last_wal_receive_lsn() is not null or conninfo <> '') and conninfo not like '%application_name=%'
+    private static final String FORMER_ROLE = """
+            select pg_last_wal_receive_lsn() >= pg_last_wal_replay_lsn() or conninfo like '%application_name=%',
+              conninfo not like '%application_name=%'
               and (conninfo = '' or current_setting('cluster_name') !~ '^[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_])?$')
             from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo) settings
             """;
@@ -166,9 +169,16 @@ final class StandbyLagReader {
         }
         // Read the primary's position first, so that a standby that has caught up is at or past that position.
         QueryResult position = primary.query(POSITION);
-        boolean wasStandbyOfUnknownName = mayHavePromotedStandby(position)
-                && "t".equals(primary.query(WAS_STANDBY_OF_UNKNOWN_NAME).firstRowText(0));
-        return computeLags(position, wasStandbyOfUnknownName, primary.query(STANDBYS), askedNanos, disconnectPolicy);
+        FormerRole formerRole = mayHavePromotedStandby(position) ? readFormerRole(primary) : FormerRole.NO_STANDBY;
+        return computeLags(position, formerRole, primary.query(STANDBYS), askedNanos, disconnectPolicy);
+    }
+
+    private static FormerRole readFormerRole(SqlConnection primary) throws SQLException {
+        QueryResult role = primary.query(FORMER_ROLE);
+        if (!role.firstRowText(0).equals("t")) {
+            return FormerRole.NO_STANDBY;
+        }
+        return role.firstRowText(1).equals("t") ? FormerRole.UNNAMED_STANDBY : FormerRole.NAMED_STANDBY;
     }
 
     synchronized void recordPhysicalSlots(QueryResult slots) {
@@ -188,7 +198,7 @@ final class StandbyLagReader {
 
     synchronized Map<InstanceKey, StandbyOrSlotReading> computeLags(
             QueryResult position,
-            boolean wasStandbyOfUnknownName,
+            FormerRole formerRole,
             QueryResult standbys,
             long askedNanos,
             DisconnectPolicy disconnectPolicy) {
@@ -213,7 +223,7 @@ final class StandbyLagReader {
             }
         }
         @Nullable Object[] primary = position.rows().getFirst();
-        FormerStandby formerStandby = new FormerStandby(standbyName(primary[3], primary[4]), wasStandbyOfUnknownName);
+        FormerStandby formerStandby = new FormerStandby(standbyName(primary[3], primary[4]), formerRole);
         lags.putAll(findMissingStandbys(live, formerStandby, askedNanos, disconnectPolicy));
         return lags;
     }

@@ -24,7 +24,8 @@ class KnownClusterFileTest {
     private static final String VERSION_1 = """
             {"Version":1,"Seeds":["vip:3306"],
              "Servers":[{"Address":"[::1]:3307","ServerId":"2","Uuid":"u2","Location":"db2:3307:/data/","Origins":["u1","u2"],
-                         "Progress":8,"Aliases":["vip:3306"],"IsReplica":true,"HasUnlistedReplicas":true}],
+                         "Progress":8,"Aliases":["vip:3306"],"IsReplica":true,"LeastReplicaCount":2,
+                         "UnreachedReplicas":[{"ServerId":"4","Uuid":"u4","ConfirmAtMillis":0}]}],
              "Forgotten":[{"Address":"db3:3306","ServerId":"","Uuid":"","Location":"","Origins":[],"Progress":0}],
              "AppliedCommands":["1800000000000 db3@/forgotten"],
              "Timeline":"7/00000002","Standbys":["standby.b"],"UsedSlots":["b"]}
@@ -37,7 +38,7 @@ class KnownClusterFileTest {
                     Set.of(new InstanceKey("vip", 3306)),
                     new ServerIdentity("2", "u2", "db2:3307:/data/", Set.of("u1", "u2"), 8),
                     true,
-                    true)),
+                    new UnreachedReplicas(2, List.of(new UnreachedReplicas.Row("4", "u4", 0))))),
             Map.of(new InstanceKey("db3", 3306), ServerIdentity.UNKNOWN),
             Set.of("1800000000000 db3@/forgotten"),
             new KnownStandbys("7/00000002", Set.of(new InstanceKey("standby.b", InstanceKey.NO_PORT)), Set.of("b")));

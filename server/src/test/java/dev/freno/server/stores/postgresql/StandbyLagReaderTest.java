@@ -8,6 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerRole;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,14 +29,14 @@ class StandbyLagReaderTest {
 
     private StandbyLagReader.DisconnectPolicy lost = StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE;
 
-    private boolean wasStandbyOfUnknownName;
+    private FormerRole formerRole = FormerRole.NAMED_STANDBY;
 
     /** Reads the primary {@code db1}, which has one standby. */
     private Map<InstanceKey, StandbyOrSlotReading> read(
             int second, String timeline, long written, String name, String address, long replayed) {
         return standbys.computeLags(
                 primary(timeline, written, written, "1:1:"),
-                wasStandbyOfUnknownName,
+                formerRole,
                 table(name, address, "" + replayed, "f", "" + replayed, address, "1", "t"),
                 START + Duration.ofSeconds(second).toNanos(),
                 lost);
@@ -49,7 +50,7 @@ class StandbyLagReaderTest {
     private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
         Map<InstanceKey, StandbyOrSlotReading> lags = standbys.computeLags(
                 primary("1", written, logEnd, transactions),
-                wasStandbyOfUnknownName,
+                formerRole,
                 table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1", "t"),
                 START + Duration.ofMillis(millis).toNanos(),
                 lost);
@@ -147,7 +148,7 @@ class StandbyLagReaderTest {
         }
         return standbys.computeLags(
                 primary("1", 10, 10, "1:1:"),
-                wasStandbyOfUnknownName,
+                formerRole,
                 new QueryResult(List.of(), rows, rows.size()),
                 START + Duration.ofSeconds(second).toNanos(),
                 lost);
@@ -189,7 +190,7 @@ class StandbyLagReaderTest {
         }
         return standbys.computeLags(
                 primary(timeline, written, written, "1:1:"),
-                wasStandbyOfUnknownName,
+                formerRole,
                 new QueryResult(List.of(), rows, rows.size()),
                 START + Duration.ofSeconds(second).toNanos(),
                 lost);
@@ -232,7 +233,7 @@ class StandbyLagReaderTest {
     @Test
     void promotedStandbyOfUnknownNameIsTheOneThatDoesNotReconnect() {
         readPrimary(0, "1", 10, "b 7 a 10 10 t", "c 8 a 10 10 t");
-        wasStandbyOfUnknownName = true;
+        formerRole = FormerRole.UNNAMED_STANDBY;
         assertThat(readPrimary(1, "2", 20)).containsOnlyKeys(standby("b"), standby("c"));
         assertThat(readPrimary(2, "2", 20, "c 9 a 20 20 t")).containsOnlyKeys(standby("c"));
         assertThat(lagOf(readPrimary(3, "2", 20), "c")).isInfinite();
@@ -245,9 +246,16 @@ class StandbyLagReaderTest {
     }
 
     @Test
+    void standbyWithThePrimarysNameIsStillMissingAfterAPointInTimeRecovery() {
+        read(0, "1", 10, "17/main", "10.0.0.1", 10);
+        formerRole = FormerRole.NO_STANDBY;
+        assertThat(lagOf(readPrimary(1, "2", 20), "10.0.0.1")).isInfinite();
+    }
+
+    @Test
     void promotionWhileFrenoWasStoppedIsRecognizedFromTheSavedStandbys() {
         AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
-        wasStandbyOfUnknownName = true;
+        formerRole = FormerRole.UNNAMED_STANDBY;
         readPrimary(0, "2", 20);
         assertThat(saved.get().systemIdAndTimeline()).isEqualTo("7/1");
         readPrimary(1, "2", 20, "c 9 a 20 20 t");
@@ -257,7 +265,7 @@ class StandbyLagReaderTest {
     @Test
     void forgettingThePromotedStandbyLeavesTheOtherOneMissing() {
         AtomicReference<KnownStandbys> saved = restore("7/1", "b", "c");
-        wasStandbyOfUnknownName = true;
+        formerRole = FormerRole.UNNAMED_STANDBY;
         readPrimary(0, "2", 20);
         saved.set(new KnownStandbys("7/1", Set.of(standby("c")), Set.of()));
         assertThat(readPrimary(1, "2", 20)).containsOnlyKeys(standby("c"));
@@ -283,7 +291,7 @@ class StandbyLagReaderTest {
     @Test
     void formerPrimaryOnItsOldTimelineIsNotMistakenForTheMissingStandby() {
         restore("7/2", "c");
-        wasStandbyOfUnknownName = true;
+        formerRole = FormerRole.UNNAMED_STANDBY;
         assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(standby("c"));
     }
 }

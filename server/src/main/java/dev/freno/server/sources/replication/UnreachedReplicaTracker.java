@@ -1,0 +1,125 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.sources.replication.MySqlReport.Channel;
+import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import dev.freno.server.sources.replication.UnreachedReplicas.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Updates the {@link UnreachedReplicas} of one source, so that a replica still holds jobs if it disconnects before freno
+ * has logged in to it.
+ *
+ * @param report the report of the source
+ */
+record UnreachedReplicaTracker(
+        DiscoveryRound round, ServerPoller<MySqlReport> poller, InstanceKey source, MySqlReport report) {
+    /** For how long a reader of the binary log that may be a replica can be listed without being remembered. */
+    static final Duration MAX_VISIT = Duration.ofSeconds(30);
+
+    private static final int MAX_ROWS = 1_000;
+
+    /**
+     * Records what the source reports in this round.
+     *
+     * @param unexplained the listed rows that belong to no known server, and that no operator has left out
+     * @param arePrograms whether the accounts of the sessions show that these rows are no replicas
+     */
+    void record(List<ListedReplica> unexplained, boolean arePrograms) {
+        KnownServer server = round.servers().at(source);
+        if (server == null) {
+            return;
+        }
+        List<Row> rows = new ArrayList<>();
+        for (Row row : server.unreached().rows()) {
+            if (unexplained.stream().anyMatch(row::matches)) {
+                boolean isDue = round.now().epochMillis() >= row.confirmAtMillis();
+                rows.add(isDue && !arePrograms ? new Row(row.serverId(), row.uuid(), 0) : row);
+            } else if (row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row)) {
+                rows.add(row);
+            }
+        }
+        for (ListedReplica listed : unexplained) {
+            if (!arePrograms && rows.size() < MAX_ROWS && rows.stream().noneMatch(row -> row.matches(listed))) {
+                // A MySQL replica always registers with its server_uuid, and most programs register without one.
+                long confirmAtMillis = listed.uuid().isEmpty() ? round.now().epochMillis() + MAX_VISIT.toMillis() : 0;
+                rows.add(new Row(listed.serverId(), listed.uuid(), confirmAtMillis));
+            }
+        }
+        round.servers().put(server.withUnreached(new UnreachedReplicas(updateLeastCount(server), rows)));
+    }
+
+    private int updateLeastCount(KnownServer server) {
+        int before = server.unreached().leastCount();
+        if (report.replicas() != null) {
+            return countReplicas() >= before ? 0 : before;
+        }
+        return report.connectedReplicas() > 0 ? Math.max(before, countReplicas()) : before;
+    }
+
+    /** Counts the sessions that read the source's binary log, and the known replicas that have no such session. */
+    private int countReplicas() {
+        long disconnected = round.servers().all().stream()
+                .filter(server -> server.isReplica() && !server.address().equals(source))
+                .filter(server -> isDisconnected(server.address()))
+                .count();
+        return Math.max(report.connectedReplicas(), report.listedReplicas().size()) + (int) disconnected;
+    }
+
+    private boolean isDisconnected(InstanceKey address) {
+        MySqlReport replica = poller.reportOf(address);
+        if (replica == null) {
+            // A replica that refuses the login was found by its row, so its session has been counted.
+            KnownServer server = round.servers().at(address);
+            return server != null && server.identity().isKnown();
+        }
+        List<Channel> channels = replica.readableChannels().stream()
+                .filter(channel -> channel.leadsTo(report.identity()))
+                .toList();
+        return !channels.isEmpty() && channels.stream().noneMatch(Channel::isConnected);
+    }
+
+    private boolean isListed(Row row) {
+        return report.listedReplicas().stream().anyMatch(row::matches);
+    }
+
+    private boolean isKnownOrIgnored(Row row) {
+        return round.isServerIdIgnored(row.serverId())
+                || round.servers().anyMatch(server -> server.identity().hasIds(row.serverId(), row.uuid()));
+    }
+
+    /** Returns a problem for each replica that has disconnected before freno could log in to it. */
+    List<Problem> findProblems() {
+        KnownServer server = round.servers().at(source);
+        if (server == null || report.replicas() == null) {
+            return List.of();
+        }
+        List<Problem> problems = new ArrayList<>();
+        if (server.unreached().leastCount() > 0) {
+            problems.add(describe("a replica of " + source + " has disconnected while '"
+                    + report.grants().user() + "' lacked the privilege to list replicas"));
+        }
+        server.unreached().rows().stream()
+                .filter(row -> row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row))
+                .forEach(row -> problems.add(describe("the server with server_id " + row.serverId()
+                        + " has disconnected, and freno knows no address at which it answers")));
+        return problems;
+    }
+
+    private Problem describe(String cause) {
+        return new Problem(
+                source,
+                ProbeFailureKind.NO_DATA,
+                cause
+                        + ". Let it replicate from the primary. If it is gone for good, or was a program that reads the binary"
+                        + " log, run 'freno forget-host " + source
+                        + "', which forgets only the missing server and keeps "
+                        + source + " in the store",
+                "",
+                false);
+    }
+}

@@ -23,6 +23,7 @@ import dev.freno.server.http.HttpLimits;
 import dev.freno.server.http.check.FastCheckTransport;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.HostNameResolver;
+import dev.freno.server.net.MySqlSessions;
 import dev.freno.server.net.UnhandledErrorLogger;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.RunningStores;
@@ -33,6 +34,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
@@ -109,6 +111,7 @@ public final class FrenoServer implements AutoCloseable {
             NodeConfig config, Consumer<String> onFatal, IdleStoreSettings dormancy, TimeSource moments)
             throws GroupStartException, StartException {
         shortenDnsCaching();
+        loadSlowClassesInBackground(config);
         int cores = Runtime.getRuntime().availableProcessors();
         int checkLoops = HttpApi.defaultEventLoopCount(cores);
         Vertx vertx = createVertx(checkLoops + 1, moments, shutdown);
@@ -211,6 +214,22 @@ public final class FrenoServer implements AutoCloseable {
         if (open != null) {
             LOG.info(open);
         }
+    }
+
+    /**
+     * Loads on another core what the start would otherwise wait for later: the JMX server with which Ratis registers, and
+     * the driver of the first MySQL probe. Together they take about a fifth of the time to the first allowed check.
+     */
+    private static void loadSlowClassesInBackground(NodeConfig config) {
+        Thread.ofPlatform().daemon().name("freno-preload").start(() -> {
+            if (config.group() instanceof NodeGroupSettings.Raft) {
+                var _ = ManagementFactory.getPlatformMBeanServer();
+            }
+            if (config.stores().stream()
+                    .anyMatch(store -> store.spec().key().type().equals("mysql"))) {
+                MySqlSessions.loadDriverClasses();
+            }
+        });
     }
 
     /**

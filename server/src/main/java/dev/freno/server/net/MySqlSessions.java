@@ -10,6 +10,7 @@ import java.net.UnixDomainSocketAddress;
 import java.security.cert.X509Certificate;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.Driver;
 import org.mariadb.jdbc.HostAddress;
+import org.mariadb.jdbc.client.DataType;
 import org.mariadb.jdbc.client.impl.StandardClient;
 import org.mariadb.jdbc.client.tls.HostnameVerifier;
 import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
@@ -119,6 +121,18 @@ public final class MySqlSessions {
         } catch (RuntimeException garbled) {
             socket.closeQuietly();
             throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
+        }
+    }
+
+    /** Loads and initializes the classes that take the driver longest in its first login. Connects to no server. */
+    public static void loadDriverClasses() {
+        try {
+            var _ = Configuration.parse("jdbc:mariadb://localhost/");
+            for (Class<?> type : List.of(Driver.class, DataType.class, StandardClient.class)) {
+                Class.forName(type.getName());
+            }
+        } catch (SQLException | ClassNotFoundException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 

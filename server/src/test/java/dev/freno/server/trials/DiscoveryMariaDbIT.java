@@ -200,6 +200,26 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void replicaThatACloneHasSupersededRefusesChecksWhenItReturnsWithoutReplicating() {
+        long serverId = third.queryLong("select @@server_id");
+        detach(third, first);
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            third.execute("set global server_id = " + second.queryLong("select @@server_id"));
+            detach(second, first);
+            set.shutDown(second);
+            node.restart();
+            set.replicate(third, first);
+            node.awaitHost(third.address());
+            node.awaitAllowed();
+            second.start();
+            node.restartAndExpectRefusal(second.address());
+        } finally {
+            third.execute("stop replica", "set global server_id = " + serverId);
+        }
+    }
+
+    @Test
     void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");

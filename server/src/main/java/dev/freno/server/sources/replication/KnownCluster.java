@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  *
  * @param seeds the seeds from which the servers were found
  * @param forgotten the addresses that an operator has retired, each with the server that was there
+ * @param superseded the unreachable servers that seem to have moved or to belong to a former cluster. They hold no jobs,
+ *     but count again as soon as one answers at its address
  * @param appliedCommands the {@code forget-host} commands that this node has carried out. Each is carried out once, so
  *     that a server which returns later is remembered again
  */
@@ -22,14 +24,17 @@ record KnownCluster(
         List<InstanceKey> seeds,
         List<KnownServer> servers,
         Map<InstanceKey, ServerIdentity> forgotten,
+        Map<InstanceKey, ServerIdentity> superseded,
         Set<String> appliedCommands,
         KnownStandbys standbys) {
-    static final KnownCluster NONE = new KnownCluster(List.of(), List.of(), Map.of(), Set.of(), KnownStandbys.NONE);
+    static final KnownCluster NONE =
+            new KnownCluster(List.of(), List.of(), Map.of(), Map.of(), Set.of(), KnownStandbys.NONE);
 
     KnownCluster {
         seeds = List.copyOf(seeds);
         servers = List.copyOf(servers);
         forgotten = Map.copyOf(forgotten);
+        superseded = Map.copyOf(superseded);
         appliedCommands = Set.copyOf(appliedCommands);
     }
 
@@ -55,6 +60,6 @@ record KnownCluster(
                 ? other.standbys.withNames(Stream.concat(standbys.names().stream(), other.standbys.names().stream())
                         .collect(Collectors.toSet()))
                 : other.standbys;
-        return new KnownCluster(latestSeeds, all, retired, appliedCommands, latest);
+        return new KnownCluster(latestSeeds, all, retired, other.superseded, appliedCommands, latest);
     }
 }

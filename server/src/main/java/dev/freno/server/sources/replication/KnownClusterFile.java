@@ -108,7 +108,12 @@ public final class KnownClusterFile {
     synchronized void writeStandbys(KnownStandbys latest) {
         if (current != null) {
             var _ = write(new KnownCluster(
-                    current.seeds(), current.servers(), current.forgotten(), current.appliedCommands(), latest));
+                    current.seeds(),
+                    current.servers(),
+                    current.forgotten(),
+                    current.superseded(),
+                    current.appliedCommands(),
+                    latest));
         }
     }
 
@@ -136,6 +141,10 @@ public final class KnownClusterFile {
         }
         json.closeArray().openArray("Forgotten");
         cluster.forgotten()
+                .forEach((address, identity) ->
+                        writeServer(json, address, identity).closeObject());
+        json.closeArray().openArray("Superseded");
+        cluster.superseded()
                 .forEach((address, identity) ->
                         writeServer(json, address, identity).closeObject());
         json.closeArray().put("AppliedCommands", toSortedTexts(cluster.appliedCommands()));
@@ -174,9 +183,6 @@ public final class KnownClusterFile {
             throw new IOException(
                     version > VERSION ? "a newer freno wrote it, in version " + version : "it is no list of servers");
         }
-        Map<InstanceKey, ServerIdentity> forgotten = new HashMap<>();
-        json.getObjects("Forgotten")
-                .forEach(server -> forgotten.put(toHost(server.getString("Address")), toIdentity(server)));
         return new KnownCluster(
                 json.getStrings("Seeds").stream().map(KnownClusterFile::toHost).toList(),
                 json.mapObjectArray(
@@ -187,9 +193,16 @@ public final class KnownClusterFile {
                                 toIdentity(server),
                                 server.isTrue("IsReplica"),
                                 toUnreachedReplicas(server))),
-                forgotten,
+                toIdentitiesByAddress(json, "Forgotten"),
+                toIdentitiesByAddress(json, "Superseded"),
                 Set.copyOf(json.getStrings("AppliedCommands")),
                 toStandbys(json, "", json.hasField(PREVIOUS + "Timeline") ? toStandbys(json, PREVIOUS, null) : null));
+    }
+
+    private static Map<InstanceKey, ServerIdentity> toIdentitiesByAddress(JsonFields json, String field) {
+        Map<InstanceKey, ServerIdentity> servers = new HashMap<>();
+        json.getObjects(field).forEach(server -> servers.put(toHost(server.getString("Address")), toIdentity(server)));
+        return servers;
     }
 
     private static UnreachedReplicas toUnreachedReplicas(JsonFields server) {

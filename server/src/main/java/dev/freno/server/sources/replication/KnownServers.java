@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -17,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
  * server after a switchover.
  *
- * <p>A server leaves only by {@code forget-host}, by being replaced with a server of its {@code server_id} or its
- * location, or because the seed leads to another cluster. Not thread-safe.
+ * <p>A server leaves only by {@code forget-host}, or by being rebuilt at its address. One that seems to have
+ * moved, or to belong to a former cluster, is only superseded: its address is still polled. Not thread-safe.
  */
 final class KnownServers {
     /** The most retired addresses that are remembered. Beyond this number, the store starts with an empty list. */
     static final int MAX_FORGOTTEN = 1_000;
+
+    private static final int MAX_SUPERSEDED = 32;
 
     private final List<InstanceKey> seeds;
     private final boolean prefersOtherAddresses;
@@ -31,6 +34,7 @@ final class KnownServers {
     private final List<KnownServer> setAside = new ArrayList<>();
     private final List<UnreachedReplicas.Row> unassignedRows = new ArrayList<>();
     private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
+    private final Map<InstanceKey, ServerIdentity> superseded = new LinkedHashMap<>();
 
     /** @param prefersOtherAddresses false to keep a server at its seed, as if {@code Primary} names that address */
     KnownServers(KnownCluster before, List<InstanceKey> seeds, boolean prefersOtherAddresses, ServerPoller<?> poller) {
@@ -39,6 +43,7 @@ final class KnownServers {
         this.poller = poller;
         before.servers().forEach(server -> servers.put(server.address(), server));
         forgotten.putAll(before.forgotten());
+        superseded.putAll(before.superseded());
     }
 
     List<KnownServer> all() {
@@ -51,6 +56,10 @@ final class KnownServers {
 
     Map<InstanceKey, ServerIdentity> forgotten() {
         return forgotten;
+    }
+
+    Map<InstanceKey, ServerIdentity> superseded() {
+        return superseded;
     }
 
     @Nullable KnownServer at(InstanceKey address) {
@@ -96,6 +105,7 @@ final class KnownServers {
         if (forgotten.size() >= MAX_FORGOTTEN) {
             forgotten.clear();
         }
+        superseded.keySet().removeIf(isNamed);
         for (KnownServer server : all()) {
             List<InstanceKey> addresses = Stream.concat(Stream.of(server.address()), server.aliases().stream())
                     .toList();
@@ -131,10 +141,43 @@ final class KnownServers {
         if (hasAnsweringSeed
                 && (hasOtherSeeds || anyMatch(server -> server.identity().isKnown()))
                 && witnesses.noneMatch(this::leadsToKnownCluster)) {
-            servers.clear();
+            all().forEach(this::supersede);
+            if (hasOtherSeeds) {
+                superseded.clear();
+            }
             unassignedRows.clear();
             forgotten.clear();
         }
+    }
+
+    private void supersede(KnownServer server) {
+        servers.remove(server.address());
+        unassignedRows.addAll(server.unreached().confirmedRows());
+        if (server.identity().isKnown()) {
+            if (superseded.size() >= MAX_SUPERSEDED) {
+                superseded.remove(superseded.keySet().iterator().next());
+            }
+            superseded.put(server.address(), server.identity());
+        }
+    }
+
+    /**
+     * Returns the addresses at which a superseded server answers again, like the original of a clone that has its
+     * {@code server_uuid}. Stops polling each address that answers.
+     */
+    List<InstanceKey> findReturnedServers(Predicate<InstanceKey> isIgnored) {
+        List<InstanceKey> addresses =
+                superseded.keySet().stream().filter(isIgnored.negate()).toList();
+        poller.pollSparingly(addresses);
+        List<InstanceKey> returned = new ArrayList<>();
+        for (InstanceKey address : addresses) {
+            ServerPoller.Report report = poller.reportOf(address);
+            if (report != null
+                    && report.identity().isSameServerAs(Objects.requireNonNull(superseded.remove(address)))) {
+                returned.add(address);
+            }
+        }
+        return returned;
     }
 
     /** A new seed may be a new replica, which on MariaDB shows the known history only through its sources. */
@@ -201,7 +244,7 @@ final class KnownServers {
                 .findFirst()
                 .orElse(null);
         if (same == null) {
-            removeIf(server -> hasMovedAway(server, identity));
+            all().stream().filter(server -> hasMovedAway(server, identity)).forEach(this::supersede);
             put(new KnownServer(address, Set.of(), identity, isReplica, UnreachedReplicas.NONE));
             return;
         }

@@ -32,6 +32,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         KnownServers servers = round.servers();
         servers.setAsideIf(this::isIgnored);
         servers.addresses().forEach(this::recordIfAnswering);
+        servers.findReturnedServers(round::isIgnored).forEach(this::recordIfAnswering);
         round.seeds().forEach(this::addSeed);
         if (servers.addresses().isEmpty()) {
             servers.forgotten().clear();

@@ -114,6 +114,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 hasAnsweringSeed || before.seeds().isEmpty() ? settings.seeds() : before.seeds(),
                 servers.toSave(),
                 servers.forgotten(),
+                servers.superseded(),
                 applied,
                 Objects.requireNonNull(standbys.get()));
         cluster = latest;

@@ -27,6 +27,7 @@ class KnownClusterFileTest {
                          "Progress":8,"Aliases":["vip:3306"],"IsReplica":true,"LeastReplicaCount":2,
                          "UnreachedReplicas":[{"ServerId":"4","Uuid":"u4","ConfirmAtMillis":0}]}],
              "Forgotten":[{"Address":"db3:3306","ServerId":"","Uuid":"","Location":"","Origins":[],"Progress":0}],
+             "Superseded":[{"Address":"db4:3306","ServerId":"4","Uuid":"","Location":"db4","Origins":[],"Progress":0}],
              "AppliedCommands":["1800000000000 db3@/forgotten"],
              "Timeline":"7/00000002","Standbys":["standby.b"],"UsedSlots":["b"]}
             """;
@@ -40,6 +41,7 @@ class KnownClusterFileTest {
                     true,
                     new UnreachedReplicas(2, List.of(new UnreachedReplicas.Row("4", "u4", 0))))),
             Map.of(new InstanceKey("db3", 3306), ServerIdentity.UNKNOWN),
+            Map.of(new InstanceKey("db4", 3306), new ServerIdentity("4", "", "db4", Set.of(), 0)),
             Set.of("1800000000000 db3@/forgotten"),
             new KnownStandbys("7/00000002", Set.of(new InstanceKey("standby.b", InstanceKey.NO_PORT)), Set.of("b")));
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shortest form of {@code freno bench delete}: one round, few rows, and a tool that leaves them all. */
+/** Runs {@code freno bench delete} briefly: one round with few rows, and a tool that deletes none of them. */
 @Tag("slow")
 class DeleteBenchIT {
     @Test

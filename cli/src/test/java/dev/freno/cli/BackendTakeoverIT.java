@@ -135,7 +135,7 @@ final class BackendTakeoverIT {
      * Imitates a DNS failover of the backend: the name resolves to the new address, and the old address is unreachable.
      */
     @Test
-    @SuppressWarnings("try") // The old address is to be gone before the new one is there.
+    @SuppressWarnings("try") // The test closes the old address explicitly, before it opens the new one.
     void nodeLeadsAgainAfterItsBackendReturnsAtAnotherAddress() throws Exception {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.2 backend.test\n");
         InetSocketAddress server = new InetSocketAddress(backend.host(), backend.port());

@@ -223,7 +223,7 @@ class ChangeCommandIT {
                     "the job reports why it waits",
                     NodeFixture.SOON,
                     () -> job.out().contains("applier running: No"));
-            job.terminate(); // what runs in the background of a shell ignores Ctrl-C
+            job.terminate(); // SIGTERM, because a shell's background processes ignore SIGINT
             assertThat(job.awaitExit()).isEqualTo(130);
             assertThat(job.out())
                     .contains("Stopped at 0 %: 0 rows deleted.", "The same command continues from here.")

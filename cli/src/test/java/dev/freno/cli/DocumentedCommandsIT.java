@@ -87,7 +87,7 @@ class DocumentedCommandsIT {
         write("curl", curl());
         Path file = Path.of("clients/shell/freno-wait");
         Files.copy(FrenoProcess.PROJECT.resolve(file), directory.resolve(file.getFileName()));
-        // The node here watches no PostgreSQL, and answers for all stores alike.
+        // The test's node has no PostgreSQL store, so the script uses a MySQL store instead.
         String script =
                 block.script().replace("/etc/", directory + "/etc/").replace("postgresql/orders", "mysql/main1");
         Path out = directory.resolve("out");

@@ -148,7 +148,7 @@ class DocumentedJobsIT {
 
         String url(int run) {
             return switch (this) {
-                // One node is gone.
+                // The first node in the list is down.
                 case ALLOWED -> "http://localhost:" + FreePorts.allocate() + "," + node.url();
                 case HELD -> CommandNode.shared().url();
                 case REDIRECTED -> notFreno.loginRedirectUrl();
@@ -205,7 +205,7 @@ class DocumentedJobsIT {
                         switch (situation) {
                             case QUEUE -> false;
                             case CHANGING -> !job.isArchiver() && !job.isCommand();
-                            case SUSPENDED -> !job.isCommand(); // which ends before the script continues
+                            case SUSPENDED -> !job.isCommand(); // "freno wait" has exited before the script continues
                             default -> true;
                         };
                 if (fits) {
@@ -338,7 +338,7 @@ class DocumentedJobsIT {
                 SOON,
                 job::logTail,
                 log -> run.situation.says.matcher(log).find());
-        // A shell that is ended leaves "freno wait" behind.
+        // Terminating a shell script leaves its child process "freno wait" running.
         List<ProcessHandle> commands = ProcessHandle.of(job.pid()).stream()
                 .flatMap(ProcessHandle::descendants)
                 .toList();

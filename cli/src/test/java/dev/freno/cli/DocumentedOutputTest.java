@@ -45,7 +45,7 @@ class DocumentedOutputTest {
     /** A point in time in a table. A column with a date in it is wide enough for one in each row. */
     private static final String TIME = "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d|\\d\\d:\\d\\d:\\d\\d {11}";
 
-    /** The samples that are not the output of a command, or that another test compares. */
+    /** The samples that are not the output of a command, or that the test in the comment compares. */
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same

@@ -54,7 +54,8 @@ class GroupLifeIT {
         List<String> limited = List.of("/bin/sh", "-c", "ulimit -f 160; exec \"$@\"", "sh");
         int port = FreePorts.allocate();
         Path config = NodeFixture.config(directory, port, "", NodeFixture.NO_STORES);
-        String reason = "%E2%82%AC".repeat(RuleOrigin.MAX_REASON); // three bytes each, so that a hundred rules will do
+        // Three bytes per character, so that a hundred rules fill the disk.
+        String reason = "%E2%82%AC".repeat(RuleOrigin.MAX_REASON);
         String last = "";
         try (NodeFixture node = NodeFixture.start(limited, port, config)) {
             node.awaitLeadership();

@@ -155,8 +155,7 @@ final class HaProxyFrontIT {
     @EnumSource
     void haProxyRoutesChecksToTheNewLeaderWhichHasTheSameRules(Departure departure) throws InterruptedException {
         await("/throttle-app/held", 200);
-        // A voter without any entry does not count once there are some: until all have one, the leader cannot be
-        // spared.
+        // A node without any log entry cannot vote, so the leader must stay up until all nodes have the rule.
         group().members().forEach(member -> member.runningNode().awaitBodyContaining("/throttled-apps", "held"));
         GroupMember leader = group().members().get(departure == Departure.KILLED ? 0 : 1);
         group().transferLeadershipTo(leader);
@@ -169,7 +168,7 @@ final class HaProxyFrontIT {
                 .mapToObj(client -> Thread.ofVirtual().start(() -> {
                     while (!over.get()) {
                         ofAnyLeader.add(ask(ANY_LEADER));
-                        LockSupport.parkNanos(10_000_000); // the nodes share this JVM and its processors
+                        LockSupport.parkNanos(10_000_000); // leaves CPU time to the nodes, which run in this JVM
                     }
                 }))
                 .toList();
@@ -193,7 +192,7 @@ final class HaProxyFrontIT {
         }
 
         assertThat(held).doesNotContain(200);
-        // no leader yet, or a new leader's first moment
+        // no leader yet, or a new leader that has no readings yet
         assertThat(meanwhile).isSubsetOf(200, 404, 500);
         assertThat(ofAnyLeader).isSubsetOf(200, 404);
         await("/unthrottle-app/held", 200);

@@ -34,7 +34,7 @@ class IdleConnectionsIT {
     void thousandsOfIdleConnectionsUseLittleMemoryAndBlockNoCheck(@TempDir Path directory) throws IOException {
         MariaDbCluster lab = SharedTestCluster.reset();
         List<SocketChannel> idle = new ArrayList<>();
-        // Patient with the database: this is about clients.
+        // Long probe timeouts, because this test is about client connections.
         try (NodeFixture node = NodeFixture.start(directory, """
                 {"User": "%s", "Password": "%s", "MetricQuery": "select 0.5", "ThrottleThreshold": 60,
                  "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000,

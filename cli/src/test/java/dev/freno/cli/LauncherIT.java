@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launcher script and its search for a JDK, without the environment variables of the machine. */
 class LauncherIT {
-    /** A version that no machine has, so that only the JDKs made here can be found. */
+    /** A Java version that no machine has, so that the launcher can find only the fake JDKs of this test. */
     private static final String FUTURE = "99";
 
     @TempDir

@@ -197,7 +197,8 @@ class LoginsIT {
                 "the replica has the account",
                 () -> other.queryLong("select count(*) from mysql.db where user = 'job'") > 0);
         String atOtherPort = "mysql://localhost:" + other.port() + "/shop";
-        assertThat(logins.errorMessageOf(atOtherPort)).contains("Access denied"); // this account has only the socket
+        // This account can log in only through the socket.
+        assertThat(logins.errorMessageOf(atOtherPort)).contains("Access denied");
         assertThat(logins.errorMessageOf(
                         "mysql://localhost:" + mariaDb.primary().port() + "/shop"))
                 .isEmpty();

@@ -55,7 +55,7 @@ class NodeCommandsIT {
                 health                               | 0 | ''
                 """)
     void queryCommandsReportTheirResultAsTextAndExitCode(String line, int exitCode, String says) {
-        // A node that has just started has read each store soon, and has a past after a second or two.
+        // A node that has just started needs a moment to probe each store, and a second or two to record a history.
         Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
             ExitCodeAndOutput outcome = node.runAsOperator(words(line));
             assertThat(outcome.err()).isEmpty();
@@ -106,7 +106,7 @@ class NodeCommandsIT {
         assertThat(node.runAsOperator("explain", "-a", "urgent", "-s", "main2").out())
                 .startsWith("urgent may write to main2 although it would have to wait: ")
                 .contains("urgent is exempt on main2", ": invoices.");
-        // The picture of now is made once a second.
+        // The node renders its status only once a second.
         Eventually.eventually(
                 Eventually.DEFAULT_TIMEOUT,
                 () -> assertThat(node.runAsOperator("stores").out())

@@ -59,7 +59,7 @@ class FaultProxyTest {
         try (socket) {
             socket.getInputStream().transferTo(socket.getOutputStream());
         } catch (IOException e) {
-            // the client has gone
+            // the client has closed the connection
         }
     }
 
@@ -145,7 +145,7 @@ class FaultProxyTest {
     @Test
     void blockedTrafficBeyondTheBufferStallsTheSenderWithoutLoss() throws IOException {
         proxy.serverToClient().blockTraffic();
-        byte[] much = new byte[100_000_000]; // the system's buffers grow up to 33 MB each
+        byte[] much = new byte[100_000_000]; // more than the kernel's socket buffers, which grow up to 33 MB each
         try (Socket socket = connect()) {
             var sent = CompletableFuture.runAsync(() -> {
                 try {

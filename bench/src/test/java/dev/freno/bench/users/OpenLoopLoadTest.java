@@ -29,7 +29,7 @@ class OpenLoopLoadTest {
         }
     }
 
-    /** One transaction every 10 ms takes 1 ms, but the third takes 50. */
+    /** A transaction starts every 10 ms and takes 1 ms, except for the third, which takes 50 ms. */
     @Test
     void latencyAfterAStallIsMeasuredFromTheScheduledStart() throws SQLException {
         MovableClock clock = new MovableClock();

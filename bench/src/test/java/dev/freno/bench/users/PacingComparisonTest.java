@@ -37,7 +37,8 @@ class PacingComparisonTest {
                         .latencyRelativeToFixedSleep(BUSY)
                         .median())
                 .isCloseTo(0.8, TINY);
-        // Halfway between two sleeps it would be 22.5 ms, and halfway between the longest one and no job 12.5.
+        // The reference latency is interpolated: 22.5 ms halfway between the two measured pauses, and 12.5 ms halfway
+        // between the longest pause and no job.
         assertThat(new PacingComparison(results(35_000, 18))
                         .latencyRelativeToFixedSleep(BUSY)
                         .median())
@@ -46,7 +47,7 @@ class PacingComparisonTest {
                         .latencyRelativeToFixedSleep(BUSY)
                         .median())
                 .isCloseTo(1.2, TINY);
-        // No job is faster than one without a pause, but for chance.
+        // Only by chance can a paced job be faster than the job without a pause.
         assertThat(new PacingComparison(results(51_000, 30))
                         .latencyRelativeToFixedSleep(BUSY)
                         .median())

@@ -306,7 +306,7 @@ class DatabaseIT {
                 Connection session = database.connect()) {
             assertThat(WaitReasons.describeSyncStandbyWait(other)).isEmpty();
             lab.primary().alterSystemSetting("synchronous_standby_names", "missing");
-            // The server takes a moment to know of the setting, in which commits do not wait yet.
+            // Commits wait for the missing standby only once the server has applied the setting, which takes a moment.
             AtomicBoolean isOver = new AtomicBoolean();
             Thread commit = Thread.ofVirtual().start(() -> {
                 try {

@@ -15,7 +15,7 @@ class SignalsTest {
 
     @Test
     void sighupReachesTheProcess() throws IOException, InterruptedException {
-        // Under nohup, and so under some test runs, the signal would be ignored.
+        // Resets the handler, because nohup and some test runners start the JVM with SIGHUP ignored.
         Process process = new ProcessBuilder("env", "--default-signal=HUP", "cat").start();
         try {
             // Once cat has copied a byte, env has reset the signal.

@@ -43,7 +43,7 @@ class ChangeCommandTest {
                 .toString();
     }
 
-    /** The message had the password of the service in it. */
+    /** Regression: the error message contained the password from the URL of the service. */
     @Test
     void missingStoreErrorDoesNotContainTheServicePassword() {
         String[] job = {

@@ -35,7 +35,7 @@ class LogLevelsTest {
     void remember() {
         ours = OURS.getLevel();
         root = ROOT.getLevel();
-        ROOT.setLevel(Level.WARN); // commands of other tests log less
+        ROOT.setLevel(Level.WARN); // the commands that other tests run lower the log level
     }
 
     @AfterEach

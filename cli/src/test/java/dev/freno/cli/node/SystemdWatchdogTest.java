@@ -75,9 +75,9 @@ class SystemdWatchdogTest {
 
     private static void answer(ServerSocket node) throws IOException {
         try (var _ = node.accept()) {
-            // To be let go is an answer.
+            // Closing the connection counts as a response for the watchdog.
         } catch (SocketTimeoutException e) {
-            // Nobody has asked.
+            // The watchdog has sent no request.
         }
     }
 

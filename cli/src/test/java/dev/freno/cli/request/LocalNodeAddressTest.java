@@ -72,7 +72,7 @@ class LocalNodeAddressTest {
                 .contains("--config: cannot read");
     }
 
-    /** After a change of ListenPort the node still listens on the old one. */
+    /** After a change of {@code ListenPort}, the node listens on the old port until it is restarted. */
     @Test
     void urlRecordedByTheRunningNodeOverridesTheConfiguration() throws Exception {
         try (FakeFreno node = FakeFreno.ofThisImplementation();
@@ -83,7 +83,7 @@ class LocalNodeAddressTest {
         }
     }
 
-    /** With --ca-file, root had to log in. */
+    /** Regression: with {@code --ca-file}, root needed a login on the node's own machine. */
     @Test
     void localTokenIsStillSentWithTheCaFileFlag() throws Exception {
         String authorities = LabCertificates.create(directory).authority().toString();

@@ -46,7 +46,7 @@ class WatchCommandTest {
                 new Terminal(out, rows > 0, false, () -> Optional.of(new WindowSize(columns, rows))));
     }
 
-    /** The lines on the screen, without what moves the cursor. */
+    /** Returns the lines on the screen, without the escape sequences that move the cursor. */
     private List<String> show(WatchCommand.StatusDisplay view, String message) {
         bytes.reset();
         now.applyStatusUpdate(Objects.requireNonNull(JsonFields.parseOrNull(message)));
@@ -85,7 +85,7 @@ class WatchCommandTest {
         assertThat(lines).hasSizeLessThan(7).contains("… and 2 more stores", "… and 2 more rules");
     }
 
-    /** Stores were said to accept writes while no app could write. */
+    /** Regression: stores were shown as accepting writes while no app could write. */
     @Test
     void watchShowsNoLeaderForEachStoreWhileTheGroupHasNone() {
         String nobody = ALL.replace("\"Leader\": \"n1\"", "\"Leader\": null, \"NoLeaderSince\": 1767323040000");

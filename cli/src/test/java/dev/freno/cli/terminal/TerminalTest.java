@@ -18,7 +18,7 @@ class TerminalTest {
         return new Terminal(out, true, coloured, () -> Optional.of(size));
     }
 
-    /** What was written since the last call, the escape character as {@code ^}. */
+    /** Returns the output since the last call, with each escape character replaced by {@code ^}. */
     private String written() {
         String text = bytes.toString(StandardCharsets.UTF_8).replace('\u001b', '^');
         bytes.reset();
@@ -73,7 +73,7 @@ class TerminalTest {
         assertThat(plain.windowSize()).isEqualTo(WindowSize.USUAL);
     }
 
-    /** What a database or client had chosen could move the cursor and set the title of the terminal. */
+    /** Regression: text from a database or a client could move the cursor, and set the title of the terminal. */
     @Test
     void untrustedEscapeSequencesAreRemovedButOwnColoursStay() {
         Terminal terminal = live(true);

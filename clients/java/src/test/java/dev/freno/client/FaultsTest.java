@@ -66,7 +66,7 @@ class FaultsTest {
                     Freno.at(server.address()).throttler("a", "mysql/m").permission(Duration.ZERO);
             Wait.until("some questions", () -> server.requests.get() >= 4);
 
-            // After pauses of 125 ms, 250 ms and 500 ms at least.
+            // The client has paused for at least 125 ms, 250 ms and 500 ms between its retries.
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(800));
             assertThat(permission).isNotDone();
             permission.cancel(true);

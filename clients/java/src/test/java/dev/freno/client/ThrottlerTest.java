@@ -92,7 +92,7 @@ class ThrottlerTest {
             start(() -> permitted.complete(waits(waiting)));
             Wait.until("some questions", () -> old.requests.size() >= 6);
 
-            // 1 at once, then pauses of 125 ms, 250 ms and 500 ms at least.
+            // The first retry is immediate, and the later ones follow pauses of at least 125 ms, 250 ms and 500 ms.
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(1));
             old.respondWith(FakeFreno.OK);
             assertThat(permitted).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);

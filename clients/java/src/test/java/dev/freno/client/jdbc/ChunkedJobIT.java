@@ -294,7 +294,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .run(ONCE_MORE);
 
         assertThat(reads).hasSize(1);
-        // Twice or three times; the size of the chunks, and so of the last one, depends on how fast the machine is.
+        // The job reads each row two or three times, depending on the chunk size, and so on the machine's speed.
         assertThat(reads.get(0)).isBetween(20_000L, 40_000L);
     }
 

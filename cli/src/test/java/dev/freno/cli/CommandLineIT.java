@@ -26,7 +26,7 @@ class CommandLineIT {
     @TempDir
     private Path directory;
 
-    private FrenoProcess ended(int exitCode, String... arguments) {
+    private FrenoProcess runExpectingExitCode(int exitCode, String... arguments) {
         FrenoProcess process = FrenoProcess.start(directory, arguments);
         assertThat(process.awaitExit()).as(process.logs()).isEqualTo(exitCode);
         return process;
@@ -36,14 +36,14 @@ class CommandLineIT {
         return Files.writeString(directory.resolve("freno.conf.json"), content);
     }
 
-    private String fine() throws IOException {
+    private String writeValidConfig() throws IOException {
         return file("""
             {"RaftDataDir": "%s", "Stores": {"MySQL": {"ThrottleThreshold": 1, "Clusters": {
               "c": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}}}
             """.formatted(directory.resolve("raft"))).toString();
     }
 
-    private String wrong() throws IOException {
+    private String writeInvalidConfig() throws IOException {
         return file("""
             {"ListenPort": 99999, "RaftDataDir": "d", "Stores": {"MySQL": {"MetricQuery": "drop table t", "Clusters": {
               "a": null, "b": {"StaticHostsSettings": {"Hosts": ["h:x"]}}}}}}
@@ -60,41 +60,42 @@ class CommandLineIT {
     @Test
     void versionCommandAndFlagsPrintOneLine() {
         String line = "freno version \\S+, git commit ([0-9a-f]{40}|unknown)\n";
-        assertThat(ended(0, "version").out()).matches(line);
+        assertThat(runExpectingExitCode(0, "version").out()).matches(line);
         assertThat(outcome(0, "-version").out()).matches(line);
         assertThat(outcome(0, "--version").out()).matches(line);
     }
 
     @Test
     void unknownFlagIsRejectedWithTheUsage() {
-        FrenoProcess process = ended(MISUSED, "--http", "--nonsense");
+        FrenoProcess process = runExpectingExitCode(MISUSED, "--http", "--nonsense");
         assertThat(process.err()).contains("'--nonsense'", "Usage: freno");
         assertThat(process.out()).isEmpty();
     }
 
     @Test
     void frenoWithoutTheHttpFlagValidatesTheConfigurationAndPrintsTheUsage() throws IOException {
-        assertThat(outcome(0, "--config", fine()).out()).contains("Usage: freno", "serve");
-        assertThat(outcome(1, "--config", wrong()).err()).contains("ListenPort");
+        assertThat(outcome(0, "--config", writeValidConfig()).out()).contains("Usage: freno", "serve");
+        assertThat(outcome(1, "--config", writeInvalidConfig()).err()).contains("ListenPort");
     }
 
     @Test
     void serveReportsAllErrorsOfAnInvalidConfiguration() throws IOException {
-        assertThat(outcome(1, "--http", "--config", wrong()).err())
+        assertThat(outcome(1, "--http", "--config", writeInvalidConfig()).err())
                 .contains("99999", "drop table t", "Clusters.a", "h:x");
     }
 
     @Test
     void configCheckAcceptsAValidFileAndListsTheErrorsOfAnInvalidOne() throws IOException {
-        assertThat(outcome(0, "config", "check", fine()).out()).contains("fine, 1 store");
-        assertThat(outcome(1, "config", "check", wrong()).out()).contains("99999", "drop table t", "Clusters.a", "h:x");
+        assertThat(outcome(0, "config", "check", writeValidConfig()).out()).contains("fine, 1 store");
+        assertThat(outcome(1, "config", "check", writeInvalidConfig()).out())
+                .contains("99999", "drop table t", "Clusters.a", "h:x");
     }
 
     /** Regression: {@code config check} required a file argument, although {@code serve} has default files. */
     @Test
     void configCheckWithoutAFileChecksTheDefaultFiles() {
-        ended(0, "config", "init");
-        assertThat(ended(0, "config", "check").out()).contains("fine, 1 store");
+        runExpectingExitCode(0, "config", "init");
+        assertThat(runExpectingExitCode(0, "config", "check").out()).contains("fine, 1 store");
     }
 
     @Test
@@ -162,13 +163,13 @@ class CommandLineIT {
         Path config = NodeFixture.config(directory, FreePorts.allocate(), "", NodeFixture.NO_STORES);
         try (LocalNode node = LocalNode.start(config)) {
             node.awaitLeadership();
-            FrenoProcess sameData = ended(
+            FrenoProcess sameData = runExpectingExitCode(
                     1, "--http", "--config", config.toString(), "--http-port", Integer.toString(FreePorts.allocate()));
             assertThat(sameData.err())
                     .contains("in use by another freno (process "
                             + ProcessHandle.current().pid() + ")")
                     .contains(directory.resolve("raft").toString());
-            FrenoProcess samePort = ended(
+            FrenoProcess samePort = runExpectingExitCode(
                     1,
                     "--http",
                     "--config",
@@ -208,7 +209,8 @@ class CommandLineIT {
         String config = file("""
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s"}
             """.formatted(FreePorts.allocate(), noDirectory)).toString();
-        assertThat(ended(1, "serve", "--config", config, "--stack").err())
+        assertThat(runExpectingExitCode(1, "serve", "--config", config, "--stack")
+                        .err())
                 .contains("error: ", "no-directory", "StartException", "\tat ");
     }
 

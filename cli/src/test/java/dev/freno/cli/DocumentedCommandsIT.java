@@ -114,7 +114,7 @@ class DocumentedCommandsIT {
     }
 
     @AfterEach
-    void forget() {
+    void removeThrottle() {
         node.runAsOperator("unthrottle", "archiver");
     }
 

@@ -54,7 +54,7 @@ final class GroupCommandIT {
                 .orElseThrow();
     }
 
-    private static ExitCodeAndOutput ended(int exitCode, String... arguments) {
+    private static ExitCodeAndOutput runExpectingExitCode(int exitCode, String... arguments) {
         ExitCodeAndOutput outcome = CommandNode.runWithoutServer(arguments);
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(exitCode);
         return outcome;
@@ -73,16 +73,16 @@ final class GroupCommandIT {
 
     @Test
     void groupCommandRejectsWrongArgumentsWithTheUsage() {
-        assertThat(ended(MISUSED, "group", "add").err()).contains("HOST:PORT", "Usage: freno group add");
-        assertThat(ended(MISUSED, "group", "nonsense").err()).contains("'nonsense'");
-        assertThat(ended(0, "group", "remove", "--help").out()).contains("Remove a member");
+        assertThat(runExpectingExitCode(MISUSED, "group", "add").err()).contains("HOST:PORT", "Usage: freno group add");
+        assertThat(runExpectingExitCode(MISUSED, "group", "nonsense").err()).contains("'nonsense'");
+        assertThat(runExpectingExitCode(0, "group", "remove", "--help").out()).contains("Remove a member");
     }
 
     @Test
     void groupStatusFailsWhenAllNodesAreUnreachable() throws IOException {
         List<GroupMember> group = three();
 
-        ExitCodeAndOutput status = ended(
+        ExitCodeAndOutput status = runExpectingExitCode(
                 1,
                 "group",
                 "status",
@@ -100,7 +100,7 @@ final class GroupCommandIT {
              "Stores": {"MySQL": {"Clusters": {}}}}
             """);
 
-        assertThat(ended(1, "group", "add", "h:1", "--config", config.toString())
+        assertThat(runExpectingExitCode(1, "group", "add", "h:1", "--config", config.toString())
                         .err())
                 .contains("backend.example");
     }

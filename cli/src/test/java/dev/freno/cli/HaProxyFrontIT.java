@@ -103,15 +103,15 @@ final class HaProxyFrontIT {
             first.start(List.of(), group().members());
         }
         group().startAll();
-        logged(() -> Eventually.eventually(SOON, () -> {
-            assertThat(ask(STEADY)).isEqualTo(200);
-            assertThat(ask("/leader-check")).isEqualTo(200);
+        assertWithProxyLog(() -> Eventually.eventually(SOON, () -> {
+            assertThat(fetchStatus(STEADY)).isEqualTo(200);
+            assertThat(fetchStatus("/leader-check")).isEqualTo(200);
             assertThat(group().members()).allMatch(member -> member.respondsOk(ANY_LEADER));
         }));
     }
 
     /** Runs an assertion, and adds HAProxy's log to its failure. */
-    private static void logged(Runnable expectation) {
+    private static void assertWithProxyLog(Runnable expectation) {
         try {
             expectation.run();
         } catch (AssertionError e) {
@@ -120,7 +120,7 @@ final class HaProxyFrontIT {
     }
 
     /** Sends a request on a new connection, and returns the HTTP status, or 0 if there is no response. */
-    private static int ask(String path) {
+    private static int fetchStatus(String path) {
         try (KeepAliveConnection connection = new KeepAliveConnection(PORT)) {
             return connection.get(path);
         } catch (IOException e) {
@@ -134,8 +134,8 @@ final class HaProxyFrontIT {
      */
     private static Set<Integer> await(String path, int status) {
         Set<Integer> all = new HashSet<>();
-        logged(() -> Eventually.eventually(SOON, () -> {
-            all.add(ask(path));
+        assertWithProxyLog(() -> Eventually.eventually(SOON, () -> {
+            all.add(fetchStatus(path));
             assertThat(all).as(path).contains(status);
         }));
         return all;
@@ -167,23 +167,23 @@ final class HaProxyFrontIT {
         List<Thread> clients = IntStream.range(0, 4)
                 .mapToObj(client -> Thread.ofVirtual().start(() -> {
                     while (!over.get()) {
-                        ofAnyLeader.add(ask(ANY_LEADER));
+                        ofAnyLeader.add(fetchStatus(ANY_LEADER));
                         LockSupport.parkNanos(10_000_000); // leaves CPU time to the nodes, which run in this JVM
                     }
                 }))
                 .toList();
         Eventually.eventually("checks are answered", () -> ofAnyLeader.contains(200));
         CompletableFuture<Void> gone = CompletableFuture.runAsync(leader::close); // kills a process
-        logged(() -> Eventually.eventually(SOON, () -> {
+        assertWithProxyLog(() -> Eventually.eventually(SOON, () -> {
             boolean isGone = gone.isDone();
-            int refused = ask(HELD);
+            int refused = fetchStatus(HELD);
             held.add(refused);
-            int status = ask(STEADY);
+            int status = fetchStatus(STEADY);
             meanwhile.add(status);
             assertThat(isGone).isTrue();
             assertThat(refused).isEqualTo(417);
             assertThat(status).isEqualTo(200);
-            assertThat(ask("/leader-check")).isEqualTo(200);
+            assertThat(fetchStatus("/leader-check")).isEqualTo(200);
         }));
         gone.join();
         over.set(true);

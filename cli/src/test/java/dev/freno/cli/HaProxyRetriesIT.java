@@ -45,9 +45,9 @@ final class HaProxyRetriesIT {
         assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         for (int node = 0; node < 3; node++) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/", this::take);
-            server.createContext("/lb-check", HaProxyRetriesIT::live);
-            server.createContext("/leader-check", HaProxyRetriesIT::live);
+            server.createContext("/", this::closeWithoutResponse);
+            server.createContext("/lb-check", HaProxyRetriesIT::respondOk);
+            server.createContext("/leader-check", HaProxyRetriesIT::respondOk);
             server.start();
             nodes.add(server);
         }
@@ -61,12 +61,12 @@ final class HaProxyRetriesIT {
         Eventually.eventually("HAProxy serves", Eventually.DEFAULT_TIMEOUT, () -> statusOf("/lb-check") == 200);
     }
 
-    private static void live(HttpExchange exchange) throws IOException {
+    private static void respondOk(HttpExchange exchange) throws IOException {
         exchange.sendResponseHeaders(200, -1);
         exchange.close();
     }
 
-    private void take(HttpExchange exchange) {
+    private void closeWithoutResponse(HttpExchange exchange) {
         taken.add(exchange.getLocalAddress().getPort());
         exchange.close();
     }

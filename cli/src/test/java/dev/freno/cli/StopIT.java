@@ -52,7 +52,7 @@ class StopIT {
         List<Thread> busy = new ArrayList<>();
         for (int i = 0; i < BUSY; i++) {
             int client = i;
-            busy.add(Thread.startVirtualThread(() -> ask(node, client, underWay, broken)));
+            busy.add(Thread.startVirtualThread(() -> sendRequestsUntilClosed(node, client, underWay, broken)));
         }
         assertThat(underWay.await(NodeFixture.SOON.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
@@ -85,7 +85,8 @@ class StopIT {
      * Sends commands and report requests until the connection closes, and asserts that each response is complete and
      * successful.
      */
-    private static void ask(NodeFixture node, int client, CountDownLatch underWay, Queue<String> broken) {
+    private static void sendRequestsUntilClosed(
+            NodeFixture node, int client, CountDownLatch underWay, Queue<String> broken) {
         try (KeepAliveConnection connection = node.connect()) {
             for (int i = 0; ; i++) {
                 String path = i % 2 == 0 ? "/throttle-app/c" + client + "-" + i : "/throttled-apps";

@@ -74,10 +74,10 @@ class ExamplesIT {
         DatabaseAccount root = lab.rootUser();
         String url = "jdbc:mariadb://%s/shop?user=%s&password=%s"
                 .formatted(database.address(), root.name(), root.password());
-        return run(node, "mysql/main1", url, ExamplesIT::untouched, () -> lab.repairReplica(0), arguments);
+        return run(node, "mysql/main1", url, ExamplesIT::countUnchangedOrders, () -> lab.repairReplica(0), arguments);
     }
 
-    private static long untouched() {
+    private static long countUnchangedOrders() {
         return orders("created < '2021-01-01' AND status <> 'cancelled'");
     }
 

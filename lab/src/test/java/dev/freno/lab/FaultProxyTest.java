@@ -69,11 +69,11 @@ class FaultProxyTest {
         return socket;
     }
 
-    private static void say(Socket socket, String text) throws IOException {
+    private static void send(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static String hear(Socket socket, int length) throws IOException {
+    private static String receive(Socket socket, int length) throws IOException {
         byte[] bytes = socket.getInputStream().readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException();
@@ -81,14 +81,14 @@ class FaultProxyTest {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
-    private static void assertTalks(Socket socket) throws IOException {
-        say(socket, "hello");
-        assertThat(hear(socket, 5)).isEqualTo("hello");
+    private static void assertEchoes(Socket socket) throws IOException {
+        send(socket, "hello");
+        assertThat(receive(socket, 5)).isEqualTo("hello");
     }
 
-    private static void assertSilent(Socket socket) throws IOException {
+    private static void assertNoEcho(Socket socket) throws IOException {
         socket.setSoTimeout(SILENCE_MILLIS);
-        assertThatThrownBy(() -> hear(socket, 1)).isInstanceOf(SocketTimeoutException.class);
+        assertThatThrownBy(() -> receive(socket, 1)).isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(SOON_MILLIS);
     }
 
@@ -114,30 +114,30 @@ class FaultProxyTest {
     @Test
     void proxyClosesAndRefusesConnectionsUntilFaultsAreCleared() throws IOException {
         try (Socket socket = connect()) {
-            assertTalks(socket);
+            assertEchoes(socket);
             proxy.closeAndRefuseConnections();
-            assertThatThrownBy(() -> hear(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
+            assertThatThrownBy(() -> receive(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
             assertThatThrownBy(this::connect).isInstanceOf(ConnectException.class);
         }
         proxy.clearFaults();
         try (Socket socket = connect()) {
-            assertTalks(socket);
+            assertEchoes(socket);
         }
     }
 
     @Test
     void blockedTrafficIsDeliveredWhenFaultsAreCleared() throws IOException {
         try (Socket old = connect()) {
-            assertTalks(old);
+            assertEchoes(old);
             proxy.blockTraffic();
             try (Socket fresh = connect()) {
-                say(old, "one");
-                say(fresh, "two");
-                assertSilent(old);
-                assertSilent(fresh);
+                send(old, "one");
+                send(fresh, "two");
+                assertNoEcho(old);
+                assertNoEcho(fresh);
                 proxy.clearFaults();
-                assertThat(hear(old, 3)).isEqualTo("one");
-                assertThat(hear(fresh, 3)).isEqualTo("two");
+                assertThat(receive(old, 3)).isEqualTo("one");
+                assertThat(receive(fresh, 3)).isEqualTo("two");
             }
         }
     }
@@ -154,7 +154,7 @@ class FaultProxyTest {
                     throw new AssertionError(e);
                 }
             });
-            assertSilent(socket);
+            assertNoEcho(socket);
             assertThat(sent).isNotDone();
             proxy.clearFaults();
             socket.getInputStream().skipNBytes(much.length);
@@ -166,17 +166,17 @@ class FaultProxyTest {
     void connectionThatLostBytesIsResetWhenFaultsAreCleared() throws IOException {
         try (Socket hurt = connect();
                 Socket idle = connect()) {
-            assertTalks(hurt);
-            assertTalks(idle);
+            assertEchoes(hurt);
+            assertEchoes(idle);
             // A stalled proxy reads the echo only after the fault has ended. The echo then arrives, without a gap.
             Eventually.eventually("a reset of the connection that lost bytes", () -> {
                 proxy.serverToClient().dropTraffic();
-                say(hurt, "lost");
-                assertSilent(hurt);
+                send(hurt, "lost");
+                assertNoEcho(hurt);
                 proxy.clearFaults();
-                return catchThrowable(() -> hear(hurt, 4)) instanceof SocketException;
+                return catchThrowable(() -> receive(hurt, 4)) instanceof SocketException;
             });
-            assertTalks(idle);
+            assertEchoes(idle);
         }
     }
 
@@ -186,7 +186,7 @@ class FaultProxyTest {
             proxy.clientToServer().setLatency(Duration.ofMillis(60));
             proxy.serverToClient().setLatency(Duration.ofMillis(40));
             long begin = System.nanoTime();
-            assertTalks(socket);
+            assertEchoes(socket);
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(100));
         }
     }
@@ -194,12 +194,12 @@ class FaultProxyTest {
     @Test
     void resetBreaksOpenConnectionsButAcceptsNewOnes() throws IOException {
         try (Socket socket = connect()) {
-            assertTalks(socket);
+            assertEchoes(socket);
             proxy.resetConnections();
-            assertThatThrownBy(() -> hear(socket, 1)).isInstanceOf(SocketException.class);
+            assertThatThrownBy(() -> receive(socket, 1)).isInstanceOf(SocketException.class);
         }
         try (Socket socket = connect()) {
-            assertTalks(socket);
+            assertEchoes(socket);
         }
     }
 
@@ -208,7 +208,7 @@ class FaultProxyTest {
         server.close();
         acceptor.join(); // a thread that is blocked in accept() could still take a new connection
         try (Socket socket = connect()) {
-            assertThatThrownBy(() -> hear(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
+            assertThatThrownBy(() -> receive(socket, 1)).isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 
@@ -216,7 +216,7 @@ class FaultProxyTest {
     void closingABlockedProxyEndsAllConnections() throws IOException {
         try (Socket socket = connect()) {
             proxy.blockTraffic();
-            say(socket, "kept");
+            send(socket, "kept");
             proxy.close();
             proxy.close();
             proxy.clearFaults();

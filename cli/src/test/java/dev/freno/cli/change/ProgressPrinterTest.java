@@ -87,11 +87,11 @@ class ProgressPrinterTest {
         out.reset();
         now += 30_000;
         view.refreshProgress();
-        return said();
+        return printedText();
     }
 
     /** Returns the output without the timestamp with which each log line must begin. */
-    private String said() {
+    private String printedText() {
         return out.toString(StandardCharsets.UTF_8)
                 .strip()
                 .replaceFirst("^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +", "");
@@ -130,7 +130,7 @@ class ProgressPrinterTest {
         assertThat(line()).startsWith("600 deleted  ");
         out.reset();
         view.printStoppedSummary("");
-        assertThat(said()).startsWith("Stopped: 600 rows deleted.");
+        assertThat(printedText()).startsWith("Stopped: 600 rows deleted.");
     }
 
     @Test
@@ -169,7 +169,7 @@ class ProgressPrinterTest {
         view.onRowsCounted(1_000, 0, "");
         progressed(200, false);
         view.onRowsCounted(900, 200, "");
-        assertThat(said()).isEqualTo("orders: 1,000 rows match");
+        assertThat(printedText()).isEqualTo("orders: 1,000 rows match");
         progressed(300, false);
         view.onRowsCounted(950, 300, "");
         assertThat(out.toString(StandardCharsets.UTF_8))
@@ -220,7 +220,7 @@ class ProgressPrinterTest {
         begin();
         progressed(600, false);
         view.printStoppedSummary("");
-        assertThat(said()).isEqualTo("Stopped at 30 %: 600 rows deleted.");
+        assertThat(printedText()).isEqualTo("Stopped at 30 %: 600 rows deleted.");
     }
 
     @Test
@@ -232,27 +232,27 @@ class ProgressPrinterTest {
         view.waited(Duration.ofMillis(900), answer("db3", "lag"));
         out.reset();
         view.printFinishedSummary();
-        assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s (db3 is 4.2 s behind).");
+        assertThat(printedText()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s (db3 is 4.2 s behind).");
     }
 
     /** Regression: the summary combined the rows of all runs with the duration of the last run. */
     @Test
     void summaryOfAResumedJobSeparatesThisRunFromEarlierRuns() {
         view.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
-        assertThat(said())
+        assertThat(printedText())
                 .isEqualTo(
                         "Resuming after the key 7000 from the checkpoint of 2026-12-22 02:10:00: 4,600 rows deleted before");
         out.reset();
         progressed(5_000, true);
         view.printFinishedSummary();
-        assertThat(said()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs: 4,600 rows deleted.");
+        assertThat(printedText()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs: 4,600 rows deleted.");
     }
 
     @Test
     void summaryReportsThatAnEarlierRunFinishedTheJob() {
         view.onJobStarted("orders", "deleted", ready("", "", 1_200, 1_200, true));
         view.printFinishedSummary();
-        assertThat(said()).contains("An earlier run finished this job: 1,200 rows deleted.");
+        assertThat(printedText()).contains("An earlier run finished this job: 1,200 rows deleted.");
     }
 
     /** The manual's own example said "0 rows changed" after it had deleted 432 orders. */
@@ -270,7 +270,8 @@ class ProgressPrinterTest {
                         new TableRowCount("orders", Action.DELETED, 432)),
                 true));
         view.printFinishedSummary();
-        assertThat(said()).isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
+        assertThat(printedText())
+                .isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
     }
 
     @Test
@@ -285,7 +286,7 @@ class ProgressPrinterTest {
                 new StepResult.JobReady("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
         view.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true));
         view.printFinishedSummary();
-        assertThat(said()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
+        assertThat(printedText()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
     }
 
     /** "1,027 rows match" was followed by "1,068 rows deleted", which looks like the accident that people fear. */
@@ -296,7 +297,7 @@ class ProgressPrinterTest {
         out.reset();
         progressed(1_068, true);
         view.printFinishedSummary();
-        assertThat(said())
+        assertThat(printedText())
                 .isEqualTo("Done: 1,068 rows deleted in 0.0 s. That is more than were counted: 41 rows began to match"
                         + " while the job ran.");
     }
@@ -306,7 +307,7 @@ class ProgressPrinterTest {
         begin();
         progressed(149, false);
         view.onRowsCounted(2_000, 0, "");
-        assertThat(said()).isEqualTo("orders: 2,000 rows matched at the start");
+        assertThat(printedText()).isEqualTo("orders: 2,000 rows matched at the start");
     }
 
     @Test
@@ -314,7 +315,7 @@ class ProgressPrinterTest {
         begin();
         progressed(5, true);
         view.onRowsCounted(5, 0, "");
-        assertThat(said()).isEmpty();
+        assertThat(printedText()).isEmpty();
     }
 
     /** A purge that a delayed replica held all night ended with status 0, and did not name the replica. */
@@ -324,7 +325,7 @@ class ProgressPrinterTest {
         view.refused(answer("db3:3306", "lag"));
         now += 12_000;
         view.printStoppedSummary("");
-        assertThat(said())
+        assertThat(printedText())
                 .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
     }
 
@@ -346,11 +347,11 @@ class ProgressPrinterTest {
     void onlyALargeUpdatePrintsTheBloatWarningAndOnlyOnce() {
         begin();
         for (long rows : List.of(20L, DiskSpaceNotes.MANY_ROWS, 2 * DiskSpaceNotes.MANY_ROWS)) {
-            assertThat(said().isEmpty()).isEqualTo(rows <= DiskSpaceNotes.MANY_ROWS);
+            assertThat(printedText().isEmpty()).isEqualTo(rows <= DiskSpaceNotes.MANY_ROWS);
             view.onChunkCommitted(chunk(rows, 0, List.of(new TableRowCount("orders", Action.UPDATED, rows)), false));
             view.warnAboutTableBloat();
         }
-        assertThat(said()).containsOnlyOnce("orders and its indexes can double in size");
+        assertThat(printedText()).containsOnlyOnce("orders and its indexes can double in size");
     }
 
     @Test
@@ -358,10 +359,10 @@ class ProgressPrinterTest {
         begin();
         progressed(20, false);
         view.printNoteOnFreedSpace(false);
-        assertThat(said()).isEmpty();
+        assertThat(printedText()).isEmpty();
         progressed(DiskSpaceNotes.MANY_ROWS, true);
         view.printNoteOnFreedSpace(false);
-        assertThat(said()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
+        assertThat(printedText()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
     }
 
     @Test
@@ -379,7 +380,7 @@ class ProgressPrinterTest {
         drawn.refused(answer("replica-2.eu-central.db.example.com:3306", "lag"));
         now += 5_000;
         drawn.refreshProgress();
-        assertThat(said())
+        assertThat(printedText())
                 .contains("held for 5 s:\n", "replica-2.eu-central.db.example.com is 4.2 s behind\n")
                 .doesNotContain("…");
     }

@@ -41,14 +41,14 @@ class SystemdWatchdogTest {
             Thread watchdog = SystemdWatchdog.start(environment, "127.0.0.1", node.getLocalPort())
                     .orElseThrow();
             node.setSoTimeout(10);
-            assertThat(heard(systemd, node, false)).isEqualTo("READY=1");
+            assertThat(awaitNotification(systemd, node, false)).isEqualTo("READY=1");
             node.setSoTimeout((int) LIMIT.toMillis());
             try (var _ = node.accept();
                     var _ = node.accept()) {
                 assertThat(message(systemd)).as("the first one had no answer").isEmpty();
             }
             node.setSoTimeout(10);
-            assertThat(heard(systemd, node, true)).isEqualTo("WATCHDOG=1");
+            assertThat(awaitNotification(systemd, node, true)).isEqualTo("WATCHDOG=1");
             watchdog.interrupt();
         } finally {
             systemd.close();
@@ -59,7 +59,7 @@ class SystemdWatchdogTest {
      * Waits for the next notification to systemd. Meanwhile, the fake node responds to the watchdog's requests only if
      * the flag is set.
      */
-    private static String heard(Socket systemd, ServerSocket node, boolean answers) throws IOException {
+    private static String awaitNotification(Socket systemd, ServerSocket node, boolean answers) throws IOException {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         String message = message(systemd);
         while (message.isEmpty() && System.nanoTime() < deadline) {

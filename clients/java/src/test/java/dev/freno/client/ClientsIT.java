@@ -108,7 +108,7 @@ class ClientsIT {
             for (ClientCase played : ClientCase.readAllCases()) {
                 Run run = new Run(client, played);
                 ExecutorService slots = client == Client.JAVA ? JAVA : SLOTS;
-                RUNS.put(run, isInstalled ? slots.submit(() -> play(run)) : null);
+                RUNS.put(run, isInstalled ? slots.submit(() -> runCase(run)) : null);
             }
         }
     }
@@ -139,14 +139,14 @@ class ClientsIT {
     }
 
     /** Runs one case with one client, and returns the differences from the expected behaviour. */
-    private static List<String> play(Run run) throws IOException, InterruptedException {
+    private static List<String> runCase(Run run) throws IOException, InterruptedException {
         MockFreno mock = MOCKS.take();
         try {
             mock.beginCase(run.played.initialResponse());
             StringBuffer text = new StringBuffer();
             Optional<Boolean> writes = run.client == Client.JAVA
                     ? playInJava(run.played, mock.port(), text)
-                    : playInProgram(run, mock.port(), text);
+                    : runCaseAsProcess(run, mock.port(), text);
             int questions = mock.questions.size();
             String job = writes.map(may -> may ? mock.hasAllowedWrite() ? "waits" : "goes on" : "ends")
                     .orElse("hangs");
@@ -161,7 +161,7 @@ class ClientsIT {
     }
 
     /** Runs the job as a child process. Returns whether the job got permission to write, or empty if it did not end. */
-    private static Optional<Boolean> playInProgram(Run run, int port, StringBuffer text) throws IOException {
+    private static Optional<Boolean> runCaseAsProcess(Run run, int port, StringBuffer text) throws IOException {
         Map<String, String> environment = new HashMap<>(run.played.environment());
         environment.put("APP", run.played.app());
         environment.put("STORE", run.played.store());

@@ -159,13 +159,14 @@ class DecisionPropertyTest {
                 assertThat(evidence.leading() && evidence.storeTypeKnown()).isTrue();
                 assertThat(evidence.shareDomainHealthy() || request.origin() == CheckOrigin.INTERNAL)
                         .isTrue();
-                assertThat(store != null && isFine(request, store, evidence)).isTrue();
+                assertThat(store != null && allowsRequest(request, store, evidence))
+                        .isTrue();
             }
             if (verdict instanceof CheckVerdict.Exempt exempt) {
                 assertThat(request.isRead() || request.origin() == CheckOrigin.INTERNAL)
                         .isFalse();
                 assertThat(exempt.rule().isActiveAt(NOW.epochMillis())).isTrue();
-                assertThat(store != null && isKnown(store)).isTrue();
+                assertThat(store != null && hasFreshValues(store)).isTrue();
             }
             if (verdict instanceof CheckVerdict.UnknownStore unknown && unknown.allowedIfUnknown()) {
                 assertThat(request.allowsUnknownStore()).isTrue();
@@ -175,7 +176,7 @@ class DecisionPropertyTest {
     }
 
     /** Whether the store and all its required stores allow a write, or a read if the request has a threshold. */
-    private static boolean isFine(CheckRequest request, StoreState store, CheckInputs evidence) {
+    private static boolean allowsRequest(CheckRequest request, StoreState store, CheckInputs evidence) {
         MetricSpec first = store.spec().metrics().getFirst();
         if (!request.isRead()
                 && ((store.recovering() && !first.watchOnly())
@@ -199,7 +200,7 @@ class DecisionPropertyTest {
             boolean isExempt = !request.isRead()
                     && request.origin() != CheckOrigin.INTERNAL
                     && asked.findExemption(evidence.rules(), NOW.epochMillis()) != null;
-            return isFine(asked, other.store(), evidence) || (isExempt && isKnown(other.store()));
+            return allowsRequest(asked, other.store(), evidence) || (isExempt && hasFreshValues(other.store()));
         });
     }
 
@@ -215,7 +216,7 @@ class DecisionPropertyTest {
     }
 
     /** Whether there is a fresh value of each metric that counts, and a primary that accepts writes. */
-    private static boolean isKnown(StoreState store) {
+    private static boolean hasFreshValues(StoreState store) {
         for (int i = 0; i < store.aggregates().size(); i++) {
             if (!store.spec().metrics().get(i).watchOnly()
                     && !isWithin(store.aggregates().get(i), Double.MAX_VALUE)) {

@@ -55,7 +55,7 @@ class RequiredStoresTest {
         stores.put(key(name), new CheckInputs.RequiredStore(state, false, true));
     }
 
-    private static CheckRequest asks(@Nullable Double threshold, boolean lowPriority) {
+    private static CheckRequest checkRequest(@Nullable Double threshold, boolean lowPriority) {
         return new CheckRequest("job", "mysql", "orders", threshold, false, lowPriority, CheckOrigin.CLIENT);
     }
 
@@ -76,7 +76,7 @@ class RequiredStoresTest {
     }
 
     private CheckVerdict check() {
-        return check(asks(null, false));
+        return check(checkRequest(null, false));
     }
 
     private static @Nullable String blocker(CheckVerdict verdict) {
@@ -156,12 +156,12 @@ class RequiredStoresTest {
     void readCheckUsesTheConfiguredThresholdsOfRequiredStores() {
         store("orders", 50, "primary");
         store("primary", 10);
-        assertThat(check(asks(50.0, false)).isAllowed()).isTrue();
+        assertThat(check(checkRequest(50.0, false)).isAllowed()).isTrue();
         store("primary", 11);
-        CheckVerdict refused = check(asks(50.0, false));
+        CheckVerdict refused = check(checkRequest(50.0, false));
         assertThat(refused.isAllowed()).isFalse();
         assertThat(Decision.blocksLowPriorityChecks(
-                        asks(50.0, false),
+                        checkRequest(50.0, false),
                         refused.requiredStoreVerdicts().getFirst().verdict()))
                 .isFalse();
     }
@@ -174,7 +174,7 @@ class RequiredStoresTest {
                 new MetricSpec("m", THRESHOLD, 1_000, MetricUnitKind.NUMBER, false, MetricSpec.ProbeTarget.ALL, true);
         store("primary", watched, new MetricAggregate.HighestValue(11, HOST, 9_900, 10_000), false);
         assertThat(check().isAllowed()).isTrue();
-        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
+        assertThat(check(checkRequest(5.0, false)).isAllowed()).isTrue();
     }
 
     @Test
@@ -183,11 +183,11 @@ class RequiredStoresTest {
         assertThat(check())
                 .returns(CheckReason.RECOVERING, CheckVerdict::reason)
                 .returns(false, CheckVerdict::exceedsThreshold);
-        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
+        assertThat(check(checkRequest(5.0, false)).isAllowed()).isTrue();
         store("primary", new MetricAggregate.HighestValue(1, HOST, 9_900, 10_000), true);
         store("orders", 1, "primary");
         assertThat(check()).returns(CheckReason.RECOVERING, CheckVerdict::reason);
-        assertThat(check(asks(5.0, false)).isAllowed()).isTrue();
+        assertThat(check(checkRequest(5.0, false)).isAllowed()).isTrue();
     }
 
     /**
@@ -236,7 +236,7 @@ class RequiredStoresTest {
         stores.computeIfPresent(
                 key("primary"), (key, other) -> new CheckInputs.RequiredStore(other.store(), true, true));
         assertThat(check().isAllowed()).isTrue();
-        assertThat(check(asks(null, true))).returns(CheckReason.LOW_PRIORITY, CheckVerdict::reason);
+        assertThat(check(checkRequest(null, true))).returns(CheckReason.LOW_PRIORITY, CheckVerdict::reason);
     }
 
     @Test

@@ -32,7 +32,7 @@ class CatchUpEstimatorTest {
      * Simulates probes of a replica for the given time, at the given write and apply rates in bytes. Returns the last
      * estimate of the catch-up time in seconds.
      */
-    private double after(Duration time, double writtenPerSecond, double appliedPerSecond) {
+    private double estimateAfter(Duration time, double writtenPerSecond, double appliedPerSecond) {
         double seconds = 0;
         for (long end = nanos + time.toNanos(); nanos < end; ) {
             nanos += LOOK;
@@ -46,39 +46,39 @@ class CatchUpEstimatorTest {
 
     @Test
     void replicaThatKeepsUpHasZeroCatchUpTime() {
-        assertThat(after(Duration.ofSeconds(9), 500 * MB, 600 * MB)).isZero();
+        assertThat(estimateAfter(Duration.ofSeconds(9), 500 * MB, 600 * MB)).isZero();
     }
 
     @Test
     void fastReplicaWithALargeBacklogHasAShortCatchUpTime() {
         missing = 50 * MB;
-        assertThat(after(Duration.ofSeconds(1), 500 * MB, 500 * MB)).isCloseTo(0.1, within(0.01));
+        assertThat(estimateAfter(Duration.ofSeconds(1), 500 * MB, 500 * MB)).isCloseTo(0.1, within(0.01));
     }
 
     /** The replica's lag is only 0.2 s at this point, but the estimate already exceeds one second. */
     @Test
     void stalledReplicaQuicklyGetsALongCatchUpTime() {
-        after(Duration.ofSeconds(1), 50 * MB, 60 * MB);
-        assertThat(after(Duration.ofMillis(200), 50 * MB, 0)).isGreaterThan(1);
+        estimateAfter(Duration.ofSeconds(1), 50 * MB, 60 * MB);
+        assertThat(estimateAfter(Duration.ofMillis(200), 50 * MB, 0)).isGreaterThan(1);
     }
 
     @Test
     void catchUpTimeOfASlowReplicaIsBacklogDividedByApplyRate() {
         missing = 10 * MB;
-        assertThat(after(Duration.ofSeconds(1), 5 * MB, 5 * MB)).isCloseTo(2, within(0.6));
+        assertThat(estimateAfter(Duration.ofSeconds(1), 5 * MB, 5 * MB)).isCloseTo(2, within(0.6));
     }
 
     /** The apply rate of an idle period does not show how fast the replica can apply changes. */
     @Test
     void noCatchUpTimeIsEstimatedRightAfterAnIdlePeriod() {
-        after(Duration.ofSeconds(5), 1_000, 60 * MB);
+        estimateAfter(Duration.ofSeconds(5), 1_000, 60 * MB);
         missing = 20 * MB;
-        assertThat(after(Duration.ofNanos(LOOK), 0, 0)).isZero();
+        assertThat(estimateAfter(Duration.ofNanos(LOOK), 0, 0)).isZero();
     }
 
     @Test
     void noCatchUpTimeIsEstimatedRightAfterATimelineChange() {
-        after(Duration.ofSeconds(1), 50 * MB, 0);
+        estimateAfter(Duration.ofSeconds(1), 50 * MB, 0);
         assertThat(backlog.estimateCatchUpSeconds(new Log(2, 0), 50 * MB, nanos + LOOK))
                 .isZero();
     }

@@ -67,21 +67,21 @@ class PrimaryPositionHistoryTest {
      */
     @Test
     void historyIsClearedWhenThePositionFormatChanges() {
-        record Place(long offset) implements ReplicationPosition {
+        record ByteOffset(long offset) implements ReplicationPosition {
             @Override
             public boolean contains(ReplicationPosition other) {
-                return other instanceof Place place && offset >= place.offset;
+                return other instanceof ByteOffset place && offset >= place.offset;
             }
 
             @Override
             public boolean isComparableWith(ReplicationPosition other) {
-                return other instanceof Place;
+                return other instanceof ByteOffset;
             }
         }
         primaryIsAt(10, 100);
-        clock.recordPosition(new Place(1), 200);
-        clock.recordPosition(new Place(2), 300);
-        assertThat(clock.replicaCaughtUpToNanos(new Place(1))).hasValue(200);
+        clock.recordPosition(new ByteOffset(1), 200);
+        clock.recordPosition(new ByteOffset(2), 300);
+        assertThat(clock.replicaCaughtUpToNanos(new ByteOffset(1))).hasValue(200);
         assertThat(clock.oldestSampleNanos()).isEqualTo(200);
     }
 

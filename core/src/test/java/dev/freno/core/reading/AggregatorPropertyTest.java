@@ -81,7 +81,7 @@ class AggregatorPropertyTest {
     }
 
     /** The reference implementation: a simple, unoptimized version of the aggregation rules. */
-    private static MetricAggregate byTheBook(Case given) {
+    private static MetricAggregate aggregateByReference(Case given) {
         List<HostReading> values = new ArrayList<>();
         List<HostReading> errors = new ArrayList<>();
         boolean awaited = false;
@@ -127,7 +127,7 @@ class AggregatorPropertyTest {
     }
 
     /** Describes an aggregate without its timestamps, for comparison. */
-    private static String essence(MetricAggregate aggregate) {
+    private static String describeWithoutTimes(MetricAggregate aggregate) {
         return switch (aggregate) {
             case MetricAggregate.HighestValue collected -> collected.value() + " of " + collected.host();
             case MetricAggregate.Failed failed -> "failure of " + failed.host();
@@ -140,7 +140,9 @@ class AggregatorPropertyTest {
     void aggregateMatchesTheReferenceImplementation() {
         RandomizedCheck.runWithSeeds(20_000, random -> {
             Case given = anyCase(random);
-            assertThat(essence(given.aggregate())).as("%s", given).isEqualTo(essence(byTheBook(given)));
+            assertThat(describeWithoutTimes(given.aggregate()))
+                    .as("%s", given)
+                    .isEqualTo(describeWithoutTimes(aggregateByReference(given)));
         });
     }
 
@@ -322,7 +324,8 @@ class AggregatorPropertyTest {
     /**
      * Whether the first aggregate is at least as pessimistic as the second, in both the oldest data and the lag trend.
      */
-    private static boolean isWorseOfAges(MetricAggregate.HighestValue one, MetricAggregate.HighestValue other) {
+    private static boolean isAtLeastAsPessimistic(
+            MetricAggregate.HighestValue one, MetricAggregate.HighestValue other) {
         return one.oldest() != null
                 && other.oldest() != null
                 && one.oldest().replicaCaughtUpToNanos() <= other.oldest().replicaCaughtUpToNanos()
@@ -346,7 +349,8 @@ class AggregatorPropertyTest {
                             present.exact() ? exact.rising() : advanced.rising(),
                             exact.mayJump()));
             assertThat(advanced.staleAfterNanos()).isBetween(now, exact.staleAfterNanos());
-            assertThat(present.exact() || isWorseOfAges(advanced, exact)).isTrue();
+            assertThat(present.exact() || isAtLeastAsPessimistic(advanced, exact))
+                    .isTrue();
         } else {
             assertThat(present.aggregate()).as("%s at %d", given, now).isEqualTo(full);
         }

@@ -337,13 +337,13 @@ class ChunkedJobIT extends ChunkedJobContract {
                     ChunkedJob.on("t", readCommitted, throttler()).withChunkTime(Duration.ofSeconds(5)),
                     "INSERT INTO old SELECT * FROM t WHERE {chunk}",
                     "DELETE FROM t WHERE {chunk}");
-            Wait.until("a chunk between its statements", () -> isThere("state = 'User lock'"));
+            Wait.until("a chunk between its statements", () -> hasSession("state = 'User lock'"));
             app = CompletableFuture.runAsync(
                     () -> assertThatCode(() -> execute("INSERT INTO chunked.t (id) VALUES (1)"))
                             .doesNotThrowAnyException());
             Wait.until(
                     "an app adds a row, or waits",
-                    () -> app.isDone() || isThere("info LIKE 'INSERT INTO chunked.t %'"));
+                    () -> app.isDone() || hasSession("info LIKE 'INSERT INTO chunked.t %'"));
         }
         done.get();
         app.get();
@@ -352,7 +352,7 @@ class ChunkedJobIT extends ChunkedJobContract {
                 .isEqualTo(301);
     }
 
-    private boolean isThere(String session) {
+    private boolean hasSession(String session) {
         try {
             return queryLong("SELECT COUNT(*) FROM information_schema.processlist WHERE " + session) > 0;
         } catch (SQLException e) {

@@ -220,7 +220,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         return connections("wait_event = 'advisory'") > 0;
     }
 
-    private boolean isAlone() {
+    private boolean hasNoOtherSessions() {
         return connections("backend_type = 'client backend' AND pid <> pg_backend_pid()") == 0;
     }
 
@@ -269,7 +269,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         newJob().run(ONCE_MORE);
 
         // A backend reports its read statistics when it exits, which is after the job has returned.
-        Wait.until("the end of the job's connection", this::isAlone);
+        Wait.until("the end of the job's connection", this::hasNoOtherSessions);
         assertThat(queryLong("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 't'"))
                 .isBetween(10_000L, 50_000L);
     }
@@ -294,7 +294,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
 
         newJob().run("DELETE FROM t WHERE times = 0 AND {chunk}");
 
-        Wait.until("the end of the job's connection", this::isAlone);
+        Wait.until("the end of the job's connection", this::hasNoOtherSessions);
         assertThat(queryLong("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 't'"))
                 .isBetween(60_000L, 300_000L);
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class JournalTest {
+class RequestJournalTest {
     private static final RecordedRequest THROTTLE = new RecordedRequest(
             1, "app", RequestKind.DENY, 0, 1, RecordedRequest.RequestOutcome.ACKNOWLEDGED, "200 OK");
     private static final RecordedRequest ALLOWED = new RecordedRequest(

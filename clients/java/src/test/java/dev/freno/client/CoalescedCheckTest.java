@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class GateTest {
+class CoalescedCheckTest {
     /**
      * The third case is a regression: a job kept writing on a cached permission for 250 ms while a replica fell behind.
      */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the checks that the libraries in {@code clients} send, and the connections that they open. */
 @Tag("slow")
-class CostOfAskingIT {
+class ClientRequestCountIT {
     private static final int CALLS = 100;
 
     /** A bound well below the number of calls, which also holds on a busy machine. */
@@ -115,7 +115,7 @@ class CostOfAskingIT {
         }
     }
 
-    private void askOften(String language, String store, ConnectionCountingFreno freno) throws IOException {
+    private void runRepeatedChecks(String language, String store, ConnectionCountingFreno freno) throws IOException {
         assertThat(run(language, JOBS.get(language).replace("STORE", store), freno))
                 .isEqualTo(Collections.nCopies(CALLS / 2, NOTHING.get(language)));
     }
@@ -125,7 +125,7 @@ class CostOfAskingIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientSendsFewChecksWhileTheStoreIsHealthy(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
-            askOften(language, "fine", freno);
+            runRepeatedChecks(language, "fine", freno);
 
             assertThat(freno.receivedChecks()).hasSizeLessThan(FEW);
         }
@@ -135,7 +135,7 @@ class CostOfAskingIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientChecksEveryChunkOnAReusedConnectionNearTheThreshold(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
-            askOften(language, "near", freno);
+            runRepeatedChecks(language, "near", freno);
 
             assertThat(freno.receivedChecks()).hasSize(CALLS);
             assertThat(freno.connectionCount()).isLessThan(FEW);
@@ -146,7 +146,7 @@ class CostOfAskingIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientChecksEveryChunkWhileARequiredStoreIsNearItsThreshold(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.keepingConnections()) {
-            askOften(language, "requires", freno);
+            runRepeatedChecks(language, "requires", freno);
 
             assertThat(freno.receivedChecks()).hasSize(CALLS);
         }
@@ -156,7 +156,7 @@ class CostOfAskingIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientRetriesOnANewConnectionAfterTheServerClosesOne(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.closingAfterResponses(10)) {
-            askOften(language, "near", freno);
+            runRepeatedChecks(language, "near", freno);
 
             assertThat(freno.receivedChecks())
                     .hasSize(CALLS)
@@ -170,7 +170,7 @@ class CostOfAskingIT {
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void clientReconnectsWhenItsConnectionLeadsToALeaderlessNode(String language) throws IOException {
         try (ConnectionCountingFreno freno = ConnectionCountingFreno.withLeaderlessFirstNode()) {
-            askOften(language, "fine", freno);
+            runRepeatedChecks(language, "fine", freno);
 
             assertThat(freno.receivedChecks().stream().map(ReceivedCheck::connection))
                     .containsOnlyOnce(1);

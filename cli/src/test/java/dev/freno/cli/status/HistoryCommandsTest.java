@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands that read a node's recorded history. */
-class PastCommandsTest {
+class HistoryCommandsTest {
     private static final Pattern PIECE = Pattern.compile("from=(\\d+)&to=(\\d+)&points=(\\d+)");
 
     /** Regression: with more than 200 events in the requested period, the oldest events were silently omitted. */

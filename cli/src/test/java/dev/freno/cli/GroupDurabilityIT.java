@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that restarts and a full disk do not make a group lose an acknowledged rule. */
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
-class GroupLifeIT {
+class GroupDurabilityIT {
     @TempDir
     private Path directory;
 

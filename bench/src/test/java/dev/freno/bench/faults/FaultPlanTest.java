@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class PlanTest {
+class FaultPlanTest {
     private static List<FaultPlan.FaultRound> plans(long seed, int count) {
         return Stream.generate(new FaultPlan(seed)::nextRound).limit(count).toList();
     }

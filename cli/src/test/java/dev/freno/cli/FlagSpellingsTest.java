@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests the spellings of flags that occur in service files for the original freno. */
-class FlagWordsTest {
+class FlagSpellingsTest {
     @TempDir
     private Path directory;
 

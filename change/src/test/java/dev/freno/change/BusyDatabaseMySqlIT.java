@@ -2,6 +2,6 @@ package dev.freno.change;
 
 import org.junit.jupiter.api.Tag;
 
-/** On MySQL, see CONTRIBUTING.md. */
+/** Runs {@link BusyDatabaseIT} on a real MySQL: see CONTRIBUTING.md. */
 @Tag("mysql")
 class BusyDatabaseMySqlIT extends BusyDatabaseIT {}

@@ -34,9 +34,10 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
     }
 
     /**
-     * Starts it; takes some seconds.
+     * Starts the cluster, which takes some seconds.
      *
-     * @throws LabException if Galera or MariaDB is not installed or does not run here; the message has the server's log
+     * @throws LabException if Galera or MariaDB is not installed or fails to start, with the server's log in the
+     *     message
      */
     public static GaleraCluster start() {
         MariaDbInstallation mariaDb = MariaDbInstallation.findOrUnpack();

@@ -16,10 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real HAProxy, with a statistics page on a free port and switches for its servers, to reload, kill and restart it. It
- * runs in master-worker mode, as under systemd. It cannot outlive this JVM.
+ * A real HAProxy with a statistics page on a free port. A test can change the states of its servers, and reload, kill
+ * or restart it. It runs in master-worker mode, as under systemd, and cannot outlive this JVM.
  *
- * <p>Thread-safe; the switches block until what they do is done, and fail with a {@link LabException} if it is not.
+ * <p>Thread-safe. Each method blocks until its operation has finished, and throws a {@link LabException} if the
+ * operation fails.
  */
 public final class HaProxy implements AutoCloseable {
     private static final String NAME = "haproxy";
@@ -46,9 +47,9 @@ public final class HaProxy implements AutoCloseable {
     }
 
     /**
-     * Starts one, and waits until it serves.
+     * Starts HAProxy, and waits until it serves the statistics page.
      *
-     * @throws LabException if it is not installed or does not start; the message has its log
+     * @throws LabException if HAProxy is not installed or fails to start, with its log in the message
      */
     public static HaProxy start(HaProxyConfig config) {
         HaProxy proxy = new HaProxy(config);
@@ -76,7 +77,7 @@ public final class HaProxy implements AutoCloseable {
                 + "127.0.0.1:" + statsPort + HaProxyConfig.PATH;
     }
 
-    /** The certificate of the authority that signed that of the statistics page. */
+    /** Returns the certificate of the CA that signed the certificate of the statistics page. */
     public Path authority() {
         return certificates.orElseThrow().authority();
     }
@@ -127,8 +128,8 @@ public final class HaProxy implements AutoCloseable {
         long begin = System.nanoTime();
         AtomicInteger signals = new AtomicInteger();
         await("a new worker", () -> {
-            // A master that is about to wait for events overlooks a signal until the next one wakes it, hence one each
-            // second.
+            // HAProxy's master process can miss a signal that arrives just before it waits for events, so the signal is
+            // repeated every second.
             if (System.nanoTime() - begin >= signals.get() * SIGNAL_NANOS) {
                 signals.incrementAndGet();
                 running().sendSignal("USR2");
@@ -191,7 +192,7 @@ public final class HaProxy implements AutoCloseable {
         }
     }
 
-    /** The pid of the worker that answers now, empty if none does. */
+    /** Returns the pid of the worker process that responds now, or empty if none responds. */
     private String workerPid() {
         try {
             return command("show info")

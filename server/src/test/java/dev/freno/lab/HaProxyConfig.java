@@ -8,27 +8,28 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an {@link HaProxy} looks like. Immutable.
+ * The configuration of an {@link HaProxy}. Immutable.
  *
  * @param pools the servers of each pool, in their order
- * @param account what the statistics page demands, null for nothing
- * @param tls whether the statistics page is served over TLS, with a certificate for {@code localhost} and 127.0.0.1 by
- *     {@link HaProxy#authority()}; on 127.0.0.2 too, for which the certificate is not valid
+ * @param account the login that the statistics page requires; null for none
+ * @param tls whether the statistics page is served over TLS, with a certificate for {@code localhost} and 127.0.0.1
+ *     that {@link HaProxy#authority()} has signed. The page is also served on 127.0.0.2, for which the certificate is
+ *     not valid
  */
 public record HaProxyConfig(
         Map<String, List<Server>> pools, @Nullable DatabaseAccount account, boolean tls) {
-    /** Where the statistics page is. */
+    /** The URL path of the statistics page. */
     static final String PATH = "/stats";
 
     /**
      * A server of a pool. Immutable.
      *
-     * @param name what HAProxy calls it, of letters, digits and {@code . : - _}
-     * @param address {@code host:port} to which HAProxy connects
-     * @param options what follows in its line, for example {@link #CHECKED}; empty for none
+     * @param name the server's name in HAProxy, of letters, digits and {@code . : - _}
+     * @param address the {@code host:port} to which HAProxy connects
+     * @param options the rest of the {@code server} line, for example {@link #CHECKED}; empty for none
      */
     public record Server(String name, String address, String options) {
-        /** HAProxy connects to it ten times a second to see whether it is up. */
+        /** The options for a TCP health check of the server, ten times a second. */
         public static final String CHECKED = "check inter 100ms";
     }
 
@@ -38,7 +39,7 @@ public record HaProxyConfig(
         pools = copy;
     }
 
-    /** One pool; further ones by {@link #withPool}. */
+    /** Returns a configuration with one pool. {@link #withPool} adds further pools. */
     public static HaProxyConfig of(String pool, Server... servers) {
         return new HaProxyConfig(Map.of(pool, List.of(servers)), null, false);
     }
@@ -57,7 +58,7 @@ public record HaProxyConfig(
         return new HaProxyConfig(pools, account, true);
     }
 
-    /** The configuration file. */
+    /** Returns the text of the configuration file. */
     String text(int statsPort, int adminPort, Optional<Path> certificate) {
         StringBuilder text = new StringBuilder("""
                 global

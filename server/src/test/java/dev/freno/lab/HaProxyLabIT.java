@@ -35,7 +35,7 @@ class HaProxyLabIT {
         try (HaProxy proxy = HaProxy.start(HaProxyConfig.of("main", ONE))) {
             String address = proxy.address();
             proxy.reload(HaProxyConfig.of("main", TWO).withPool("more", List.of(ONE)));
-            Eventually.eventually( // the old worker answers for a moment where the machine is busy
+            Eventually.eventually( // on a busy machine, the old worker still responds for a moment
                     Eventually.DEFAULT_TIMEOUT,
                     () -> assertThat(stat(proxy))
                             .contains("main,127.0.0.3", "more,127.0.0.2")

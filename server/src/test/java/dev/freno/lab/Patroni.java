@@ -82,7 +82,7 @@ public final class Patroni implements AutoCloseable {
                         tags);
     }
 
-    /** Whether all programs for it are installed; the log says which one is not. */
+    /** Returns whether Patroni and the programs that it needs are installed, and logs the missing one otherwise. */
     public static boolean isInstalled() {
         return ChildProcess.isInstalled("patroni")
                 && ChildProcess.isInstalled("etcd", "etcd-server")
@@ -104,9 +104,9 @@ public final class Patroni implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster, and waits until all of it runs.
+     * Starts a cluster, and waits until all members are running.
      *
-     * @param tags of each member, in YAML; may be empty
+     * @param tags the Patroni tags of each member, in YAML; may be empty
      */
     public static Patroni start(String... tags) {
         Patroni cluster = new Patroni(List.of(tags));
@@ -186,7 +186,7 @@ public final class Patroni implements AutoCloseable {
                     .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.strip())))
                     .ifPresent(ProcessHandle::destroyForcibly);
         } catch (IOException | UncheckedIOException none) {
-            // It does not run.
+            // The process is not running.
         }
     }
 

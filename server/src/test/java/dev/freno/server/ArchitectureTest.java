@@ -178,7 +178,7 @@ class ArchitectureTest {
     @Test
     void ratisAndRaftSubpackagesAreUsedOnlyWithinTheRaftPackage() {
         String raft = ROOT + ".group.raft";
-        // Another part uses the gRPC that Ratis brings.
+        // Host discovery for Vitess uses the gRPC library that is bundled with Ratis.
         DescribedPredicate<JavaClass> isOfRatis =
                 resideInAPackage("org.apache.ratis..").and(not(resideInAPackage("org.apache.ratis.thirdparty..")));
         noClasses()

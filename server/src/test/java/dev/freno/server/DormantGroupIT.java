@@ -42,7 +42,7 @@ class DormantGroupIT {
                                 lab.replica(1).address())),
                 LocalNode.QUICKLY_IDLE);
         group.awaitLeader().awaitCheckStatus(STORE, 200);
-        // All at one time: whoever comes to lead meanwhile wakes its store.
+        // Assert the state of all nodes in one attempt, because a node that becomes the leader wakes its store.
         Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             leader = group.awaitLeader();
             followers = group.nodesOtherThan(leader);
@@ -66,8 +66,7 @@ class DormantGroupIT {
     /** The leader wakes the store, and the follower waits for it. */
     @Test
     void checkOnAFollowerWakesTheStoreOnTheLeader() {
-        // Where the machine is busy, the leader may need longer than a follower waits for it, which then names no
-        // leader.
+        // On a busy machine, the follower's forwarding can time out, and the check then gets 404 NO_LEADER.
         JsonResponse reply = Eventually.eventually(
                 "an answer of the leader",
                 LocalNode.AWAIT_TIMEOUT,
@@ -97,7 +96,7 @@ class DormantGroupIT {
             LocalNode next = group.awaitLeader();
             CheckPoller watch = watches.get(followers.indexOf(next));
             watch.awaitStatus(200, System.nanoTime());
-            // Where the machine is so busy that no reading comes in time, it is refused after that time.
+            // On a busy machine, a check is rightly refused if no probe has completed within its wait.
             assertThat(watch.responses())
                     .as("%s", watch)
                     .filteredOn(seen -> seen.answeredNanos() - seen.sentNanos() < WAIT_NANOS)

@@ -101,7 +101,7 @@ class HaProxyIT {
 
     private static void assertNeverFailed(CheckPoller watch) {
         watch.awaitResponseCount(1_000);
-        // Each time that the clock moves, the node has to prove again that it leads.
+        // Each jump of the clock ends the leader lease, so checks can get NO_LEADER until the lease is renewed.
         List<CheckPoller.RecordedResponse> all = watch.responses().stream()
                 .filter(seen -> !seen.body().contains("NO_LEADER"))
                 .toList();
@@ -122,7 +122,8 @@ class HaProxyIT {
             proxy.enable(POOL, "127.0.0.2");
             awaitHosts(node, "main", "127.0.0.2", "127.0.0.3");
             proxy.reload(pool("127.0.0.3", "127.0.0.4"));
-            // Nobody has taken 127.0.0.2 out, and it answers.
+            // 127.0.0.2 stays in the store: it has vanished from the pool without being disabled, and is still
+            // reachable.
             awaitHosts(node, "main", "127.0.0.2", "127.0.0.3", "127.0.0.4");
             awaitInventory(
                     node,

@@ -32,7 +32,8 @@ class MovedAddressIT {
             lab.changeReplicationSource(1, service.port());
             try (LocalNode node = LocalNode.start(lab, clusterJson("orders", "", "127.0.0.1:" + replica.port()))) {
                 node.awaitCheckStatus("orders", 200);
-                // The lab has the replica follow the new primary directly for a moment, which freno must not see.
+                // promote() briefly points the replica directly at the new primary, which freno must not see in this
+                // scenario.
                 replica.blockTraffic();
                 service.redirectToPort(lab.replica(0).port());
                 lab.promote(0);

@@ -60,9 +60,9 @@ class PatroniIT {
     private static Job job;
 
     /**
-     * Something that was done on a server.
+     * One poll of a server, or one write to it.
      *
-     * @param newest what the server had of the witness' writes then
+     * @param newest the timestamp of the newest test write that the server had at that time
      */
     private record Seen(int member, long beganNanos, long doneNanos, boolean wrote, long newest) {}
 
@@ -276,21 +276,21 @@ class PatroniIT {
     }
 
     /**
-     * What a change of the primary looked like, in seconds.
+     * The timings of one change of the primary, in seconds.
      *
-     * @param withoutPrimary from the last write that the old one took to the first one of the new one
-     * @param untilFollowed from then until the last server that is left followed the new one
-     * @param untilAllowed from then, too, until the first 200
-     * @param wrong why checks were allowed that should not have been
+     * @param withoutPrimary from the last write on the old primary to the first write on the new primary
+     * @param untilFollowed from that first write until all remaining standbys had replayed it
+     * @param untilAllowed from that first write until the first 200
+     * @param wrong a description of each check that was wrongly allowed
      */
     private record Change(double withoutPrimary, double untilFollowed, double untilAllowed, List<String> wrong) {}
 
-    /** @param comesBack whether the old primary follows the new one in the end */
+    /** @param comesBack whether the old primary ends up as a standby of the new primary */
     private static Change change(boolean comesBack, Runnable begin) {
         awaitAllowed();
         int old = cluster.leader();
         try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
-            // Some time in which all is well.
+            // Record some checks of the healthy cluster first.
             watch.awaitResponseCount(200);
             witness.awaitLooks(IntStream.range(0, MEMBERS).toArray());
             long beganNanos = System.nanoTime();

@@ -68,7 +68,7 @@ class PostgresIT {
                 .withSetting("wal_keep_size", "64MB")
                 .withSetting("wal_receiver_timeout", "5s")
                 .withSetting("max_prepared_transactions", "2")
-                .withSetting("autovacuum", "off") // it writes when nobody else does, and keeps rows from being removed
+                .withSetting("autovacuum", "off") // autovacuum would write WAL on an idle primary, and hold snapshots
                 .withTls()
                 .withSetting("archive_mode", "on")
                 .withSetting("archive_command", "true"));
@@ -316,7 +316,7 @@ class PostgresIT {
         Path archive = lab.directory().resolve("archive");
         lab.primary().alterSystemSetting("archive_command", "mkdir -p %1$s && cp %%p %1$s/%%f".formatted(archive));
         String needed = lab.primary().queryText("select pg_walfile_name(pg_current_wal_lsn())");
-        // The archive has no segment from before this one.
+        // The standby must have all earlier segments, because the archive begins with this one.
         lab.awaitCaughtUp(lab.standby(1), lab.primary());
         link.closeAndRefuseConnections();
         advanceWal(8);
@@ -434,7 +434,7 @@ class PostgresIT {
         advanceWal(4);
         awaitRefused("archiver", "archiver", "all", "alone", "standbys");
         lab.primary().alterSystemSetting("archive_command", "true");
-        // It tries again once a minute, or when there is another segment.
+        // The archiver retries only once a minute, or when the next segment is complete.
         advanceWal(1);
         awaitAllowed(STORES);
     }

@@ -34,7 +34,7 @@ class ReloadIT {
         dead = "127.0.0.1:" + FreePorts.allocate();
         node = LocalNode.start(
                 lab,
-                // Its value tells which connection it was read with.
+                // The metric's value shows which connection has read it.
                 clusterJson(
                         "kept",
                         LocalNode.LONG_TIMEOUT_KEYS

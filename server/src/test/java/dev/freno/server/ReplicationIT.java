@@ -51,7 +51,7 @@ class ReplicationIT {
                         lab,
                         clusterJson("strict", "\"ThrottleThreshold\": 1", first, second),
                         clusterJson("one-ignored", "\"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 1", first, second),
-                        // On a busy machine a replica that is fine is seconds behind now and then.
+                        // A high threshold, because a healthy replica is sometimes seconds behind on a busy machine.
                         clusterJson(
                                 "calm",
                                 LocalNode.LONG_TIMEOUT_KEYS + ", \"IgnoreHostsCount\": 1, \"ThrottleThreshold\": 60",
@@ -104,7 +104,8 @@ class ReplicationIT {
         try (CheckPoller strict = CheckPoller.start(node, "strict");
                 CheckPoller heartbeat = CheckPoller.start(node, "heartbeat")) {
             lab.stopReplicaSqlThread(0);
-            // Before that it may be refused for a moment because it was asked late, and rightly be allowed again.
+            // Before the lag passes the threshold, a late probe may cause a brief refusal, after which a 200 is correct
+            // again.
             long behind = lab.heartbeatWriter().awaitNextHeartbeat() + THRESHOLD_NANOS;
             for (CheckPoller watch : List.of(strict, heartbeat)) {
                 RecordedResponse refusal = awaitRefusal(watch, behind, lab.replica(0), "THRESHOLD_EXCEEDED");
@@ -174,7 +175,7 @@ class ReplicationIT {
         try (CheckPoller calm = CheckPoller.start(node, "calm")) {
             lab.heartbeatWriter().pause();
             clock.moveMonotonicClock(Duration.ofHours(8));
-            // Nothing was asked in the time that the clock has left out, so that it refuses for a moment.
+            // No probe ran in the skipped hours, so the store briefly refuses writes.
             long quiet = calm.awaitStatus(200, System.nanoTime()).answeredNanos();
             calm.awaitResponseCount(MANY, quiet);
             lab.primary().execute("flush binary logs");

@@ -56,7 +56,7 @@ class VitessIT {
     @Test
     void storeUsesTheReplicasListedByVtctldOverHttp() {
         MariaDbCluster lab = SharedTestCluster.reset();
-        // The primary would fail as a replica: its store would be 500.
+        // freno must leave out the primary tablet, whose probe would fail as "not a replica" and cause a 500.
         tablets = "[" + tablet(lab.primary(), 1) + "," + tablet(lab.replica(0), 2) + "]";
         String vitess = "\"VitessSettings\": {\"API\": \"http://127.0.0.1:"
                 + vtctld.getAddress().getPort() + "\", \"Keyspace\": \"commerce\", \"Shard\": \"-80\"}";
@@ -70,7 +70,8 @@ class VitessIT {
             clock.moveMonotonicClock(ASKED_AGAIN);
             Eventually.eventually("a broken list is answered", () -> answered.get() > before);
             node.awaitCheckStatus("vitess", 200);
-            // It works for something else from now on: an empty list would leave it where it is, for a while.
+            // The tablet gets another type, which removes it at once. A tablet that is merely missing would be kept for
+            // a while.
             tablets = "[" + tablet(lab.replica(0), 3) + "]";
             clock.moveMonotonicClock(ASKED_AGAIN);
             assertThat(node.awaitCheckReason("vitess", "NO_HOSTS").status()).isEqualTo(500);

@@ -68,7 +68,7 @@ class WaveringSourceIT {
                     client.getOutputStream()
                             .write((isWell.test(count) ? "well\n" : "broken\n").getBytes(StandardCharsets.UTF_8));
                 } catch (IOException closed) {
-                    // The loop ends, or the next check comes.
+                    // Either the server socket was closed, which ends the loop, or this one check has failed.
                 }
             }
         });
@@ -181,12 +181,13 @@ class WaveringSourceIT {
                 long asked = System.nanoTime();
                 for (CheckPoller watch : watches) {
                     watch.awaitResponseCount(100, asked);
-                    // For its lag, and not only because a moved clock makes all values old.
+                    // Wait for a refusal because of the lag, not only because the jump of the clock has made all values
+                    // stale.
                     var _ = watch.awaitStatus(429, asked);
                     watch.close();
                     assertThat(watch.responses()).noneMatch(seen -> seen.status() == 200);
                 }
-                // Who has left its pool and is dead holds nobody up.
+                // A host that has left its pool and is unreachable no longer holds jobs.
                 lab.killReplica(1);
                 Stream.of("proxysql", "vitess").forEach(store -> node.awaitCheckStatus(store, 200));
             } finally {

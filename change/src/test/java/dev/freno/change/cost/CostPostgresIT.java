@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On PostgreSQL. */
+/** Runs {@link CostContract} on PostgreSQL. */
 @Tag("slow")
 class CostPostgresIT extends CostContract {
     private PostgresCluster lab;

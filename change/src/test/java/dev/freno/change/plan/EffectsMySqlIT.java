@@ -2,6 +2,6 @@ package dev.freno.change.plan;
 
 import org.junit.jupiter.api.Tag;
 
-/** On MySQL, see CONTRIBUTING.md. */
+/** Runs {@link EffectsIT} on a real MySQL: see CONTRIBUTING.md. */
 @Tag("mysql")
 class EffectsMySqlIT extends EffectsIT {}

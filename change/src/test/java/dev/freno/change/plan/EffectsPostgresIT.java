@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On PostgreSQL. */
+/** Runs {@link EffectsContract} on PostgreSQL. */
 class EffectsPostgresIT extends EffectsContract {
     private PostgresCluster lab;
 

@@ -130,7 +130,7 @@ class ClusterConfigTest {
                         .queries())
                 .containsExactly(MetricQuery.BuiltInQuery.COARSE_LAG);
         assertThat(fixture.warningMessages(lower)).singleElement().asString().contains("uses Seconds_Behind_Source");
-        // The primary has no lag: with it in the list, every check was 500.
+        // Regression: the primary reports no lag, so every check got 500 if the store listed the primary.
         assertThat(metric("\"ThrottleThreshold\":0.019").probeTarget()).isEqualTo(MetricSpec.ProbeTarget.REPLICAS);
         assertThat(fixture.warningMessages(
                         fixture.load(configWithCluster("\"ThrottleThreshold\":0,\"MetricQuery\":\"replication-lag\""))))

@@ -77,7 +77,7 @@ class ConfigProblemsTest {
                 Arguments.of("\"DataCenter\":7", "DataCenter: expected a string, found 7"),
                 Arguments.of("\"EnableProfiling\":1", "EnableProfiling: expected true or false, found 1"),
                 Arguments.of("\"RaftNodes\":\"a:1\"", "RaftNodes: expected a list of strings, found \"a:1\""),
-                // It had a password.
+                // The message must not repeat the URL, which contains a password.
                 Arguments.of("\"RaftNodes\":\"http://a:b@c\"", "RaftNodes: expected a list of strings, found a URL"),
                 Arguments.of("\"MemcacheServers\":[\"ok\",3]", "MemcacheServers[1]: expected a string, found 3"),
                 Arguments.of(
@@ -266,7 +266,7 @@ class ConfigProblemsTest {
                 .containsExactly("freno.json:2: Stores.MySQL.Clusters.a: given twice: also in line 1");
     }
 
-    /** A wrong default is found even where every cluster overrides it, or none is there. */
+    /** An invalid default is reported even if every cluster overrides it, or if there is no cluster. */
     @Test
     void invalidDefaultsAreRejectedEvenWithoutClusters() {
         assertThat(fixture.problemMessages(

@@ -93,7 +93,7 @@ class KubernetesTest {
         try {
             return understood(object).equals(object);
         } catch (IllegalArgumentException e) {
-            return false; // it names an unknown field, or one that is missing
+            return false; // the manifest has an unknown field, or lacks a required one
         }
     }
 

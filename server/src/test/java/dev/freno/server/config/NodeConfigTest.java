@@ -55,7 +55,7 @@ class NodeConfigTest {
                 OLD_SECRET);
     }
 
-    /** A key has a file of its own. */
+    /** Returns a resource, in which the private key is changed to have its own file, apart from the certificate. */
     private static String full(String file) {
         return ConfigFixture.readResource(file).replace("\"Key\": \"${PEM}\"", "\"Key\": \"${KEY}\"");
     }

@@ -16,10 +16,10 @@ class TrustedProxiesTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Whoever is no proxy may say what they like.
+        // The header of a client that is no trusted proxy is ignored.
         "198.51.100.1, 203.0.113.9, 198.51.100.1",
         "10.1.2.3, 203.0.113.9, 203.0.113.9",
-        // A client that names somebody else before the proxy names the client.
+        // The client has forged the first address, and the proxy has appended the client's real address.
         "10.1.2.3, '1.1.1.1, 203.0.113.9', 203.0.113.9",
         "10.1.2.3, '203.0.113.9, 10.7.7.7', 203.0.113.9",
         "fd00::1, '203.0.113.9 ,192.0.2.7', 203.0.113.9",
@@ -27,7 +27,7 @@ class TrustedProxiesTest {
         "10.1.2.3, example.com, 10.1.2.3",
         "10.1.2.3, '', 10.1.2.3",
         "unknown, 203.0.113.9, unknown",
-        // With its port, the client counted as the proxy.
+        // Regression: if the address had a port, the proxy's address was taken for that of the client.
         "10.1.2.3, 203.0.113.9:51234, 203.0.113.9",
         "10.1.2.3, '[2001:db8::1]:51234', 2001:db8::1",
     })

@@ -207,7 +207,8 @@ class CheckContractTest {
         }
     }
 
-    // D2: one -if-exists request for an unknown type turned that type to 200 foreverybody, until restart.
+    // In the original freno, one -if-exists request for an unknown store type made all later checks of that type return
+    // 200 (D2 in compatibility.md).
     @Test
     void unknownStoreTypeStillReturns404AfterACheckIfExists() throws Exception {
         assertThat(status("/check-if-exists/app/redis/y")).isEqualTo(200);
@@ -217,7 +218,7 @@ class CheckContractTest {
         assertThat(node.get("/check-if-exists/app/redis/y").body()).startsWith("{\"StatusCode\":200,");
     }
 
-    // D3: -if-exists said 200 for stores that are configured and have no value.
+    // In the original freno, -if-exists returned 200 for a configured store without a value (D3 in compatibility.md).
     @Test
     void checkIfExistsOfAConfiguredStoreWithoutAValueNeverReturns200() throws Exception {
         assertThat(status("/check-if-exists/app/mysql/cold")).isEqualTo(404);
@@ -226,7 +227,7 @@ class CheckContractTest {
         assertThat(status("/check-read-if-exists/app/mysql/cold/5")).isEqualTo(404);
     }
 
-    // D6: thresholds of 0, below 0 and NaN meant the configured one.
+    // The original freno replaced a threshold of 0, below 0 or NaN with the configured one (D6 in compatibility.md).
     @Test
     void checkReadAcceptsDecimalThresholdsAndRejectsMalformedOnes() throws Exception {
         assertThat(status("/check-read/app/mysql/ok/0")).isEqualTo(429);
@@ -243,7 +244,8 @@ class CheckContractTest {
         assertThat(status("/check-read/app/mysql/ok/x")).isEqualTo(400);
     }
 
-    // D10: a request's p=low stuck to the flags that other requests, and the self-checks, used.
+    // In the original freno, p=low of one request also applied to later requests and to internal checks (D10 in
+    // compatibility.md).
     @Test
     void lowPriorityDoesNotCarryOverToLaterRequests() throws Exception {
         assertThat(status("/check/normal/mysql/over")).isEqualTo(429);
@@ -254,7 +256,7 @@ class CheckContractTest {
         }
     }
 
-    // D10 again, as a race: the flags of one request showed up in another.
+    // In the original freno, concurrent requests could get each other's flags (D10 in compatibility.md).
     @Test
     void lowPriorityDoesNotLeakBetweenConcurrentClients() throws Exception {
         try (ExecutorService clients = Executors.newFixedThreadPool(4)) {
@@ -290,7 +292,8 @@ class CheckContractTest {
         assertThat(status("/check/low/mysql/over?p=low")).isEqualTo(429);
     }
 
-    // D51: freno's own checks, and read checks, left a mark.
+    // In the original freno, internal checks and read checks caused refusals of low-priority checks (D51 in
+    // compatibility.md).
     @Test
     void refusedReadChecksAndInternalChecksDoNotBlockLowPriorityChecks() throws Exception {
         assertThat(status("/check-read/app/mysql/over/1")).isEqualTo(429);
@@ -320,14 +323,15 @@ class CheckContractTest {
         throttle("all", 1);
         throttle("exempt", 0);
 
-        // The draw of this node is always 0.25.
+        // The random number of this node is always 0.25.
         assertThat(status("/check/half/mysql/ok")).isEqualTo(417);
         assertThat(status("/check/tenth/mysql/ok")).isEqualTo(200);
         assertThat(status("/check/anybody/mysql/ok")).isEqualTo(417);
         assertThat(status("/check/exempt/mysql/ok")).isEqualTo(200);
     }
 
-    // D27: a client could pass for freno itself, and freno could be throttled.
+    // In the original freno, a client could pose as the app freno, and internal checks could be throttled (D27 in
+    // compatibility.md).
     @Test
     void clientNamedFrenoIsThrottledLikeAnyOtherApp() throws Exception {
         throttle("all", 1);
@@ -335,7 +339,7 @@ class CheckContractTest {
         assertThat(status("/check/" + AppName.SELF_CHECK + "/mysql/ok")).isEqualTo(417);
     }
 
-    // D43: bodies named hosts' accounts.
+    // In the original freno, response bodies revealed the database accounts (D43 in compatibility.md).
     @Test
     void checkOfAFailingStoreRevealsNoAccountOrAddress() throws Exception {
         assertThat(node.get("/check/app/mysql/broken").body())
@@ -364,7 +368,7 @@ class CheckContractTest {
                         + " digits\"}\n");
     }
 
-    // An empty app is the one double slash that is a request of its own: a check for nobody.
+    // The only double slash that is routed is an empty app name, which is a check without an app.
     @Test
     void checkPathWithEmptyExtraOrDotSegmentsReturns404() throws Exception {
         for (String target : List.of(

@@ -30,7 +30,7 @@ class CheckCostTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             long[] loops = loops(node).stream().mapToLong(Thread::threadId).toArray();
-            ask(client); // what is made once, and what the compiler has not seen yet
+            ask(client); // warms up lazy initialization and the JIT compiler
             long before = sum(threads.getThreadAllocatedBytes(loops));
             ask(client);
             long taken = sum(threads.getThreadAllocatedBytes(loops)) - before;

@@ -57,7 +57,7 @@ class ControlContractTest {
         return "{\"" + key + "\":{\"ExpireAt\":\"" + expireAt + "\",\"Ratio\":" + ratio + "}}\n";
     }
 
-    // D17: what a missing TTL or ratio means, and what of an earlier rule is kept.
+    // Tests the defaults for a missing TTL or ratio, and what is kept of an earlier rule (D17 in compatibility.md).
     @Test
     void newThrottleDefaultsToOneHourAndRatioOne() throws Exception {
         done("/throttle-app/a");
@@ -154,7 +154,7 @@ class ControlContractTest {
     /** Regression: one client reached the rule limit within seconds, after which no job could be throttled. */
     @Test
     void clientThatAddsTooManyRulesIsRateLimited() throws Exception {
-        node.group.setRules(throttles(990, 1.0)); // the next ten are not counted yet
+        node.group.setRules(throttles(990, 1.0)); // the rate limit applies from 1,000 rules on
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 990; i < 1500; i++) {
                 client.send("GET /throttle-app/a" + i + " HTTP/1.1\r\nHost: freno\r\n\r\n");
@@ -231,7 +231,7 @@ class ControlContractTest {
     @Test
     void commandIsAnsweredEvenWhenTheResponseMemoryIsExhausted() throws Exception {
         while (node.api.responseMemoryBudget().tryReserve(1 << 10)) {
-            // as if somebody did not read it
+            // fills the budget, as responses do that clients have not read
         }
         assertThat(node.request("POST", "/throttle-app/a").status()).isEqualTo(200);
 
@@ -289,7 +289,8 @@ class ControlContractTest {
         assertThat(throttled()).startsWith("{\"a\":");
     }
 
-    // D18, D20, D21, D24, D55: bad numbers were taken, answered twice, or applied all the same.
+    // The original freno accepted invalid numbers, responded twice, or applied the command despite an error (D18, D20,
+    // D21, D24 and D55 in compatibility.md).
     @Test
     void invalidCommandReturns400QuotingTheInputAndChangesNothing() throws Exception {
         for (List<String> row : List.of(
@@ -428,7 +429,7 @@ class ControlContractTest {
         done("/recover-host/nowhere");
     }
 
-    // D26: an app that nobody had throttled was in every list.
+    // The original freno always listed a built-in throttle that no operator had set (D26 in compatibility.md).
     @Test
     void throttledAppsListIsInitiallyEmpty() throws Exception {
         assertThat(throttled()).isEqualTo("{}\n");
@@ -447,7 +448,7 @@ class ControlContractTest {
         assertThat(throttled()).isEqualTo("{}\n");
     }
 
-    // D53: malformed control paths were redirected to well-formed ones, and executed.
+    // The original freno redirected malformed command paths to valid ones, and executed them (D53 in compatibility.md).
     @Test
     void malformedCommandPathReturns404AndChangesNothing() throws Exception {
         for (String target : List.of(

@@ -166,7 +166,7 @@ class FastCheckHandlerTest {
                 socket.getOutputStream().write(part.getBytes(StandardCharsets.ISO_8859_1));
             }
         } catch (IOException closed) {
-            // The server has had enough: what it said before is compared.
+            // The server has closed the connection. Its responses up to then are still compared.
         }
     }
 

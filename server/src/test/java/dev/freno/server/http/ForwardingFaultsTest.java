@@ -94,7 +94,7 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
         follower.moments.advance(COMMAND_LIMIT.minusMillis(1));
-        // A check that comes now goes its whole way while the command still waits.
+        // A check is forwarded and answered while the command is still waiting.
         leader.setScript(line -> leading(200, "{}"));
         assertThat(follower.requestAsync("GET", CHECK).join().status()).isEqualTo(200);
         assertThat(command).isNotDone();

@@ -283,7 +283,7 @@ class ForwardingGroupIT {
         awaitAnswers();
         RaftNode asked = follower();
         try (ServerSentEventClient client = new ServerSentEventClient(asked.http().port)) {
-            do { // again, because another one may lead by then, who has not seen it
+            do { // repeated, because a new leader has not seen the earlier check
                 assertThat(status(asked, "/check/gh-ost/mysql/over")).isEqualTo(429);
             } while (!client.nextMessageWithKey("Stores")
                     .data()

@@ -101,7 +101,7 @@ class ForwardingTest {
                 .isZero();
     }
 
-    // D22: a command on a node that does not lead was answered 200 and lost.
+    // In the original freno, a command to a follower returned 200, but was lost (D22 in compatibility.md).
     @Test
     void followerForwardsCommandsToTheLeader() throws Exception {
         Response done = follower.get("/throttle-app/caf%C3%A9/ttl/5/ratio/0.5?store_name=ok");

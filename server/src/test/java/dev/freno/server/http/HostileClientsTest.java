@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * each test. The original freno had no such limits (D50 in compatibility.md).
  */
 @Tag("slow")
-@Order(1) // takes longest, so it begins first
+@Order(1) // this class takes longest, so it starts first
 class HostileClientsTest {
     private static final HttpLimits SHORT = new HttpLimits(
             Duration.ofSeconds(1), Duration.ofSeconds(2), 8192, 16_384, 65_536, 1_000, Duration.ofSeconds(2));
@@ -149,7 +149,7 @@ class HostileClientsTest {
                 client.send("\r\n\r\n");
                 assertThat(client.isClosedByServer()).isTrue();
             } catch (IOException reset) {
-                // Cut while we were still sending: fine.
+                // The server may close the connection while the client is still sending.
             }
         }
     }
@@ -207,7 +207,7 @@ class HostileClientsTest {
         }
     }
 
-    // D39: one name of 300 kB was kept several times over.
+    // The original freno stored several copies of a name of 300 kB (D39 in compatibility.md).
     @Test
     void oneMegabyteNameClosesTheConnectionAndIsNotStored() throws Exception {
         String name = "n".repeat(1 << 20);
@@ -216,7 +216,7 @@ class HostileClientsTest {
                 client.send("GET " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");
                 assertThat(client.isClosedByServer()).isTrue();
             } catch (IOException reset) {
-                // Cut while we were still sending: fine.
+                // The server may close the connection while the client is still sending.
             }
         }
         assertThat(patient.get("/debug/vars").body()).doesNotContain("nnnnnnnn");
@@ -358,7 +358,7 @@ class HostileClientsTest {
             }
             assertThat(client.isClosedByServer()).isTrue();
         } catch (IOException reset) {
-            // Cut while we were still sending: fine.
+            // The server may close the connection while the client is still sending.
         }
     }
 

@@ -117,7 +117,7 @@ class LoadBalancerIT {
         try (ScriptedLeader node = new ScriptedLeader(line -> ScriptedLeader.rawResponse(200, "", ""));
                 ChildProcess proxy = proxy(node.address(), node.address(), null)) {
             await(CHECK, 200);
-            // One whose answer to HAProxy's own check is late is asked nothing for a moment.
+            // Retry, because HAProxy briefly sends no requests to a node whose health check has timed out.
             Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
                 node.requests.clear();
                 RawHttpClient.sendSingleRequest(port, "GET", "/rules", "X-Forwarded-For: 10.9.9.9");

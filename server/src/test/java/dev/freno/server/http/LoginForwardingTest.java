@@ -121,7 +121,7 @@ class LoginForwardingTest {
                     new ServerSentEventClient(follower.port, "Authorization", "Bearer " + TOKEN)) {
                 page.nextMessage();
                 String seen = "";
-                // A leader that has no time to answer within a second is asked again.
+                // Repeat the request if the leader has not responded within a second.
                 for (int i = 0; i < 5 && !seen.contains("\"Value\":77"); i++) {
                     follower.moments.advance(Duration.ofSeconds(10));
                     seen = follower.get("/now", "Authorization: Bearer " + follower.access.tokenForLocalCli())

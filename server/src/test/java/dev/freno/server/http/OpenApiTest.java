@@ -74,7 +74,7 @@ class OpenApiTest {
                 .readValue(node.get("/help?levels=true").body(), new TypeReference<TreeMap<String, String>>() {});
 
         assertThat(described).isEqualTo(levels).containsEntry("/check/:app/:storeType/:storeName", "ask");
-        // What begins like a check is let in as one, without a look at the routes.
+        // The node requires only the level "ask" for any path that begins with /check, without a lookup of the route.
         assertThat(levels.entrySet())
                 .filteredOn(route -> route.getKey().startsWith("/check"))
                 .allMatch(route -> route.getValue().equals("ask"));

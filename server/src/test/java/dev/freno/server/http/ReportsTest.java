@@ -55,7 +55,7 @@ class ReportsTest {
         assertThat(node.get("/aggregated-metrics").body()).contains("\"mysql/ok\":\"error: Metric is stale\"");
     }
 
-    // D9: a metric that was never healthy did not appear at all.
+    // In the original freno, a metric that was never healthy was missing from the report (D9 in compatibility.md).
     @Tag("all-features")
     @Test
     void metricsHealthCountsFromTheLastHealthyCheckOrFromStartup() throws Exception {
@@ -124,7 +124,8 @@ class ReportsTest {
         assertThat(node.get("/recent-apps/-1").body()).contains("'-1' is not a number of minutes");
     }
 
-    // D42: of an IPv6 peer only the first character was shown. Where there is no IPv6, IPv4 is served.
+    // The original freno showed only the first character of an IPv6 address (D42 in compatibility.md). On a machine
+    // without IPv6, the node serves IPv4.
     @Test
     void recentAppsShowTheCompleteIpv6Address() throws Exception {
         InetAddress loopback = HttpApi.hasIpv6() ? InetAddress.ofLiteral("::1") : InetAddress.ofLiteral("127.0.0.1");
@@ -176,7 +177,7 @@ class ReportsTest {
         assertThat(node.get("/debug/metrics").body()).contains("\"check.any.total\":4");
     }
 
-    // D40: one request with a strange name made the report invalid JSON for all.
+    // In the original freno, one request with an unusual name made the report invalid JSON (D40 in compatibility.md).
     @Tag("all-features")
     @Test
     void debugVarsAreValidJsonForAnyAppName() throws Exception {
@@ -185,7 +186,8 @@ class ReportsTest {
         assertThat(vars()).containsEntry("check.\"\\<\u2028.total", 1);
     }
 
-    // D15: two readers at once, and new names, ended in a panic.
+    // In the original freno, concurrent requests for the report and checks with new names caused a panic (D15 in
+    // compatibility.md).
     @Tag("all-features")
     @Test
     void debugVarsAreCompleteUnderConcurrentReads() throws Exception {

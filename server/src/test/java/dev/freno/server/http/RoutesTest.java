@@ -169,7 +169,7 @@ class RoutesTest {
         assertThat(node.get("/throttled-apps").body()).doesNotContain("\"a\"");
     }
 
-    // RFC 9110, 6.6.1: a server with a clock sends it, as the original does.
+    // A server with a clock must send the Date header (RFC 9110, section 6.6.1).
     @Test
     void everyResponseHasADateHeader() throws Exception {
         for (String target : List.of("/check/app/mysql/ok", "/status", "/nowhere", "/check/%/mysql/ok")) {

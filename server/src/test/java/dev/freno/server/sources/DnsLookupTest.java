@@ -210,7 +210,7 @@ class DnsLookupTest {
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
         silenceServer();
         assertThat(lookup(both, "db", ADDRESSES)).hasSize(3);
-        // Once it is known to fail it is not asked about the other names.
+        // After a name server has failed, the lookup does not query it for the other names.
         assertThat(server.receivedQueries()).hasSizeLessThanOrEqualTo(4).allMatch(asked -> asked.startsWith("db.a "));
     }
 

@@ -193,7 +193,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
         assertThat(alone.warning()).contains(first.address() + ": no complete answer within 1000 ms");
     }
 
-    /** One proxy may have taken a server out, and another one still sends it queries. */
+    /** One HAProxy may have disabled a server to which another HAProxy still sends queries. */
     @Test
     void serverStaysAHostWhileAnyHaProxyHasItInService() {
         first.setPage("# pxname,svname,status\nmain_ro,db1,MAINT\nmain_ro,db2,MAINT\n");

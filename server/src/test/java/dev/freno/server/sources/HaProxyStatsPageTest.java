@@ -55,10 +55,10 @@ class HaProxyStatsPageTest {
                         "[fd00::7]:3306");
         assertThat(texts(readers.removed()))
                 .containsExactly("db4.example:3306", "db5.example:3306", "db8.example:3306");
-        // Its rows of frontends and of their sockets are no servers.
+        // The rows of frontends and of their sockets are not servers.
         assertThat(texts(HaProxyStatsPages.recordedPage("fronted").hosts())).containsExactly("db1.example:3306");
         assertThat(HaProxyStatsPages.recordedPage("empty").hosts()).isEmpty();
-        // Just after a reload all servers are up by assumption.
+        // Just after a reload, HAProxy reports all servers as UP before it has checked them.
         assertThat(HaProxyStatsPages.recordedPage("reloading").hosts()).hasSize(2);
     }
 
@@ -168,7 +168,7 @@ class HaProxyStatsPageTest {
         assertRefused("", "no columns");
     }
 
-    /** A server that is out of service may be called anything. */
+    /** The name of a disabled server need not be a valid host name. */
     @Test
     void disabledServerWithAnInvalidHostNameIsIgnored() throws FetchException {
         assertThat(hosts(HEADER + "p,not a host,0,MAINT\np,db1,0,UP\n")).containsExactly("db1:3306");

@@ -113,7 +113,7 @@ class StoreHostInventoryTest {
     @Test
     void periodicRefreshPublishesOnlyChanges() {
         answers(0, ONE);
-        // The second fetch is due within the jitter of the first.
+        // The second fetch is due after the refresh interval plus a random jitter.
         answers(12 * SECOND, ONE);
         inventory.refreshIfDue(20 * SECOND);
         assertThat(fetches).isEmpty();

@@ -174,7 +174,7 @@ class StoreHostListTest {
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         assertThat(later.describeHostsMissingFromDiscovery())
                 .isEqualTo("kept while they answer: b:1 (not listed, but running)");
-        // It restarts, which its source sees a little later than freno.
+        // The standby restarts, which host discovery reports a little later than freno's probes.
         later = lookedAt(later, said, host -> host.host().equals("a"), 3601, 3620);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         later = lookedAt(later, answer("a"), host -> host.host().equals("a"), 3621, 3640);

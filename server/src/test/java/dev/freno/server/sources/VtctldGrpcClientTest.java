@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Hosts from a vtctld that speaks gRPC. */
+/** Tests host discovery through the gRPC API of vtctld. */
 class VtctldGrpcClientTest extends HostDiscoverySourceContract {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Vertx VERTX = Vertx.vertx();

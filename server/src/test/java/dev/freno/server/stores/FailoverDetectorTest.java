@@ -217,7 +217,7 @@ class FailoverDetectorTest extends ThreeServerFixture {
     @Test
     void oldPrimaryReturningAfterAReloadNeverAllowsWrites() {
         ScriptedServer three = new ScriptedServer(4).replicatingFrom(one);
-        primary.position = two.position = parseGtids("id1:1-18,id3:1-2"); // two has led, too
+        primary.position = two.position = parseGtids("id1:1-18,id3:1-2"); // the server "two" was once the primary, too
         store.world = () -> one.position = three.position = parseGtids("id1:1-18,id3:1-2,id2:1-" + ++written);
         store.addUnlistedServer(three).advanceTime(Duration.ofSeconds(3));
         Runnable world = store.world;

@@ -205,7 +205,7 @@ class ProvenVerdictTest {
                         .filter(member -> member != old)
                         .max(Comparator.comparingInt(member -> member.applied))
                         .orElseThrow();
-                // What only the old one had is lost.
+                // The transactions that only the old primary had are lost.
                 committedNanos.subList(next.applied, committedNanos.size()).clear();
                 reigns.removeIf(reign -> reign.from >= next.applied);
                 reigns.add(new Reign(next, next.applied));
@@ -268,7 +268,7 @@ class ProvenVerdictTest {
             long end = world.store.now + RUN_MILLIS * MILLI;
             while (world.store.now < end) {
                 if (world.random.nextInt(3_000) == 0) {
-                    // The machine of freno pauses, and a check comes before anything else.
+                    // freno's machine pauses, and a check arrives before any probe has run again.
                     int millis = world.random.nextInt(3_000);
                     for (int i = 0; i < millis; i++) {
                         world.store.now += MILLI;

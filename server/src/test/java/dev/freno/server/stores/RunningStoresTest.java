@@ -194,7 +194,7 @@ class RunningStoresTest {
     }
 
     private boolean isServed(List<StoreConfig> latest) {
-        synchronized (running) { // or checks may not see them yet
+        synchronized (running) { // the lock ensures that checks see the new stores, too
             return Set.copyOf(running.activeStores().stream()
                             .map(RunningStore::config)
                             .toList())
@@ -227,7 +227,7 @@ class RunningStoresTest {
         reload("main", new Cluster("main", "a", "b").metrics(new MetricSpec("delay", 2, 5 * SECOND)));
         reload("main", new Cluster("main", "a", "b").metrics(higher, new MetricSpec("other", 3, 5 * SECOND)));
         for (int threshold = 3; threshold < 6; threshold++) {
-            // None of these is served before the next one comes.
+            // Each reload is replaced by the next one before its store is served.
             running.reloadStores(
                     configuration(new Cluster("main", "a", "b").metrics(new MetricSpec("lag", threshold, 5 * SECOND))));
         }

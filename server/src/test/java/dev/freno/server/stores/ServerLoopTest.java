@@ -161,7 +161,7 @@ class ServerLoopTest {
                         .reading())
                 .isInstanceOfSatisfying(Failure.class, failure -> {
                     assertThat(failure.detail()).containsPattern("; freno logs in again at 00:1\\d UTC");
-                    // Defect: with these words, the advice was the one for any refused login.
+                    // Regression: with this suffix in the detail, freno gave the generic advice for a refused login.
                     assertThat(failure.cause()).isEqualTo(KnownProblem.BAD_CERTIFICATE);
                 });
         server.refuses = null;

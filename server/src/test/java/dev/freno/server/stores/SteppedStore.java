@@ -257,7 +257,7 @@ final class SteppedStore implements AutoCloseable {
                 stepped.plannedNanos = stepped.loop.runNextProbeStep();
                 stepped.isBusy = false;
                 if (!stepped.loop.isOpen()) {
-                    // Ends at once, as its thread would.
+                    // A closed loop returns at once, as its thread would.
                     stepped.loop.run();
                     stepped.isOver = true;
                     threads.loops.remove(stepped);

@@ -293,7 +293,8 @@ class UnreachablePrimaryTest extends ThreeServerFixture {
         ScriptedServer silent = new ScriptedServer(9) {
             @Override
             void beforeAnswer(String question) {
-                store.advanceTime(Duration.ofSeconds(1)); // until freno gives up, and the replica answers meanwhile
+                // The probe hangs until its timeout, while the replica responds.
+                store.advanceTime(Duration.ofSeconds(1));
             }
         };
         silent.refuses = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));

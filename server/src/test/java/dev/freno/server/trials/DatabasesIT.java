@@ -88,7 +88,7 @@ class DatabasesIT {
     /** Seconds_Behind_Master has whole seconds, and would report a lag of 1.6 s as 1. */
     @Test
     void delayedReplicaIsRefusedAtAFractionOfASecondAboveTheThreshold() {
-        // By how much it is more than the delay depends on the moment at which that begins.
+        // Retried, because how far the lag exceeds the delay depends on the moment at which the delay begins.
         Eventually.eventually(Duration.ofMinutes(1), () -> {
             lab.delayReplica(1, Duration.ofSeconds(1));
             node.awaitLag(lab.replica(1), Duration.ofMillis(1_550), Duration.ofSeconds(3));
@@ -175,7 +175,7 @@ class DatabasesIT {
                 .execute("change master 'old' to master_host='127.0.0.1', master_port=" + FreePorts.allocate()
                         + ", master_user='x'");
         try {
-            // So that R1 has surely been asked since.
+            // A refusal and a recovery prove that freno has probed R1 since the change.
             lab.stopReplicaSqlThread(0);
             replicas.awaitRefused("THRESHOLD_EXCEEDED");
             lab.repairReplica(0);
@@ -224,7 +224,7 @@ class DatabasesIT {
         lab.stopReplicaSqlThread(0);
         writeOnR1();
         node.awaitLag(lab.replica(1), FAR_BEHIND);
-        // P does not know what R1 wrote, and refuses a replica that comes with that as the last thing it has.
+        // Let R2 catch up first: P rejects a replica whose last GTID is one that only R1 has written.
         lab.repairReplica(0);
         node.awaitCaughtUp(lab.replica(1));
     }

@@ -38,7 +38,7 @@ class OwnHeartbeatsIT {
                 .execute("create or replace table meta.beats (server_id int primary key, ts datetime(6) not null)");
         lab.primary()
                 .execute("grant select on meta.beats to '" + lab.probeUser().name() + "'");
-        // In a chain, R2 gets changes of rows that it never had.
+        // Behind a relay, R2 receives updates of rows that it never had.
         lab.replica(1).execute("set global slave_exec_mode='IDEMPOTENT'");
         lab.repairAllServers();
         List<MariaDbTestServer> servers = lab.servers();
@@ -93,11 +93,11 @@ class OwnHeartbeatsIT {
         lab.changeReplicationSource(1, lab.replica(0).port());
         lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
-        // P would refuse a replica that has something of R1 as the last.
+        // P would reject a replica whose last GTID was written on R1.
         replicasWrite = false;
         lab.repairReplica(0);
         node.awaitCaughtUp(lab.replica(1));
-        // Nobody goes on with the row of its former source, which would count for ever.
+        // Delete the row of the former source, which is no longer updated and would count as lag forever.
         long former = lab.replica(0).queryLong("select @@server_id");
         SharedTestCluster.reset();
         lab.replica(1).execute("delete from meta.beats where server_id = " + former);

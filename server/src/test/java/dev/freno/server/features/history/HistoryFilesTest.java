@@ -201,7 +201,7 @@ class HistoryFilesTest {
         Path file = directory.resolve("seconds-60000");
         byte[] bytes = Files.readAllBytes(file);
         Files.delete(file);
-        Files.createSymbolicLink(file, file); // a loop, which the system refuses to open
+        Files.createSymbolicLink(file, file); // a symbolic link to itself, which cannot be opened
 
         try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {
             HistoryBlockStore seconds = seconds(files, MEGABYTE);
@@ -221,7 +221,7 @@ class HistoryFilesTest {
         Path file = directory.resolve("seconds-60000");
         byte[] bytes = Files.readAllBytes(file);
         ByteBuffer head = ByteBuffer.wrap(bytes);
-        head.putInt(Long.BYTES, head.getInt(Long.BYTES) + 1); // behind the mark of such files
+        head.putInt(Long.BYTES, head.getInt(Long.BYTES) + 1); // the format version follows the magic number
         Files.write(file, bytes);
 
         try (HistoryFiles files = HistoryFiles.openDirectory(directory)) {

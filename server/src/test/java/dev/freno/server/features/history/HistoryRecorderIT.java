@@ -26,7 +26,7 @@ class HistoryRecorderIT {
             group.awaitLeader().awaitStatus("/check/archiver/mysql/behind", 429);
             LocalNode follower = group.nodesOtherThan(group.awaitLeader()).getFirst();
 
-            // a check is known at once, a host once its second has passed
+            // checks appear in the history at once, and a host's values after the current second
             eventually(LocalNode.AWAIT_TIMEOUT, () -> {
                 JsonNode store = follower.get(STORE).body();
                 assertThat(store.at("/Held").toString()).contains("\"App\":\"archiver\"", host);
@@ -43,7 +43,7 @@ class HistoryRecorderIT {
             assertThat(follower.text(STORE + "&format=csv"))
                     .startsWith("Time,default,default threshold,default load,default host,");
 
-            LocalNode leader = group.awaitLeader(); // which may be another one by now
+            LocalNode leader = group.awaitLeader(); // the leader may have changed meanwhile
             LocalNode left = group.nodesOtherThan(leader).getFirst();
             group.stop(leader);
             eventually(

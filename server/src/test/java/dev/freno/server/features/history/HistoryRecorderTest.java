@@ -58,7 +58,7 @@ class HistoryRecorderTest {
             secondAgain.runUntil("08:30:10", () -> {});
 
             assertThat(firstAgain.storedFileNames())
-                    .noneMatch(file -> file.startsWith("seconds-1767337")); // those before 08:00
+                    .noneMatch(file -> file.startsWith("seconds-1767337")); // the files from before 08:00
             assertAnswer(HistoryMerger.merge(
                     List.of(
                             firstAgain.readHistoryForMerging("a", "07:00:00", "07:25:00"),
@@ -159,7 +159,7 @@ class HistoryRecorderTest {
         first.leads = true;
         run("07:03:00", first, second);
         first.lag = 3.5;
-        second.lag = 99.0; // who follows asks seldom, and does not know better
+        second.lag = 99.0; // a follower probes rarely, so its value must not override the leader's
         run("07:11:00", first, second);
         first.lag = 7.6;
         run("07:11:10", first, second);

@@ -166,7 +166,7 @@ class HistoryRoutesTest {
     }
 
     private static void awaitConnections(TestNode node, int count) {
-        // One of them asks for this.
+        // The request for the metrics is one more connection.
         Eventually.eventually(
                 "connections",
                 () -> node.get("/metrics").body().contains("freno_http_connections " + (count + 1) + ".0\n"));

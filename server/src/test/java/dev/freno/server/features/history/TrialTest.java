@@ -46,7 +46,8 @@ class TrialTest {
      */
     @Test
     void simulatedThresholdMatchesWhatANodeWithThatThresholdRecorded() {
-        // Of six, these two noticed every error put into Trial that any of them did.
+        // Of six seeds that were tried, these two detected every bug that was deliberately put into the simulation and
+        // that any of the six detected.
         for (int seed : List.of(2, 6)) {
             Random random = new Random(seed);
             try (SimulatedHistoryNode strict =

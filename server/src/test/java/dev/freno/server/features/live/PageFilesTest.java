@@ -95,7 +95,7 @@ class PageFilesTest {
                 .isLessThan(node.get("/page/app.js").body().getBytes(StandardCharsets.UTF_8).length);
         assertThat(node.get("/page/app.js", "Accept-Encoding: gzip;q=0").header("content-encoding"))
                 .isEmpty();
-        // It would not become shorter.
+        // A font is not compressed, because gzip would not make it smaller.
         assertThat(node.get("/page/vendor/atkinson-next.woff2", "Accept-Encoding: gzip")
                         .header("content-encoding"))
                 .isEmpty();
@@ -111,7 +111,7 @@ class PageFilesTest {
             assertThat(closed.get("/page/app.js").status()).isEqualTo(200);
             assertThat(closed.get("/favicon.ico").header("content-type")).isEqualTo("image/svg+xml");
             assertThat(challenges(closed)).hasSize(2).anyMatch(way -> way.startsWith("Basic"));
-            // The browser's own question for a password would come before the page's.
+            // With a Basic challenge, the browser would show its own login prompt before the page's form.
             assertThat(challenges(closed, "X-Requested-With", "XMLHttpRequest"))
                     .singleElement()
                     .asString()

@@ -206,7 +206,8 @@ class PageIT {
             browser.awaitText("li.trouble", "2 apps wait: ");
             browser.awaitText("li.trouble", "backfill");
             assertThat(waits).isNotDone();
-            // That wait ends after a minute, and a busy machine may need longer for what follows.
+            // The long poll ends after a minute, so keep the app waiting with further checks in case the machine is
+            // slow.
             try (var _ = CheckPoller.start(node.port(), "/check/backfill/mysql/main1", CHECK_PAUSE)) {
                 inspect("trouble");
                 letGoOn(node, check);

@@ -199,7 +199,7 @@ class WebPageUpdateStreamTest {
                     new MemberStatus(leader, node.address(), false, true, null, null, null));
             node.get("/check/gh-ost/mysql/over");
             follower.group.submitCommand(new RuleCommand.SkipHost("h1", Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)));
-            // A leader that has no time to answer within a second is asked again.
+            // Repeat the request if the leader has not responded within a second.
             JsonNode first = JSON.readTree(follower.get("/now").body());
             while (!first.path("Leader").asString("").equals(leader)) {
                 follower.moments.advance(Duration.ofSeconds(1));

@@ -140,7 +140,7 @@ class MemcachePublisherTest {
             throw new AssertionError();
         })) {
             publisher.start();
-            // Those of a publisher that was closed before may take a moment to end.
+            // The threads of a publisher that was closed earlier may take a moment to end.
             Eventually.eventually("no thread", () -> threads().isEmpty());
         }
     }

@@ -81,7 +81,7 @@ class ScrapedStoresTest {
         assertThat(scraped("freno_store_value{"))
                 .contains("freno_store_value{metric=\"default\",store=\"mysql/ok\"} NaN");
 
-        // Its primary is asked so rarely that the lag looks longer than it is.
+        // The primary of a dormant store is probed so rarely that the measured lag is too high.
         Moment now = node.moments.now();
         node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(7, now.nanos()), now);
         assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));

@@ -92,7 +92,7 @@ class PeerHealthPollerIT {
             }
         });
         leaders.put("refusing", "127.0.0.1:" + FreePorts.allocate());
-        // On a busy machine these may be late, too, which is told.
+        // On a busy machine, even the healthy peers may time out, which is logged.
         List<String> sensible = List.of(leaders.get("sane") + " gives", leaders.get("null") + " gives");
         GroupStatus status = new GroupStatus(
                 OWN, "Leader", OWN, null, true, true, false, new HealthyNodesAndDomainLeaders(leaders, List.of(OWN)));

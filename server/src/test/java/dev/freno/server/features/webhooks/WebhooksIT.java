@@ -36,7 +36,8 @@ class WebhooksIT {
         receiver.start();
         String host = "127.0.0.1:" + FreePorts.allocate();
         String webhook = "http://127.0.0.1:" + receiver.getAddress().getPort();
-        // Nothing of the group itself: on a busy machine nobody may lead for a while.
+        // Only the topic "stores", because on a busy machine the group may briefly have no leader, which would be
+        // reported.
         String nodeKeys = "\"Webhooks\": {\"chat\": {\"URL\": \"" + webhook
                 + "/one\", \"Topics\": [\"stores\"], \"AfterSeconds\": 1}}";
         String stores = "\"MySQL\": {\"User\": \"u\", \"Password\": \"p\", \"ThrottleThreshold\": 5, \"Clusters\": {"
@@ -51,7 +52,7 @@ class WebhooksIT {
                     () -> assertThat(group.awaitLeader().text("/events?topic=stores"))
                             .contains(sentence));
 
-            // Another address, and other topics. Whoever leads by then tells it.
+            // Change the URL and the topics on all nodes, because any of them may be the leader when the event is sent.
             LocalNode leader = group.awaitLeader();
             List<LocalNode> nodes = new ArrayList<>(group.nodesOtherThan(leader));
             nodes.add(leader);

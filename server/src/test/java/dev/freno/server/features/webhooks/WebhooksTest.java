@@ -505,7 +505,7 @@ class WebhooksTest {
             happens(refuses(new StoreKey("mysql", "s" + i + "-".repeat(100))));
         }
         awaitLook();
-        seconds.incrementAndGet(); // until then none is sent: all are in one message
+        seconds.incrementAndGet(); // no event is sent before the clock advances, so all are in one message
         assertThat(await(1).text().lines().toList())
                 .hasSizeBetween(10, 17)
                 .last()

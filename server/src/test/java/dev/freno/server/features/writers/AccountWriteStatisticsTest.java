@@ -175,13 +175,13 @@ class AccountWriteStatisticsTest {
         write(1, Map.of("batch", 2 * MEGABYTE, "shop", 5 * MEGABYTE));
         assertThat(writer("batch").share()).isEqualTo(1);
 
-        server = "two"; // restarted, or another one after a failover
+        server = "two"; // the server has restarted, or another server was promoted
         write(1, Map.of("batch", 500 * MEGABYTE));
         assertThat(summarize().all()).isEmpty();
         write(2, Map.of("batch", MEGABYTE));
         assertThat(named()).isNull();
 
-        tally.resetBaseline(); // another connection
+        tally.resetBaseline(); // freno has reconnected
         write(1, Map.of("batch", 500 * MEGABYTE));
         assertThat(writer("batch").total()).isEqualTo(2 * MEGABYTE);
     }
@@ -246,7 +246,7 @@ class AccountWriteStatisticsTest {
                 count(counts, "shop", busy * random.nextDouble());
                 count(counts, "batch", busy * random.nextDouble());
                 for (int other = 0; other < 5; other++) {
-                    // Small ones that never ask, by fits and starts.
+                    // Accounts that write little, in occasional bursts, and never check freno.
                     count(counts, "tool" + other, random.nextInt(10) == 0 ? busy * random.nextDouble() : busy / 50);
                 }
                 run.addCounterReading(new WritesByAccount(WriteVolumeUnit.BYTES, host, counts, 0), at);

@@ -130,7 +130,7 @@ class WritersIT {
                 for (String store : List.of("mysql/main1", "postgresql/counting", "postgresql/plain")) {
                     awaitAccounts(node, store);
                 }
-                // Since the node leads, for what it may say of those who do not ask.
+                // Skip the time for which a node must lead before it reports an account that does not check.
                 clock.moveMonotonicClock(KNOWN);
                 awaitKnown(node, "mysql/main1", primary::connect);
                 mariaDb.delayReplica(0, Duration.ofSeconds(60));
@@ -181,7 +181,7 @@ class WritersIT {
     @Tag("mysql")
     @Test
     void unthrottledWriterIsDetectedOnMySql() {
-        // Quick rather than safe from a loss of power.
+        // No syncs to disk: the test needs speed, not durability.
         String[] options = {
             "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0"
         };

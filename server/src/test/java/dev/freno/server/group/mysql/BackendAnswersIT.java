@@ -60,7 +60,7 @@ final class BackendAnswersIT {
         try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
-            network.dropResponseTo("\3commit"); // the statement: a login that is under way speaks of "autocommit"
+            network.dropResponseTo("\3commit"); // the byte 3 (COM_QUERY) excludes the word "autocommit" in a login
             assertThat(throttle(leader, "a")).isInstanceOf(CommandResult.OutcomeUnknown.class);
             assertThat(network.hasDroppedResponse()).isTrue();
             assertThat(throttle(leader, "b")).isEqualTo(new CommandResult.Committed());
@@ -79,7 +79,7 @@ final class BackendAnswersIT {
             for (int i = 0; !failures.lines().toString().contains("over: the lease"); i++) {
                 assertThat(i).as("answers lost, and none of them to a renewal").isLessThan(20);
                 long failed = failures.lines().size();
-                network.dropResponseTo(NAME); // to the list of the healthy, or to a renewal
+                network.dropResponseTo(NAME); // the response to the node's health report, or to a lease renewal
                 eventually("it is lost", SOON, network::hasDroppedResponse);
                 eventually("it is over", SOON, () -> failures.lines().size() >= failed + 2);
             }

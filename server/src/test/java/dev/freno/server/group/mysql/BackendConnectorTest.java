@@ -68,7 +68,7 @@ class BackendConnectorTest {
                 }
             }
         } catch (IOException closed) {
-            // the test is over
+            // the test has closed the server socket
         }
     }
 

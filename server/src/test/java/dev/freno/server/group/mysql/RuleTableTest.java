@@ -37,7 +37,7 @@ class RuleTableTest {
         assertThat(rule(RuleTable.EXEMPTIONS, "a", SOON)).contains(new Exemption("a", null, SOON, ORIGIN));
     }
 
-    /** Other programs write to the tables, too. */
+    /** Other programs, such as the original freno, write to the tables too. */
     @Test
     void invalidRowYieldsNoRule() {
         assertThat(rule(RuleTable.THROTTLES, "/main", SOON)).isEmpty();

@@ -160,7 +160,7 @@ final class FalseSuccessIT {
 
                     @Override
                     public void onError(Throwable error) {
-                        // It breaks off where it cannot say yet that the entries are on disk.
+                        // The follower aborts the stream if it cannot yet confirm that the entries are on disk.
                         boolean notYet = Status.fromThrowable(error).getCode() == Status.Code.UNAVAILABLE;
                         boolean _ = notYet ? answered.complete(NO_SUCCESS) : answered.completeExceptionally(error);
                     }

@@ -90,7 +90,7 @@ final class RaftClockIT {
             if (ahead.isPositive()) {
                 awaitThrottles();
             }
-            submit(throttle("meanwhile", 0)); // behind it in the log is whatever the group drops
+            submit(throttle("meanwhile", 0)); // any removal of expired rules precedes this command in the log
             submit(new RuleCommand.UnthrottleApp("meanwhile", null, RuleOrigin.ofTimestampOnly(0)));
             aheadMillis.set(0);
 
@@ -155,7 +155,7 @@ final class RaftClockIT {
                             .get(60, TimeUnit.SECONDS)
                             .equals(new CommandResult.Committed()));
 
-            clock.moveMonotonicClock(Duration.ofHours(2)); // it has been right for long
+            clock.moveMonotonicClock(Duration.ofHours(2)); // the wall clock was correct for two hours before it jumps
             clock.moveWallClock(Duration.ofHours(2).plusDays(3));
             long written = lastEntry(nodes);
             eventually("entries are written", () -> lastEntry(nodes) > written + 10);

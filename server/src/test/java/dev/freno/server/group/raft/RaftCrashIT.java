@@ -59,7 +59,8 @@ final class RaftCrashIT {
                     assertThat(line).isEqualTo("LEADING");
                 }
                 if (acknowledged == killAfter) {
-                    writer.toHandle().destroyForcibly(); // unlike Process, this leaves what it printed to be read
+                    // Unlike Process.destroyForcibly(), this keeps the output readable.
+                    writer.toHandle().destroyForcibly();
                 }
             }
             assertThat(acknowledged).as(() -> text(errors)).isGreaterThanOrEqualTo(killAfter);

@@ -108,7 +108,8 @@ final class RaftDurabilityIT {
                     .contains("early");
         }
 
-        // The log no longer begins with the first command, so it must not be all that counts.
+        // The log no longer begins with the first command, so without a snapshot the node must not start from the log
+        // alone.
         for (Path file : SingleNodeRaftFixture.listFiles(fixture.snapshotDirectory(), "snapshot")) {
             damage(file);
         }

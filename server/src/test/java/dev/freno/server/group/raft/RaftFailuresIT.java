@@ -127,7 +127,7 @@ final class RaftFailuresIT {
             if (result.equals(new CommandResult.Committed())) {
                 committed++;
             } else {
-                // The two that are left may lose each other on a busy machine.
+                // On a busy machine, the two remaining nodes may lose contact, and elect a leader again.
                 assertThat(result).isIn(new CommandResult.NoLeader(), MOVED);
                 assertThat(++moves).isLessThan(MAX_MOVES);
             }

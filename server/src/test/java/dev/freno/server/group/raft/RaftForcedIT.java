@@ -98,7 +98,7 @@ final class RaftForcedIT {
             nodes.commitThrottle("job");
             nodes.awaitEqualRules();
             nodes.closeAll();
-            // Only a node that is stopped cleanly writes one at its end.
+            // Simulate a power failure: only a node that stops cleanly writes a final snapshot.
             for (Path snapshot :
                     SingleNodeRaftFixture.listFiles(nodes.fixtureOf(0).snapshotDirectory(), "snapshot.")) {
                 Files.delete(snapshot);

@@ -128,7 +128,7 @@ final class RaftGroupOfOneIT {
         awaitOneGroup();
         assertRulesOfBoth();
 
-        // As if it had ended when the last rule was there, before it noted that.
+        // Simulate a crash after the node had submitted its last rule, but before it recorded that.
         nodes.stop(first);
         Files.move(copy, nodes.dataDirectory(first).resolve("alone"));
         var _ = nodes.start(first, three);
@@ -183,17 +183,18 @@ final class RaftGroupOfOneIT {
         Path group = group(first);
         Path renamed = nodes.dataDirectory(first).resolve("renamed");
 
-        Files.move(group, renamed); // its old data is set aside
+        Files.move(group, renamed); // the old data has been moved aside
         startAloneAndStop();
 
         Files.move(group, renamed);
-        Files.createDirectories(group.resolve("current")); // the new group has begun to be made
+        // The directory of the new group has been created, but is empty.
+        Files.createDirectories(group.resolve("current"));
         startAloneAndStop();
 
         Path old = directory.resolve("old");
         StoredDataIT.copy(group, old);
         Files.move(group, renamed);
-        StoredDataIT.copy(old, group); // the new group is there, and the old one is not gone yet
+        StoredDataIT.copy(old, group); // the new group exists, and the old data is not deleted yet
         startAloneAndStop();
     }
 

@@ -42,7 +42,7 @@ final class RaftIsolationIT {
         private void run() {
             while (!over) {
                 List<Integer> leading = leading();
-                // Only one that still leads when the other has been seen to is one too many.
+                // It is a violation only if the first node still leads after the second one was seen to lead.
                 if (leading.size() > 1 && groups.get(leading.getFirst()).isLeader()) {
                     violations.add("look " + looks + ": " + leading);
                 }

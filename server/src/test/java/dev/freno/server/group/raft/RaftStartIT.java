@@ -31,7 +31,7 @@ final class RaftStartIT {
     private static Set<String> threads() {
         Set<String> names = new HashSet<>();
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            // The JDK's own pools work for all, and keep their threads for a minute.
+            // Ignore the JDK's shared pools, which keep their idle threads for a minute.
             if (!thread.getName().startsWith("ForkJoinPool")) {
                 names.add(thread.threadId() + " " + thread.getName());
             }

@@ -222,7 +222,7 @@ class OnDemandProbingTest {
             client.join();
         }
         if (readings.isDormant()) {
-            // A client may have begun to wait right after the last sleep began.
+            // A client may have begun to wait right after the store last became dormant.
             assertThat(readings.needsNewReadings(null, STATE, START)).isTrue();
         }
         readings.onBecameFollower();

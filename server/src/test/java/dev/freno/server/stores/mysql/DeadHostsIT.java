@@ -35,7 +35,7 @@ class DeadHostsIT {
         List<InstanceKey> living = List.of(
                 parseAddress(lab.replica(0).address()),
                 parseAddress(lab.replica(1).address()));
-        // A lag by position would be asked for rarely, since it stays true for a while.
+        // Uses replication-lag, because a lag by position stays valid for a while, and would be probed rarely.
         try (UnresponsiveServer full = UnresponsiveServer.withFullBacklog();
                 ProbedStore store = ProbedStore.of(lab.probeUser(), "replication-lag")) {
             List<InstanceKey> dead = deadHosts(full);
@@ -102,7 +102,7 @@ class DeadHostsIT {
 
     /** How many instances of a class survive a garbage collection. */
     private static long liveInstances(String type) throws JMException, ClassNotFoundException {
-        Class.forName(type); // of a class that is not there, none would be counted
+        Class.forName(type); // fails for a misspelled class, whose count would always be 0
         String histogram = (String) ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),

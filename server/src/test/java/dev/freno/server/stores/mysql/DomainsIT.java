@@ -60,7 +60,7 @@ class DomainsIT {
         writeToDomainTwo();
         lab.repairAllServers();
         change(above, "ignore_domain_ids = (2)");
-        // A server refuses a replica that is ahead of it.
+        // Stop the writes first, because a source rejects a replica that is ahead of it.
         lab.heartbeatWriter().pause();
         lab.repairReplica(0);
         lab.changeReplicationSource(1, above.port());
@@ -72,7 +72,7 @@ class DomainsIT {
             second.awaitValue(parseAddress(below.address()), lag -> lag < SMALL);
             lab.heartbeatWriter().pause();
             long paused = ProbedStore.MOMENTS.now().nanos();
-            // Of one that waited for this domain, the lag would be above the limit by then.
+            // If the replica's lag included the filtered domain, it would exceed the limit within this time.
             Eventually.eventually("readings while only this domain is written to", () -> {
                 writeToDomainTwo();
                 return second.awaitValue(parseAddress(below.address())).atNanos() - paused > (BEHIND + 1) * 1e9;
@@ -87,7 +87,7 @@ class DomainsIT {
             below.execute("start slave sql_thread");
             second.awaitValue(parseAddress(below.address()), lag -> lag < SMALL);
 
-            // From now on the domain comes again.
+            // The relay no longer filters the domain.
             change(above, "ignore_domain_ids = ()");
             below.execute("stop slave sql_thread");
             lab.heartbeatWriter().pause();

@@ -27,13 +27,14 @@ class GaleraIT {
         try (GaleraCluster cluster = GaleraCluster.start()) {
             InstanceKey first = parseAddress(cluster.primary().address());
             InstanceKey second = parseAddress(cluster.replica(0).address());
-            // Such a node answers only when it has caught up. It did not answer freno, which then blamed the other one.
+            // Regression: with wsrep_sync_wait, a lagging node blocks queries until it has caught up. freno's probe
+            // hung, and freno blamed the other node.
             cluster.replica(0).execute("set global wsrep_sync_wait = 1");
             try (ProbedStore store = ProbedStore.of(cluster.probeUser()).setHosts(List.of(first, second))) {
                 store.awaitValue(first, lag -> lag < 1);
                 store.awaitValue(second, lag -> lag < 1);
 
-                // Else the others would wait for it.
+                // Otherwise Galera's flow control would make the other nodes wait for this one.
                 cluster.replica(0).execute("set global wsrep_desync = on");
                 try (Connection lock = cluster.replica(0).connect();
                         Statement statement = lock.createStatement()) {
@@ -47,12 +48,13 @@ class GaleraIT {
 
                 cluster.replica(0).execute("set global wsrep_desync = off", "set global wsrep_cluster_address = ''");
                 store.awaitFailure(second, "the node is not part of its cluster");
-                // Alone it follows nobody, and was refused.
+                // Regression: the last remaining node has no replication source, and writes were refused.
                 store.awaitValue(first);
 
-                // By mistake it is made to go on by itself.
+                // An operator wrongly bootstraps the node as a cluster of its own.
                 cluster.replica(0).execute("set global wsrep_cluster_address = 'gcomm://?pc.wait_prim=no'");
-                // The reason is that too many take writes, or that each may write what the other does not get.
+                // The failure is either that too many servers accept writes, or that neither node receives the other's
+                // writes.
                 store.awaitFailure(first, " write");
                 store.awaitFailure(second, " write");
             }

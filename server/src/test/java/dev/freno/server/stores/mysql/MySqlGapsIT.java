@@ -100,7 +100,7 @@ class MySqlGapsIT {
             try (ProbedStore anotherFreno = probing(pair, pair.replica)) {
                 awaitUpToDate(anotherFreno, pair.replica, FOR_GOOD);
 
-                // From now on the primary sends it, when it comes to that.
+                // With auto-positioning, the primary sends the missing transaction, so the gap counts as lag.
                 pair.replica.execute("stop replica", "change replication source to source_auto_position=1");
                 anotherFreno.awaitValue(key(pair.replica), lag -> lag > BEHIND);
                 pair.replica.execute("start replica");

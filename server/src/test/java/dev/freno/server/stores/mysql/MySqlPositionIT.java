@@ -276,7 +276,7 @@ class MySqlPositionIT {
                         () -> store.aggregate() instanceof MetricAggregate.HighestValue);
                 first.execute("stop group_replication");
                 store.awaitFailure(key(first), "its state in the group is OFFLINE");
-                // Alone it follows nobody, and was refused.
+                // Regression: the last remaining member has no replication source, and writes were refused.
                 store.awaitValue(key(second));
                 Eventually.eventually(
                         "a writable new primary", () -> second.queryLong("select @@global.super_read_only") == 0);
@@ -284,7 +284,7 @@ class MySqlPositionIT {
                 first.execute("start group_replication");
                 awaitUpToDate(store, first);
 
-                // By mistake each has a group of its own.
+                // An operator wrongly bootstraps a second group.
                 first.execute(
                         "stop group_replication",
                         "set global group_replication_bootstrap_group = on",
@@ -297,7 +297,7 @@ class MySqlPositionIT {
 
     private static MySqlServer member(int id, int port, int... ports) {
         Path root = Path.of(System.getProperty("mysql.root"));
-        // As Debian has it, or as others do.
+        // Debian's plugin directory differs from that of other builds.
         Path debian = root.resolve("usr/lib/mysql/plugin");
         Path plugins = Files.isDirectory(debian) ? debian : root.resolve("lib/plugin");
         String seeds = IntStream.of(ports).mapToObj(seed -> "127.0.0.1:" + seed).collect(Collectors.joining(","));

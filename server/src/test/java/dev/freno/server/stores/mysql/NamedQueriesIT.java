@@ -52,7 +52,7 @@ class NamedQueriesIT {
             List<ProbedStore> all = List.of(status, local, utc);
             all.forEach(store -> store.awaitValue(replica, value -> value < 2));
             lab.delayReplica(0, Duration.ofSeconds((long) DELAY_SECONDS));
-            // In whole seconds, by the clocks of two servers.
+            // The lag has whole seconds, and is computed from the clocks of two servers.
             all.forEach(store ->
                     store.awaitValue(replica, value -> value >= DELAY_SECONDS - 1 && value < 3 * DELAY_SECONDS));
             lab.repairReplica(0);

@@ -156,11 +156,11 @@ public final class ScriptedMySqlServer implements AutoCloseable {
             byte[] command = readPacket(in);
             while (command.length > 0 && command[0] == COM_QUERY) {
                 String sql = new String(command, 1, command.length - 1, StandardCharsets.UTF_8);
-                // A connection that its client has left runs nothing here.
+                // freno's search for its abandoned queries finds none on this fake server.
                 Answer answer =
                         sql.startsWith("select id from information_schema.processlist") ? NO_ROWS : script.apply(sql);
                 if (sql.startsWith("set ") && !(answer instanceof Answer.AskForFile)) {
-                    // The driver prepares the session.
+                    // The driver sends SET statements to set up the session.
                     send(out, 1, OK);
                     command = readPacket(in);
                     continue;
@@ -179,7 +179,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
                 command = readPacket(in);
             }
         } catch (IOException e) {
-            // the client has gone
+            // the client has closed the connection
         }
     }
 
@@ -211,7 +211,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         both.writeTo(out);
         out.flush();
         readPacket(in);
-        byte[] received = new byte[64]; // the driver forgets to put it into a packet
+        byte[] received = new byte[64]; // the driver sends the password without a packet header
         int length = in.read(received);
         if (length > 0 && received[0] != TLS_HANDSHAKE) {
             leakedSecrets.add(new String(received, 0, length, StandardCharsets.UTF_8));

@@ -46,7 +46,7 @@ final class UnresponsiveServer implements AutoCloseable {
         return server;
     }
 
-    /** This server under one of its addresses, {@code 127.*}. */
+    /** Returns this server under one of its loopback addresses, {@code 127.*}. */
     InstanceKey addressOn(String address) {
         return new InstanceKey(address, socket.getLocalPort());
     }

@@ -217,7 +217,7 @@ final class QuorumTrackerTest {
 
         followers.setTimeSinceReply("b", QuorumTracker.UNREACHABLE_AFTER.multipliedBy(2));
         assertThat(quorum.drainReachabilityChanges()).isEqualTo(Map.of("b", false));
-        var _ = joined("b"); // Ratis has made a new sender
+        var _ = joined("b"); // Ratis has created a new log appender for the follower
         followers.setTimeSinceReply("b", Duration.ofDays(1));
         assertThat(quorum.drainReachabilityChanges()).isEmpty();
 

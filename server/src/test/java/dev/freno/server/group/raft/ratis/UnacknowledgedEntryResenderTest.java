@@ -56,7 +56,7 @@ final class UnacknowledgedEntryResenderTest {
         answersFor(3 * UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos(), AppendResult.SUCCESS);
         match = -1;
         answersFor(3 * UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos(), AppendResult.INCONSISTENCY);
-        next = LAST - 1; // it is being sent the rest
+        next = LAST - 1; // the follower is receiving the remaining entries
         answersFor(3 * UnacknowledgedEntryResender.ACK_TIMEOUT.toNanos(), AppendResult.SUCCESS);
         assertThat(next).isEqualTo(LAST - 1);
     }

@@ -60,13 +60,13 @@ class DormancyIT {
         return node.get("/debug/vars").body().get("probes.total").asLong();
     }
 
-    private long probesOfAnAsker() {
+    private long checkAndCountProbes() {
         assertThat(node.sendCheck(STORE).status()).isEqualTo(200);
         return probes();
     }
 
     /** Sends no checks until the store is dormant and its readings are stale. */
-    private void sleep() {
+    private void awaitDormant() {
         Eventually.eventually(
                 "dormant",
                 LocalNode.AWAIT_TIMEOUT,
@@ -89,7 +89,7 @@ class DormancyIT {
 
     @Test
     void uncheckedStoreIsProbedRarelyUntilTheNextCheck() {
-        sleep();
+        awaitDormant();
         long before = probes();
         long age = oldestReadingMillis();
         Eventually.eventually(
@@ -104,12 +104,12 @@ class DormancyIT {
             return !report().body().has("Dormant");
         });
         Eventually.eventually(
-                "full rate", LocalNode.AWAIT_TIMEOUT, this::probesOfAnAsker, now -> now >= before + FULL_RATE);
+                "full rate", LocalNode.AWAIT_TIMEOUT, this::checkAndCountProbes, now -> now >= before + FULL_RATE);
     }
 
     @Test
     void checkOfADormantStoreReturns429FromAFreshProbeOfALaggingReplica() {
-        sleep();
+        awaitDormant();
         lab.stopReplicaSqlThread(0);
         Eventually.eventually(
                 "lag",

@@ -46,8 +46,8 @@ class DormantGroupIT {
         Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
             leader = group.awaitLeader();
             followers = group.nodesOtherThan(leader);
-            assertSleeps(leader);
-            followers.forEach(DormantGroupIT::assertSleeps);
+            assertDormant(leader);
+            followers.forEach(DormantGroupIT::assertDormant);
         });
     }
 
@@ -57,7 +57,7 @@ class DormantGroupIT {
         SharedTestCluster.reset();
     }
 
-    private static void assertSleeps(LocalNode node) {
+    private static void assertDormant(LocalNode node) {
         JsonResponse report = node.get("/stores/mysql/" + STORE);
         assertThat(report.body().has("Dormant")).isTrue();
         assertThat(report.reason()).isEqualTo("STALE");

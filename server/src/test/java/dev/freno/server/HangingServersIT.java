@@ -62,7 +62,7 @@ class HangingServersIT {
         }
 
         /** Returns a number that identifies the slow query that is running now, or 0 if none is running. */
-        long slowQuestion() {
+        long slowQueryId() {
             return server.queryLong("select coalesce(max(" + slow + "), 0) from " + sessions);
         }
 
@@ -213,7 +213,7 @@ class HangingServersIT {
         Set<Long> questions = new HashSet<>();
         eventually("several questions", LocalNode.AWAIT_TIMEOUT, () -> {
             most.accumulateAndGet(kind.countSessions(), Math::max);
-            questions.add(kind.slowQuestion());
+            questions.add(kind.slowQueryId());
             assertThat(node.get(kind.path()).status()).isNotEqualTo(200);
             return questions.size() > MOST_SESSIONS + 1;
         });

@@ -93,7 +93,7 @@ class HostCheckIT {
     /** In the original freno, a host whose HTTP check returned 404 still counted for the first five seconds (D47). */
     @Test
     void hostIsExcludedWhileItsHttpCheckReturns404() {
-        awaitWhy("checked", DEAD, "HTTP_CHECK_404");
+        awaitReasonOfHost("checked", DEAD, "HTTP_CHECK_404");
         assertThat(out.requestedPaths()).isNotEmpty().containsOnly("/health?role=replica");
 
         out.setStatus(503);
@@ -101,20 +101,20 @@ class HostCheckIT {
                 "a refusal", System.nanoTime(), seen -> seen.body().contains("PROBE_FAILED"));
         assertThat(node.get("/skip-host/" + OUT).status()).isEqualTo(200);
         assertThat(node.sendCheck("checked").status()).isEqualTo(200);
-        assertThat(why("checked", DEAD)).isEqualTo("SKIPPED");
+        assertThat(reasonOfHost("checked", DEAD)).isEqualTo("SKIPPED");
         assertThat(node.get("/recover-host/" + OUT).status()).isEqualTo(200);
         assertThat(node.sendCheck("checked").reason()).isEqualTo("PROBE_FAILED");
 
         out.setStatus(404);
         watch.awaitStatus(200, System.nanoTime());
-        awaitWhy("checked", DEAD, "HTTP_CHECK_404");
+        awaitReasonOfHost("checked", DEAD, "HTTP_CHECK_404");
     }
 
-    private static void awaitWhy(String store, String host, String why) {
-        Eventually.eventually("why " + host, LocalNode.AWAIT_TIMEOUT, () -> why(store, host), why::equals);
+    private static void awaitReasonOfHost(String store, String host, String why) {
+        Eventually.eventually("why " + host, LocalNode.AWAIT_TIMEOUT, () -> reasonOfHost(store, host), why::equals);
     }
 
-    private static String why(String store, String host) {
+    private static String reasonOfHost(String store, String host) {
         return node.get("/stores/mysql/" + store)
                 .body()
                 .get("Metrics")
@@ -155,7 +155,7 @@ class HostCheckIT {
 
     @Test
     void ignoredHostsReceiveNoHttpCheck() {
-        assertThat(why("checked", "127.0.0.12:" + NO_DATABASE)).isEqualTo("IGNORED");
+        assertThat(reasonOfHost("checked", "127.0.0.12:" + NO_DATABASE)).isEqualTo("IGNORED");
         assertThat(ignored.requestedPaths()).isEmpty();
     }
 
@@ -163,7 +163,7 @@ class HostCheckIT {
     @Test
     void ipv6HostIsExcludedWhileItsHttpCheckReturns404() {
         node.awaitCheckStatus("ipv6", 200);
-        awaitWhy("ipv6", "[::1]:" + NO_DATABASE, "HTTP_CHECK_404");
+        awaitReasonOfHost("ipv6", "[::1]:" + NO_DATABASE, "HTTP_CHECK_404");
     }
 
     @Test

@@ -91,7 +91,7 @@ class PatroniIT {
                 try (Connection connection = connect(cluster.address(member), "");
                         Statement statement = connection.createStatement()) {
                     while (!Thread.currentThread().isInterrupted()) {
-                        look(member, statement);
+                        pollMember(member, statement);
                         LockSupport.parkNanos(PAUSE_NANOS);
                     }
                 } catch (SQLException down) {
@@ -101,7 +101,7 @@ class PatroniIT {
             }
         }
 
-        private void look(int member, Statement statement) throws SQLException {
+        private void pollMember(int member, Statement statement) throws SQLException {
             long began = System.nanoTime();
             boolean leads;
             long newest;
@@ -147,13 +147,13 @@ class PatroniIT {
         }
 
         /** Returns the time from which the member certainly accepted no more writes. */
-        long goneNanos(int member) {
+        long writesEndedNanos(int member) {
             return Eventually.eventually(
                     "the end of the old primary", Eventually.DEFAULT_TIMEOUT, () -> gone.get(member), Objects::nonNull);
         }
 
         /** Returns the time by which all the given standbys had replayed the write. */
-        long followedNanos(Seen write, int... followers) {
+        long replayedNanos(Seen write, int... followers) {
             return IntStream.of(followers)
                     .mapToLong(member -> seen.stream()
                             .filter(each -> each.member == member && each.newest >= write.beganNanos)
@@ -165,7 +165,7 @@ class PatroniIT {
         }
 
         /** Waits until each of the members has been polled once more. */
-        void awaitLooks(int... members) {
+        void awaitPolls(int... members) {
             long fromNanos = System.nanoTime();
             Eventually.eventually(
                     "a look at all",
@@ -292,7 +292,7 @@ class PatroniIT {
         try (CheckPoller watch = CheckPoller.start(node.port(), "/check/watch/postgresql/orders")) {
             // Record some checks of the healthy cluster first.
             watch.awaitResponseCount(200);
-            witness.awaitLooks(IntStream.range(0, MEMBERS).toArray());
+            witness.awaitPolls(IntStream.range(0, MEMBERS).toArray());
             long beganNanos = System.nanoTime();
             begin.run();
             Seen first = witness.awaitWrite(old, beganNanos);
@@ -306,15 +306,15 @@ class PatroniIT {
                     .orElseThrow();
             watch.awaitResponseCount(200, allowed.answeredNanos());
 
-            long goneNanos = witness.goneNanos(old);
+            long goneNanos = witness.writesEndedNanos(old);
             int[] followers = IntStream.range(0, MEMBERS)
                     .filter(member -> member != first.member && (comesBack || member != old))
                     .toArray();
             List<CheckPoller.RecordedResponse> checks = watch.responses();
-            witness.awaitLooks(followers);
+            witness.awaitPolls(followers);
             Change change = new Change(
                     (first.doneNanos - witness.lastWriteNanos(old)) / NANOS,
-                    (witness.followedNanos(first, followers) - first.doneNanos) / NANOS,
+                    (witness.replayedNanos(first, followers) - first.doneNanos) / NANOS,
                     (allowed.answeredNanos() - first.doneNanos) / NANOS,
                     checks.stream()
                             .filter(each -> each.status() == 200)
@@ -398,7 +398,7 @@ class PatroniIT {
                 cluster.freeze(old);
                 long fromNanos = witness.awaitWrite(old, beganNanos).doneNanos + ALLOWED_NANOS;
                 watch.awaitResponseCount(300, fromNanos);
-                witness.awaitLooks(old);
+                witness.awaitPolls(old);
                 long toNanos = witness.lastWriteNanos(old);
                 List<CheckPoller.RecordedResponse> checks = watch.responsesBetween(fromNanos, toNanos);
                 LOG.warn("{} checks in {} s", checks.size(), (toNanos - fromNanos) / NANOS);

@@ -75,16 +75,16 @@ final class SecuredGroupIT {
     }
 
     private int status(LocalNode node, String target, String... headers) {
-        HttpResponse<String> answer = ask(node, target, headers);
+        HttpResponse<String> answer = sendRequest(node, target, headers);
         return answer == null ? 0 : answer.statusCode();
     }
 
     private String body(LocalNode node, String target) {
-        HttpResponse<String> answer = ask(node, target, "Authorization", "Bearer " + TOKEN);
+        HttpResponse<String> answer = sendRequest(node, target, "Authorization", "Bearer " + TOKEN);
         return answer == null ? "" : answer.body();
     }
 
-    private @Nullable HttpResponse<String> ask(LocalNode node, String target, String... headers) {
+    private @Nullable HttpResponse<String> sendRequest(LocalNode node, String target, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + node.port() + target))
                 .timeout(AWAIT_TIMEOUT);
         if (headers.length > 0) {

@@ -109,7 +109,7 @@ class WarmFollowersIT {
 
     @Test
     void followersKeepProbingAtALowerRate() {
-        probesOfFollowersWhileTheLeaderMakesMany().forEach((follower, count) -> {
+        countFollowerProbes().forEach((follower, count) -> {
             assertThat(count).isLessThan(MANY / 2);
             long before = probes(follower);
             Eventually.eventually("probes of a follower", LocalNode.AWAIT_TIMEOUT, () -> probes(follower) > before);
@@ -123,7 +123,7 @@ class WarmFollowersIT {
     }
 
     /** Counts each follower's probes while the leader makes many. Starts again if the leader changes meanwhile. */
-    private Map<LocalNode, Long> probesOfFollowersWhileTheLeaderMakesMany() {
+    private Map<LocalNode, Long> countFollowerProbes() {
         while (true) {
             long changes = leadershipChanges();
             settle();
@@ -161,7 +161,7 @@ class WarmFollowersIT {
             assertThat(watches).allMatch(watch -> watch.responses().stream().noneMatch(seen -> seen.status() == 200));
             awaitLeader(STORE, 500);
             lab.repairAllServers();
-            var _ = probesOfFollowersWhileTheLeaderMakesMany();
+            var _ = countFollowerProbes();
             Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
                 LocalNode next = group.awaitLeader();
                 assertThat(memcached.readValue(key(STEADY))).isPresent();

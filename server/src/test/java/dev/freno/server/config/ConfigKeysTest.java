@@ -193,11 +193,11 @@ class ConfigKeysTest {
         Set<String> names = keys().stream().map(Placed::path).collect(Collectors.toCollection(TreeSet::new));
         names.addAll(List.of(CLUSTER, CLUSTER + ".Metrics.m"));
         for (String path : names) {
-            assertThat(known(path)).as("keys in '%s'", path).isEqualTo(documented(path));
+            assertThat(acceptedKeys(path)).as("keys in '%s'", path).isEqualTo(documented(path));
         }
     }
 
-    private Set<String> known(String path) throws IOException {
+    private Set<String> acceptedKeys(String path) throws IOException {
         ObjectNode root = base();
         ObjectNode object = at(root, path);
         Set<String> known = new TreeSet<>();

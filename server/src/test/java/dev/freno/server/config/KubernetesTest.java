@@ -70,7 +70,7 @@ class KubernetesTest {
      * Returns a manifest after a round trip through the Kubernetes model, which rejects unknown fields and converts
      * values of the wrong type.
      */
-    private static JsonNode understood(JsonNode object) {
+    private static JsonNode roundTrip(JsonNode object) {
         Class<?> type = KINDS.get(
                 object.path("apiVersion").asString() + " " + object.path("kind").asString());
         assertThat(type)
@@ -91,7 +91,7 @@ class KubernetesTest {
 
     private static boolean isKept(JsonNode object) {
         try {
-            return understood(object).equals(object);
+            return roundTrip(object).equals(object);
         } catch (IllegalArgumentException e) {
             return false; // the manifest has an unknown field, or lacks a required one
         }
@@ -109,7 +109,7 @@ class KubernetesTest {
     void everyManifestFieldSurvivesParsingByTheKubernetesModel() {
         assertThat(objects)
                 .hasSize(5)
-                .allSatisfy(object -> assertThat(understood(object)).isEqualTo(object));
+                .allSatisfy(object -> assertThat(roundTrip(object)).isEqualTo(object));
     }
 
     /** Proves that the schema check above can fail. */

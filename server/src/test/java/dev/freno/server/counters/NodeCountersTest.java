@@ -122,14 +122,14 @@ class NodeCountersTest {
 
     @Test
     void timeWithoutALeaderAccumulatesOnlyWhileThereIsNoLeader() {
-        assertThat(withoutLeaderAfterALookAt(1)).hasSeconds(0);
+        assertThat(timeWithoutLeaderAt(1)).hasSeconds(0);
         group.leader = null;
-        assertThat(withoutLeaderAfterALookAt(3)).hasSeconds(2);
+        assertThat(timeWithoutLeaderAt(3)).hasSeconds(2);
         group.leader = "other";
-        assertThat(withoutLeaderAfterALookAt(9)).hasSeconds(2);
+        assertThat(timeWithoutLeaderAt(9)).hasSeconds(2);
     }
 
-    private Duration withoutLeaderAfterALookAt(long seconds) {
+    private Duration timeWithoutLeaderAt(long seconds) {
         counters.accumulateTimeWithoutLeader(at(seconds));
         return counters.timeWithoutLeader();
     }

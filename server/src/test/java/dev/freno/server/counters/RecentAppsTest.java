@@ -13,7 +13,7 @@ class RecentAppsTest {
     private final AtomicReference<Moment> now = new AtomicReference<>(new Moment(1, 1_000_000_000L));
     private final RecentApps recent = new RecentApps(now::get);
 
-    private void saw(String app, String remote) {
+    private void recordCheck(String app, String remote) {
         recent.recordCheck(app, remote, now.get());
     }
 
@@ -23,19 +23,19 @@ class RecentAppsTest {
 
     @Test
     void newCheckUpdatesTheLastCheckTimeOfTheApp() {
-        saw("a", "10.0.0.1");
+        recordCheck("a", "10.0.0.1");
         advance(Duration.ofMinutes(3));
         assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastAppCheck(1_000_000, 3));
 
-        saw("a", "10.0.0.1");
+        recordCheck("a", "10.0.0.1");
         assertThat(recent.lastChecksByClient(0)).containsEntry("a/10.0.0.1", new LastAppCheck(1_000_180, 0));
     }
 
     @Test
     void reportOfTheLastMinutesOmitsOlderApps() {
-        saw("old", "h");
+        recordCheck("old", "h");
         advance(Duration.ofMinutes(10));
-        saw("new", "h");
+        recordCheck("new", "h");
 
         assertThat(recent.lastChecksByClient(10)).containsOnlyKeys("old/h", "new/h");
         assertThat(recent.lastChecksByClient(9)).containsOnlyKeys("new/h");
@@ -43,7 +43,7 @@ class RecentAppsTest {
 
     @Test
     void recentAppEntriesExpireAfterADay() {
-        saw("a", "h");
+        recordCheck("a", "h");
         advance(RecentApps.RETENTION.plusSeconds(1));
 
         assertThat(recent.lastChecksByClient(0)).isEmpty();
@@ -52,9 +52,9 @@ class RecentAppsTest {
     @Test
     void floodOfNewAppsDoesNotEvictAnAppThatChecksRegularly() {
         for (int i = 0; i < 3 * RecentApps.MAX_ENTRIES; i++) {
-            saw("flood-" + i, "h");
+            recordCheck("flood-" + i, "h");
             if (i % 100 == 0) {
-                saw("regular", "h");
+                recordCheck("regular", "h");
             }
         }
 
@@ -66,15 +66,15 @@ class RecentAppsTest {
     @Test
     void newAppsAreAdmittedAtALimitedRateOnceTheListIsFull() {
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
-            saw("old-" + i, "h");
+            recordCheck("old-" + i, "h");
         }
         recent.lastChecksByClient(0);
         for (int second = 0; second < 3; second++) {
             advance(Duration.ofSeconds(1));
             for (int i = 0; i < RecentApps.MAX_ADMISSIONS; i++) {
-                saw("flood-" + second + "-" + i, "h");
+                recordCheck("flood-" + second + "-" + i, "h");
             }
-            saw("late", "h");
+            recordCheck("late", "h");
         }
 
         assertThat(recent.lastChecksByClient(0))
@@ -84,25 +84,25 @@ class RecentAppsTest {
 
     @Test
     void clientAddressIsTruncatedAndSanitized() {
-        saw("a", "x".repeat(65) + "\n");
-        saw("a", "1.2.3.4,\u0001\u00e9");
+        recordCheck("a", "x".repeat(65) + "\n");
+        recordCheck("a", "1.2.3.4,\u0001\u00e9");
 
         assertThat(recent.lastChecksByClient(0)).containsOnlyKeys("a/" + "x".repeat(64), "a/1.2.3.4,??");
     }
 
     @Test
     void lastCheckTimeOfAnAppCoversItsSubAppsAndAllAddresses() {
-        saw("Batch:archive", "10.0.0.1");
+        recordCheck("Batch:archive", "10.0.0.1");
         advance(Duration.ofMinutes(3));
-        saw("batch:clean", "10.0.0.2");
-        saw("batch", "10.0.0.3");
+        recordCheck("batch:clean", "10.0.0.2");
+        recordCheck("batch", "10.0.0.3");
 
         assertThat(recent.lastCheckSecondsByApp())
                 .containsExactlyInAnyOrderEntriesOf(
                         Map.of("batch", 1_000_180L, "batch:archive", 1_000_000L, "batch:clean", 1_000_180L));
 
         for (int i = 0; i < RecentApps.MAX_ENTRIES; i++) {
-            saw("flood-" + i, "h");
+            recordCheck("flood-" + i, "h");
         }
         assertThat(recent.lastCheckSecondsByApp()).isNull();
     }

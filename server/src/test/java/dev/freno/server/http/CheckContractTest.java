@@ -262,8 +262,8 @@ class CheckContractTest {
         try (ExecutorService clients = Executors.newFixedThreadPool(4)) {
             List<Future<?>> asking = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                asking.add(clients.submit(() -> askOften("/check/normal/mysql/over", 429)));
-                asking.add(clients.submit(() -> askOften("/check/low/mysql/ok?p=low", 200)));
+                asking.add(clients.submit(() -> checkRepeatedly("/check/normal/mysql/over", 429)));
+                asking.add(clients.submit(() -> checkRepeatedly("/check/low/mysql/ok?p=low", 200)));
             }
             for (Future<?> client : asking) {
                 client.get();
@@ -271,7 +271,7 @@ class CheckContractTest {
         }
     }
 
-    private boolean askOften(String target, int expected) throws IOException {
+    private boolean checkRepeatedly(String target, int expected) throws IOException {
         try (RawHttpClient client = new RawHttpClient(node.port)) {
             for (int i = 0; i < 500; i++) {
                 client.send("HEAD " + target + " HTTP/1.1\r\nHost: freno\r\n\r\n");

@@ -30,9 +30,9 @@ class CheckCostTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
             long[] loops = loops(node).stream().mapToLong(Thread::threadId).toArray();
-            ask(client); // warms up lazy initialization and the JIT compiler
+            sendChecks(client); // warms up lazy initialization and the JIT compiler
             long before = sum(threads.getThreadAllocatedBytes(loops));
-            ask(client);
+            sendChecks(client);
             long taken = sum(threads.getThreadAllocatedBytes(loops)) - before;
 
             assertThat(taken / CHECKS).isBetween(1L, (long) MAX_BYTES);
@@ -47,7 +47,7 @@ class CheckCostTest {
                 .toList();
     }
 
-    private static void ask(RawHttpClient client) throws IOException {
+    private static void sendChecks(RawHttpClient client) throws IOException {
         for (int i = 0; i < CHECKS; i++) {
             client.send("HEAD /check/app/mysql/ok HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(client.readResponse(true).status()).isEqualTo(200);

@@ -33,7 +33,7 @@ class DormantStoreTest {
     void start() {
         node = new TestNode();
         node.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
-        sleep(node);
+        makeDormant(node);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ class DormantStoreTest {
     /**
      * Makes the store dormant: advances the clock by more than a minute, and records a last value that is still fresh.
      */
-    private static void sleep(TestNode slept) {
+    private static void makeDormant(TestNode slept) {
         slept.moments.advance(Duration.ofSeconds(61));
         read(slept, 0.3);
         slept.moments.advance(Duration.ofSeconds(1));

@@ -215,7 +215,7 @@ class FastCheckHandlerTest {
         if (isComplete(ours) && isComplete(oracle)) {
             assertThat(ours).describedAs(what).isEqualTo(oracle);
         } else {
-            String shorter = known(ours.length() < oracle.length() ? ours : oracle);
+            String shorter = withoutEndMarker(ours.length() < oracle.length() ? ours : oracle);
             assertThat(ours).describedAs(what).startsWith(shorter);
             assertThat(oracle).describedAs(what).startsWith(shorter);
         }
@@ -225,11 +225,11 @@ class FastCheckHandlerTest {
         return transcript.endsWith("{\"StatusCode\":200,\"Message\":\"OK\"}\n");
     }
 
-    private static String known(String transcript) {
+    private static String withoutEndMarker(String transcript) {
         return transcript.replace("<reset>", "").replace("<open>", "");
     }
 
-    private static String ask(String method, String target, String... headers) {
+    private static String requestText(String method, String target, String... headers) {
         StringBuilder text = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: freno\r\n");
         for (String header : headers) {
             text.append(header).append("\r\n");
@@ -241,7 +241,7 @@ class FastCheckHandlerTest {
     void fastPathMatchesTheRegularHandlerForEveryTarget() throws Exception {
         for (String target : TARGETS) {
             for (String method : List.of("GET", "HEAD")) {
-                String request = ask(method, target);
+                String request = requestText(method, target);
                 assertSame(method + " " + target, List.of(request, request + request, END));
             }
         }
@@ -251,8 +251,8 @@ class FastCheckHandlerTest {
     void fastPathMatchesTheRegularHandlerForEveryHeader() throws Exception {
         for (List<String> headers : List.of(HEADERS, ODDITIES)) {
             for (String header : headers) {
-                String request = ask("GET", "/check/app/mysql/over", header);
-                String before = ask("HEAD", "/check/app/mysql/ok");
+                String request = requestText("GET", "/check/app/mysql/over", header);
+                String before = requestText("HEAD", "/check/app/mysql/ok");
                 assertAlike(header, List.of(request, END));
                 assertAlike("later: " + header, List.of(before + before + request, before, END));
             }
@@ -261,10 +261,10 @@ class FastCheckHandlerTest {
 
     @Test
     void fastPathMatchesTheRegularHandlerForRequestsSplitAtAnyByte() throws Exception {
-        String text = ask("HEAD", "/check/app/mysql/ok")
-                + ask("GET", "/check/app/mysql/two")
-                + ask("POST", "/check/app/mysql/ok")
-                + ask("PRI", "*")
+        String text = requestText("HEAD", "/check/app/mysql/ok")
+                + requestText("GET", "/check/app/mysql/two")
+                + requestText("POST", "/check/app/mysql/ok")
+                + requestText("PRI", "*")
                 + END;
         for (int cut = 1; cut < text.length(); cut++) {
             assertSame("cut at " + cut, List.of(text.substring(0, cut), text.substring(cut)));
@@ -315,7 +315,7 @@ class FastCheckHandlerTest {
         boolean rare = random.nextInt(4) == 0;
         String target = TARGETS.get(random.nextInt(rare ? TARGETS.size() : 12));
         String method = METHODS.get(random.nextInt(odd ? METHODS.size() : rare ? METHODS.size() - 1 : 2));
-        return ask(method, target, headers.toArray(String[]::new));
+        return requestText(method, target, headers.toArray(String[]::new));
     }
 
     private static String mutated(String text, Random random) {
@@ -358,21 +358,21 @@ class FastCheckHandlerTest {
     void cachedResponseMatchesTheRegularHandlerAsTimeAndStoresChange() throws Exception {
         Random random = new Random(SEED);
         for (String store : List.of("ok", "over", "equal", "cold", "nohosts", "broken", "two", "missing")) {
-            String check = ask("GET", "/check/app/mysql/" + store);
+            String check = requestText("GET", "/check/app/mysql/" + store);
             try (RawHttpClient ours = new RawHttpClient(fast.port);
                     RawHttpClient oracle = new RawHttpClient(plain.port)) {
                 for (int round = 0; round < ROUNDS; round++) {
                     assertThat(ours.send(check).readResponse(false))
                             .describedAs("%s, seed %d, round %d", store, SEED, round)
                             .isEqualTo(oracle.send(check).readResponse(false));
-                    moveOn(random);
+                    advanceClocks(random);
                 }
             }
         }
     }
 
     /** Advances the clocks by a few milliseconds or by up to two seconds, and sometimes records new values. */
-    private void moveOn(Random random) {
+    private void advanceClocks(Random random) {
         Duration time = Duration.ofNanos(random.nextLong(random.nextInt(8) == 0 ? 2_000_000_000 : 5_000_000));
         boolean isRead = random.nextInt(4) == 0;
         double value = random.nextInt(3) / 2.0;
@@ -389,7 +389,7 @@ class FastCheckHandlerTest {
 
     @Test
     void http2PrefaceAfterACheckDoesNotSwitchToHttp2() throws Exception {
-        String check = ask("HEAD", "/check/app/mysql/ok");
+        String check = requestText("HEAD", "/check/app/mysql/ok");
         String preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
         assertSame("at once", List.of(check + preface));
         assertSame("in parts", List.of(check, preface.substring(0, 5), preface.substring(5)));
@@ -398,9 +398,9 @@ class FastCheckHandlerTest {
     @Test
     void recentAppsRecordTheForwardedForHeader() throws Exception {
         try (RawHttpClient client = new RawHttpClient(fast.port)) {
-            client.send(ask("HEAD", "/check/proxied/mysql/ok", "X-Forwarded-For: 10.7.7.7, 10.8.8.8"));
+            client.send(requestText("HEAD", "/check/proxied/mysql/ok", "X-Forwarded-For: 10.7.7.7, 10.8.8.8"));
             client.readResponse(true);
-            client.send(ask("HEAD", "/check/direct/mysql/ok"));
+            client.send(requestText("HEAD", "/check/direct/mysql/ok"));
             client.readResponse(true);
         }
         assertThat(fast.counters.recentApps().lastChecksByClient(0))
@@ -412,7 +412,7 @@ class FastCheckHandlerTest {
     void dateHeaderAdvancesWithTheClock() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
-            String check = ask("HEAD", "/check/app/mysql/missing");
+            String check = requestText("HEAD", "/check/app/mysql/missing");
             assertThat(client.send(check).readResponse(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:05 GMT");
             node.moments.advance(Duration.ofSeconds(1));
             assertThat(client.send(check).readResponse(true).header("date")).isEqualTo("Fri, 02 Jan 2026 03:04:06 GMT");
@@ -423,7 +423,7 @@ class FastCheckHandlerTest {
     void lossOfLeadershipAffectsTheNextCheckOfAConnection() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
-            String check = ask("HEAD", "/check/app/mysql/ok");
+            String check = requestText("HEAD", "/check/app/mysql/ok");
             assertThat(client.send(check).readResponse(true).status()).isEqualTo(200);
             node.group.leading = false;
             assertThat(client.send(check).readResponse(true).status()).isEqualTo(404);
@@ -436,7 +436,7 @@ class FastCheckHandlerTest {
     void exceptionInTheFastPathReturns500AndIsCounted() throws Exception {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port)) {
-            String check = ask("GET", "/check/app/mysql/ok");
+            String check = requestText("GET", "/check/app/mysql/ok");
             assertThat(client.send(check).readResponse(false).status()).isEqualTo(200);
             node.group.bug = new IllegalStateException("a bug, on purpose");
             assertThat(client.send(check).readResponse(false).status()).isEqualTo(500);
@@ -449,9 +449,9 @@ class FastCheckHandlerTest {
         try (TestNode node = new TestNode();
                 RawHttpClient client = new RawHttpClient(node.port);
                 RawHttpClient deaf = new RawHttpClient(node.port)) {
-            client.send(ask("HEAD", "/check/app/mysql/ok"));
+            client.send(requestText("HEAD", "/check/app/mysql/ok"));
             assertThat(client.readResponse(true).status()).isEqualTo(200);
-            deaf.send(ask("GET", "/check/app/mysql/ok").repeat(50));
+            deaf.send(requestText("GET", "/check/app/mysql/ok").repeat(50));
             assertThat(deaf.readResponse(false).status()).isEqualTo(200);
 
             TestNode.await(node.api.close());

@@ -72,7 +72,7 @@ class ForwardingFaultsTest {
      * Sends a request, advances the follower's clock once the leader has received the request, and returns the
      * response.
      */
-    private Response askedFor(String target, Duration passing) {
+    private Response requestAndAdvanceClock(String target, Duration passing) {
         CompletableFuture<Response> answer = follower.requestAsync("GET", target);
         leader.awaitRequests(1);
         follower.moments.advance(passing);
@@ -82,7 +82,7 @@ class ForwardingFaultsTest {
     @Test
     void checkForwardedToAHungLeaderTimesOutAsNoLeader() {
         leader.setScript(line -> SILENCE);
-        isNoLeader(askedFor(CHECK, CHECK_LIMIT));
+        isNoLeader(requestAndAdvanceClock(CHECK, CHECK_LIMIT));
         assertThat(follower.metricValue("freno_forwarded_requests_total.check.no_leader"))
                 .isEqualTo(1);
         assertThat(follower.metricValue("check.app.unknown.total")).isEqualTo(1);
@@ -145,7 +145,7 @@ class ForwardingFaultsTest {
                 ScriptedLeader.leaderResponse("another", 200, "{}"))) {
             leader.requests.clear();
             leader.setScript(line -> broken);
-            isNoLeader(askedFor(CHECK, CHECK_LIMIT));
+            isNoLeader(requestAndAdvanceClock(CHECK, CHECK_LIMIT));
             leader.setScript(line -> leading(200, "{}"));
             assertThat(follower.get(CHECK).status()).isEqualTo(200);
         }
@@ -188,7 +188,7 @@ class ForwardingFaultsTest {
     void idleFollowerWaitsForANewLeaderDespiteAnEarlierFailure() throws Exception {
         leader.setScript(line -> NOT_LEADING);
         try (RawHttpClient client = new RawHttpClient(follower.port);
-                TestNode successor = successor()) {
+                TestNode successor = createNewLeader()) {
             failFor(client, CHECK_LIMIT);
             follower.moments.advance(Duration.ofMinutes(1));
 
@@ -239,14 +239,14 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(2);
-        try (TestNode successor = successor()) {
+        try (TestNode successor = createNewLeader()) {
             follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(check.join().header("x-freno-leader")).isEqualTo("new");
 
             follower.moments.advance(Duration.ofMillis(199));
             follower.awaitPendingForwardedRequests(1);
-            followUntilDone(command);
+            advanceClockUntilDone(command);
             isUnknown(command.join());
             assertThat(successor.get("/throttled-apps").body()).isEqualTo("{}\n");
             assertThat(leader.countRequestsTo(COMMAND)).isEqualTo(1);
@@ -257,7 +257,7 @@ class ForwardingFaultsTest {
      * Advances the clock until the response arrives. The event loop notices the leader change at an unknown time, and
      * then waits 200 ms.
      */
-    private void followUntilDone(CompletableFuture<Response> answer) {
+    private void advanceClockUntilDone(CompletableFuture<Response> answer) {
         Eventually.eventually(
                 "done",
                 Eventually.DEFAULT_TIMEOUT,
@@ -277,7 +277,7 @@ class ForwardingFaultsTest {
         });
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(1);
-        try (TestNode successor = successor()) {
+        try (TestNode successor = createNewLeader()) {
             follower.group.becomeFollowerOf("new", successor.address());
             assertThat(follower.get("/check/app/mysql/ok").status()).isEqualTo(200);
             go.complete(null);
@@ -363,7 +363,7 @@ class ForwardingFaultsTest {
         isUnchanged(follower.get(COMMAND));
     }
 
-    private static TestNode successor() {
+    private static TestNode createNewLeader() {
         TestNode successor = new TestNode();
         successor.group.serviceId = "new";
         return successor;
@@ -375,7 +375,7 @@ class ForwardingFaultsTest {
         CompletableFuture<Response> check = follower.requestAsync("GET", CHECK);
         CompletableFuture<Response> command = follower.requestAsync("GET", COMMAND);
         leader.awaitRequests(4);
-        try (TestNode successor = successor()) {
+        try (TestNode successor = createNewLeader()) {
             follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(command.join().status()).isEqualTo(200);
@@ -396,7 +396,7 @@ class ForwardingFaultsTest {
         follower.awaitPendingForwardedRequests(1);
         CompletableFuture<Response> check = follower.requestAsync("GET", "/check/app/mysql/ok");
         follower.awaitPendingForwardedRequests(2);
-        try (TestNode successor = successor()) {
+        try (TestNode successor = createNewLeader()) {
             follower.group.becomeFollowerOf("new", successor.address());
             assertThat(check.join().status()).isEqualTo(200);
             assertThat(check.join().header("x-freno-leader")).isEqualTo("new");

@@ -148,7 +148,8 @@ class ForwardingGroupIT {
         NodeGroupSettings.Raft settings =
                 new NodeGroupSettings.Raft(address, addresses, directory.resolve("data" + nodes.size()), false);
         Announced group = new Announced(
-                RaftGroup.open(settings, null, new Unheard(), CLOCK, why -> System.out.println("died: " + why)),
+                RaftGroup.open(
+                        settings, null, new IgnoringListener(), CLOCK, why -> System.out.println("died: " + why)),
                 announced);
         TestNode http =
                 new TestNode(HttpLimits.DEFAULT, 60, NodeConfig.FollowerRequestMode.FORWARD, group, CLOCK, SECRET);
@@ -156,7 +157,7 @@ class ForwardingGroupIT {
         return new RaftNode(group, http);
     }
 
-    private static final class Unheard implements GroupListener {
+    private static final class IgnoringListener implements GroupListener {
         @Override
         public void leadershipChanged(boolean leading) {}
 
@@ -226,7 +227,7 @@ class ForwardingGroupIT {
         }
     }
 
-    private static List<PeerQueryClient.PeerReply> askOthers(RaftNode node) {
+    private static List<PeerQueryClient.PeerReply> queryOtherNodes(RaftNode node) {
         Vertx vertx = node.http().vertx;
         ForwardedRequest question = new ForwardedRequest(
                 AccessLevel.OBSERVE,
@@ -249,8 +250,8 @@ class ForwardingGroupIT {
         return TestNode.await(answers.future());
     }
 
-    private static long told(RaftNode asking) {
-        return askOthers(asking).stream()
+    private static long countReplies(RaftNode asking) {
+        return queryOtherNodes(asking).stream()
                 .filter(PeerQueryClient.PeerReply.Answered.class::isInstance)
                 .count();
     }
@@ -259,12 +260,12 @@ class ForwardingGroupIT {
     void everyNodeCanQueryAllOtherRunningNodes() {
         awaitAnswers();
         for (RaftNode asking : nodes) {
-            eventually("both answer", Eventually.DEFAULT_TIMEOUT, () -> told(asking), count -> count == 2);
+            eventually("both answer", Eventually.DEFAULT_TIMEOUT, () -> countReplies(asking), count -> count == 2);
         }
         nodes.removeFirst().close();
         for (RaftNode asking : nodes) {
-            eventually("one answers", Eventually.DEFAULT_TIMEOUT, () -> told(asking), count -> count == 1);
-            assertThat(askOthers(asking)).hasSize(2);
+            eventually("one answers", Eventually.DEFAULT_TIMEOUT, () -> countReplies(asking), count -> count == 1);
+            assertThat(queryOtherNodes(asking)).hasSize(2);
         }
     }
 

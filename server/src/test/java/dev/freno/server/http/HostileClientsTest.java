@@ -71,7 +71,7 @@ class HostileClientsTest {
      */
     private static RawHttpClient connectAndGetFirstResponse(String request) throws Exception {
         List<RawHttpClient> clients = new ArrayList<>();
-        untilItTells(() -> {
+        repeatUntilConclusive(() -> {
             long connecting = System.nanoTime();
             clients.add(connect());
             return isRequestAnswered(clients.getLast(), request, connecting);
@@ -85,11 +85,11 @@ class HostileClientsTest {
 
     private interface Attempt {
         /** Throws if the node misbehaves, and returns false if the machine was too slow for a conclusive result. */
-        boolean tells() throws Exception;
+        boolean isConclusive() throws Exception;
     }
 
-    private static void untilItTells(Attempt attempt) throws Exception {
-        for (int tries = 1; !attempt.tells(); tries++) {
+    private static void repeatUntilConclusive(Attempt attempt) throws Exception {
+        for (int tries = 1; !attempt.isConclusive(); tries++) {
             assertThat(tries).as("tries on a machine that is too slow").isLessThan(20);
         }
     }
@@ -123,7 +123,7 @@ class HostileClientsTest {
      */
     @Test
     void stallOfTheNodeDoesNotDisconnectAnIdleClient() throws Exception {
-        untilItTells(() -> {
+        repeatUntilConclusive(() -> {
             try (RawHttpClient client = connect()) {
                 ((VertxInternal) node.vertx)
                         .nettyEventLoopGroup()
@@ -321,7 +321,7 @@ class HostileClientsTest {
 
     @Test
     void connectionWithRegularRequestsStaysOpen() throws Exception {
-        untilItTells(() -> {
+        repeatUntilConclusive(() -> {
             long began = System.nanoTime();
             try (RawHttpClient client = connect()) {
                 long asked = began;

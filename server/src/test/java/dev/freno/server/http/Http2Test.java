@@ -41,7 +41,7 @@ class Http2Test {
      * Sends a request from the client's event loop. From another thread, the body could arrive and be lost before a
      * handler is set.
      */
-    private Answered ask(HttpClient client, HttpMethod method, String target) {
+    private Answered sendRequest(HttpClient client, HttpMethod method, String target) {
         Promise<Answered> promise = Promise.promise();
         node.vertx.runOnContext(go -> client.request(method, node.port, "127.0.0.1", target)
                 .compose(HttpClientRequest::send)
@@ -61,16 +61,18 @@ class Http2Test {
                 new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(upgrade));
 
         for (int i = 0; i < 3; i++) {
-            Answered check = ask(client, HttpMethod.GET, "/check/app/mysql/over");
+            Answered check = sendRequest(client, HttpMethod.GET, "/check/app/mysql/over");
             assertThat(check.version()).isEqualTo(HttpVersion.HTTP_2);
             assertThat(check.status()).isEqualTo(429);
             assertThat(check.body()).startsWith("{\"StatusCode\":429,");
         }
-        assertThat(ask(client, HttpMethod.HEAD, "/check/app/mysql/ok").status()).isEqualTo(200);
-        assertThat(ask(client, HttpMethod.HEAD, "/status").body()).isEmpty();
-        assertThat(ask(client, HttpMethod.GET, "/throttle-app/a").status()).isEqualTo(200);
-        assertThat(ask(client, HttpMethod.POST, "/status").status()).isEqualTo(405);
-        assertThat(ask(client, HttpMethod.GET, "/nope").body()).isEqualTo("404 page not found\n");
+        assertThat(sendRequest(client, HttpMethod.HEAD, "/check/app/mysql/ok").status())
+                .isEqualTo(200);
+        assertThat(sendRequest(client, HttpMethod.HEAD, "/status").body()).isEmpty();
+        assertThat(sendRequest(client, HttpMethod.GET, "/throttle-app/a").status())
+                .isEqualTo(200);
+        assertThat(sendRequest(client, HttpMethod.POST, "/status").status()).isEqualTo(405);
+        assertThat(sendRequest(client, HttpMethod.GET, "/nope").body()).isEqualTo("404 page not found\n");
     }
 
     @ParameterizedTest

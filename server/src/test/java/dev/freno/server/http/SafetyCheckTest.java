@@ -73,7 +73,7 @@ class SafetyCheckTest {
         store.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(value, now.nanos() - 12_000_000), now);
     }
 
-    private String ask(String target) throws Exception {
+    private String statusAndBody(String target) throws Exception {
         Response response = node.get(target);
         return response.status() + " " + response.body();
     }
@@ -99,7 +99,7 @@ class SafetyCheckTest {
                         .append(", GET ")
                         .append(target)
                         .append(" → ");
-                transcript.append(ask(target));
+                transcript.append(statusAndBody(target));
             }
         }
         GoldenFiles.assertMatches("safety-checks.txt", transcript.toString());
@@ -111,19 +111,21 @@ class SafetyCheckTest {
         for (int second = 0; second < 3; second++) {
             node.moments.advance(Duration.ofSeconds(1));
             read(primary, 20);
-            assertThat(ask("/check/app/mysql/orders")).startsWith("429 ").contains("Recovery period not complete");
+            assertThat(statusAndBody("/check/app/mysql/orders"))
+                    .startsWith("429 ")
+                    .contains("Recovery period not complete");
         }
         node.moments.advance(Duration.ofSeconds(1));
         read(primary, 20);
-        assertThat(ask("/check/app/mysql/orders")).startsWith("200 ");
+        assertThat(statusAndBody("/check/app/mysql/orders")).startsWith("200 ");
     }
 
     /** The original freno creates counters for every store name that a client invents. */
     @Tag("all-features")
     @Test
     void checkOfAnUnconfiguredStoreIsCountedForTheFallbackStore() throws Exception {
-        ask("/check/app/mysql/invented-1");
-        ask("/check/app/mysql/invented-2");
+        statusAndBody("/check/app/mysql/invented-1");
+        statusAndBody("/check/app/mysql/invented-2");
         assertThat(node.get("/debug/vars").body())
                 .contains("\"check.app.mysql.orders.total\":2")
                 .doesNotContain("invented");
@@ -132,10 +134,10 @@ class SafetyCheckTest {
     @Test
     void lowPriorityCheckIsRefusedWhileARequiredStoreBlocksLowPriority() throws Exception {
         read(primary, 80);
-        ask("/check/app/mysql/orders");
-        assertThat(ask("/check/app/mysql/primary?p=low")).startsWith("417 ");
-        assertThat(ask("/check/app/mysql/orders?p=low")).startsWith("417 ");
-        assertThat(ask("/check/app/mysql/other?p=low")).startsWith("200 ");
+        statusAndBody("/check/app/mysql/orders");
+        assertThat(statusAndBody("/check/app/mysql/primary?p=low")).startsWith("417 ");
+        assertThat(statusAndBody("/check/app/mysql/orders?p=low")).startsWith("417 ");
+        assertThat(statusAndBody("/check/app/mysql/other?p=low")).startsWith("200 ");
     }
 
     @Test

@@ -60,13 +60,13 @@ class TlsForwardingTest {
      * Sends a follower a check that its leader allows, and asserts the status. If a refusal is expected, the follower's
      * clock runs in real time, because a faster clock would time out before the leader's certificate is verified.
      */
-    private static void answers(
+    private static void assertForwardedStatus(
             int expected, WebSettings leader, String leaderHost, WebSettings follower, GroupSecret... secrets) {
         try (TestNode leads = TestNode.withWebSettings(leader, secrets);
                 TestNode follows = TestNode.withWebSettings(follower, secrets)) {
             leads.group.serviceId = "leader:1";
             follows.group.becomeFollowerOf("leader:1", new InstanceKey(leaderHost, leads.port));
-            CompletableFuture<Integer> status = asking(follows, follower);
+            CompletableFuture<Integer> status = checkInBackground(follows, follower);
             long[] passed = {System.nanoTime()};
             eventually("answered", () -> {
                 if (expected == NO_LEADER) {
@@ -80,7 +80,7 @@ class TlsForwardingTest {
         }
     }
 
-    private static CompletableFuture<Integer> asking(TestNode node, WebSettings web) {
+    private static CompletableFuture<Integer> checkInBackground(TestNode node, WebSettings web) {
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> {
             try {
@@ -105,31 +105,31 @@ class TlsForwardingTest {
 
     @Test
     void leaderWithTheSameCertificateIsTrustedUnderAnyName() throws Exception {
-        answers(ALLOWED, web(ours), HOST, web(ours));
-        answers(ALLOWED, web(ours), OTHER_NAME, web(ours));
+        assertForwardedStatus(ALLOWED, web(ours), HOST, web(ours));
+        assertForwardedStatus(ALLOWED, web(ours), OTHER_NAME, web(ours));
     }
 
     @Test
     void leaderWithAnotherCertificateNeedsATrustedCaAndAMatchingName() throws Exception {
-        answers(NO_LEADER, web(ours), HOST, web(others));
+        assertForwardedStatus(NO_LEADER, web(ours), HOST, web(others));
 
         String chain = Files.readString(others.serverCertificate()) + Files.readString(ours.authority());
         Path file = Files.writeString(directory.resolve("chain.pem"), chain);
         WebSettings withAuthority = web(file, others, ClientAuthMode.NO_CERTIFICATE);
-        answers(ALLOWED, web(ours), HOST, withAuthority);
-        answers(NO_LEADER, web(ours), OTHER_NAME, withAuthority);
+        assertForwardedStatus(ALLOWED, web(ours), HOST, withAuthority);
+        assertForwardedStatus(NO_LEADER, web(ours), OTHER_NAME, withAuthority);
     }
 
     @Test
     void leaderWithTheGroupSecretNeedsNoTrustedCertificate() throws Exception {
-        answers(ALLOWED, web(ours), OTHER_NAME, web(others), SECRET);
+        assertForwardedStatus(ALLOWED, web(ours), OTHER_NAME, web(others), SECRET);
     }
 
     @Test
     void followerPresentsItsCertificateToALeaderThatRequiresOne() throws Exception {
         WebSettings strict = web(ours.serverCertificate(), ours, ClientAuthMode.MUST_SHOW_ONE);
         WebSettings follower = web(ours.serverCertificate(), ours, ClientAuthMode.MAY_SHOW_ONE);
-        answers(ALLOWED, strict, HOST, follower);
-        answers(ALLOWED, strict, HOST, follower, SECRET);
+        assertForwardedStatus(ALLOWED, strict, HOST, follower);
+        assertForwardedStatus(ALLOWED, strict, HOST, follower, SECRET);
     }
 }

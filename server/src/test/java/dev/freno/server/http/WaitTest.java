@@ -55,7 +55,7 @@ class WaitTest {
                 "waiting", Eventually.DEFAULT_TIMEOUT, () -> waitedAt.waitingCheckCount(), now -> now == count);
     }
 
-    private List<CompletableFuture<Response>> asking(TestNode asked, int count) {
+    private List<CompletableFuture<Response>> startWaitingChecks(TestNode asked, int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> asked.requestAsync(i % 2 == 0 ? "GET" : "HEAD", CHECK))
                 .toList();
@@ -168,7 +168,7 @@ class WaitTest {
 
     @Test
     void shutdownAnswersAllWaitingChecksImmediately() {
-        List<CompletableFuture<Response>> answers = asking(node, 50);
+        List<CompletableFuture<Response>> answers = startWaitingChecks(node, 50);
         awaitWaiting(node, 50);
         Future<Void> closed = node.api.close();
         assertThat(answers).allMatch(answer -> answer.join().status() == 429);
@@ -179,7 +179,7 @@ class WaitTest {
     void forwardedChecksWaitOnTheLeaderWithoutDelayingOtherChecks() throws IOException {
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
-            List<CompletableFuture<Response>> answers = asking(follower, 100);
+            List<CompletableFuture<Response>> answers = startWaitingChecks(follower, 100);
             awaitWaiting(node, 100);
             assertThat(follower.waitingCheckCount()).isZero();
             assertThat(follower.get("/check/app/mysql/over").status()).isEqualTo(429);
@@ -198,7 +198,7 @@ class WaitTest {
         node.group.leading = false;
         try (TestNode follower = TestNode.createFollower()) {
             follower.group.becomeFollowerOf(LEADER, node.address());
-            asking(follower, 20);
+            startWaitingChecks(follower, 20);
             Eventually.eventually("refused", () -> node.metricValue("check.app.total") > 5);
             node.group.leading = true;
             awaitWaiting(node, 20);
@@ -224,7 +224,7 @@ class WaitTest {
         HttpLimits limits = GracefulStopTest.draining(Duration.ofSeconds(8));
         try (TestNode follower = new TestNode(limits, 60, NodeConfig.FollowerRequestMode.FORWARD)) {
             follower.group.becomeFollowerOf(LEADER, node.address());
-            List<CompletableFuture<Response>> answers = asking(follower, 20);
+            List<CompletableFuture<Response>> answers = startWaitingChecks(follower, 20);
             awaitWaiting(node, 20);
             Future<Void> closed = follower.api.close();
             assertThat(answers).allMatch(answer -> answer.join().status() == 429);
@@ -238,7 +238,7 @@ class WaitTest {
         try (TestNode next = TestNode.createFollower()) {
             next.group.serviceId = "next";
             next.group.becomeFollowerOf(LEADER, node.address());
-            List<CompletableFuture<Response>> answers = new ArrayList<>(asking(next, 10));
+            List<CompletableFuture<Response>> answers = new ArrayList<>(startWaitingChecks(next, 10));
             awaitWaiting(node, 10);
 
             next.group.leading = true;
@@ -258,7 +258,7 @@ class WaitTest {
     void waitingCheckMovesToTheNewLeaderWhenItsNodeStepsDown() {
         try (TestNode old = TestNode.createFollower()) {
             old.group.leading = true;
-            List<CompletableFuture<Response>> answers = asking(old, 10);
+            List<CompletableFuture<Response>> answers = startWaitingChecks(old, 10);
             awaitWaiting(old, 10);
             old.group.becomeFollowerOf(LEADER, node.address());
             old.triggerWaitingCheckReevaluation();

@@ -100,7 +100,7 @@ class StoreHostInventoryTest {
         fetches.remove().run();
     }
 
-    private List<String> told(Class<? extends Event> kind) {
+    private List<String> publishedEvents(Class<? extends Event> kind) {
         return events.stream().filter(kind::isInstance).map(Event::toString).toList();
     }
 
@@ -127,8 +127,8 @@ class StoreHostInventoryTest {
         fails(12 * SECOND, "down");
         answers(24 * SECOND, ONE);
         assertThat(heard).containsExactly(List.of(ONE));
-        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
-        assertThat(told(Event.HostDiscoveryRecovered.class)).hasSize(1);
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(publishedEvents(Event.HostDiscoveryRecovered.class)).hasSize(1);
     }
 
     @Test
@@ -139,7 +139,7 @@ class StoreHostInventoryTest {
         inventory.refreshIfDue(5 * SECOND);
         inventory.refreshIfDue(60 * SECOND);
         assertThat(inventory.state().failure()).isEqualTo("no answer within 5 s");
-        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class)).hasSize(1);
         assertThat(fetches).hasSize(1);
         source.answer = DiscoveredHosts.of(List.of(ONE));
         fetches.remove().run();
@@ -180,10 +180,10 @@ class StoreHostInventoryTest {
         fails(0, "no answer");
         fails(2 * SECOND, "no such pool");
         fails(4 * SECOND, "no such pool");
-        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class)).hasSize(1);
         fails(MINUTE, "no such pool");
         fails(3 * MINUTE, "no such pool");
-        assertThat(told(Event.HostDiscoveryFailed.class))
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class))
                 .hasSize(2)
                 .last()
                 .asString()
@@ -348,10 +348,10 @@ class StoreHostInventoryTest {
     void ongoingDiscoveryFailureIsPublishedAgainForANewSubscriber() {
         fails(0, "refused");
         fails(20 * SECOND, "refused");
-        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(1);
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class)).hasSize(1);
         inventory.addSubscriber(MAIN, host -> true, hosts -> {});
         fails(40 * SECOND, "refused");
-        assertThat(told(Event.HostDiscoveryFailed.class)).hasSize(2);
+        assertThat(publishedEvents(Event.HostDiscoveryFailed.class)).hasSize(2);
     }
 
     /**

@@ -136,7 +136,7 @@ class StoreHostListTest {
     }
 
     /** Returns a probe status in which hosts are reachable, and do or do not replicate from the primary. */
-    private static HostProbeStatus following(boolean follows) {
+    private static HostProbeStatus reachableHosts(boolean follows) {
         return new HostProbeStatus() {
             @Override
             public boolean isReachable(InstanceKey host) {
@@ -170,7 +170,7 @@ class StoreHostListTest {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         DiscoveredHosts said =
                 answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
-        StoreHostList later = lookedAt(both, said, following(true), 1, 3600);
+        StoreHostList later = lookedAt(both, said, reachableHosts(true), 1, 3600);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         assertThat(later.describeHostsMissingFromDiscovery())
                 .isEqualTo("kept while they answer: b:1 (not listed, but running)");
@@ -179,7 +179,7 @@ class StoreHostListTest {
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
         later = lookedAt(later, answer("a"), host -> host.host().equals("a"), 3621, 3640);
         assertThat(later.hosts()).isEqualTo(answer("a").hosts());
-        later = lookedAt(later, said, following(true), 3641, 3660);
+        later = lookedAt(later, said, reachableHosts(true), 3641, 3660);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
     }
 
@@ -188,11 +188,11 @@ class StoreHostListTest {
         StoreHostList both = StoreHostList.fromDiscoveredHosts(null, answer("a b"), 0);
         DiscoveredHosts said =
                 answer("a").withUnlistedHosts(Set.of(), answer("b").hosts());
-        StoreHostList later = lookedAt(both, said, following(false), 1, 300);
+        StoreHostList later = lookedAt(both, said, reachableHosts(false), 1, 300);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
-        later = lookedAt(later, said, following(false), 301, 700);
+        later = lookedAt(later, said, reachableHosts(false), 301, 700);
         assertThat(later.hosts()).isEqualTo(answer("a").hosts());
-        later = lookedAt(later, answer("a b"), following(false), 701, 710);
+        later = lookedAt(later, answer("a b"), reachableHosts(false), 701, 710);
         assertThat(later.hosts()).isEqualTo(answer("a b").hosts());
     }
 }

@@ -60,7 +60,7 @@ class HostChecksTest {
     }
 
     /** Advances time until the next HTTP check is sent, and returns that time. */
-    private long nextAsked(long fromMillis) {
+    private long advanceToNextCheck(long fromMillis) {
         int before = questions.size();
         for (long millis = fromMillis; millis <= fromMillis + 2 * INTERVAL; millis += 10) {
             checks.startDueChecks(millis * MILLI);
@@ -86,13 +86,13 @@ class HostChecksTest {
     @Test
     void everyStatusExcept404Passes() {
         checks.setHosts(List.of(ONE));
-        long asked = nextAsked(0);
+        long asked = advanceToNextCheck(0);
         for (int status : List.of(404, 200, 404, 500, 404, 302, 404, 403, 404, 410)) {
             answer(status);
             assertThat(checks.latestResult(ONE))
                     .as("status %d", status)
                     .isEqualTo(status == 404 ? HostCheckResult.NOT_FOUND : HostCheckResult.PASSED);
-            asked = nextAsked(asked + 10);
+            asked = advanceToNextCheck(asked + 10);
         }
         assertThat(observer.recorded)
                 .containsExactly("404", "200", "404", "500", "404", "302", "404", "403", "404", "410");
@@ -104,7 +104,7 @@ class HostChecksTest {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         answer(404);
-        nextAsked(10);
+        advanceToNextCheck(10);
         questions.getLast().answer().fail("refused");
         assertThat(checks.latestResult(ONE)).isEqualTo(HostCheckResult.FAILED);
         assertThat(observer.recorded).containsExactly("404", "failed");
@@ -126,10 +126,10 @@ class HostChecksTest {
         checks.setHosts(List.of(ONE));
         checks.startDueChecks(0);
         answer(200);
-        long second = nextAsked(10);
+        long second = advanceToNextCheck(10);
         assertThat(second).isBetween(10L, INTERVAL + 10);
         answer(200);
-        assertThat(nextAsked(second + 10)).isBetween(second + INTERVAL, second + INTERVAL + 10);
+        assertThat(advanceToNextCheck(second + 10)).isBetween(second + INTERVAL, second + INTERVAL + 10);
     }
 
     @Test
@@ -189,7 +189,7 @@ class HostChecksTest {
         checks.startDueChecks(MILLI);
         assertThat(questions).hasSize(2);
         answer(200);
-        nextAsked(10);
+        advanceToNextCheck(10);
         assertThat(questions).hasSize(3);
     }
 
@@ -261,13 +261,13 @@ class HostChecksTest {
     @Test
     void eachChangeOfResultIsPublishedOnce() {
         checks.setHosts(List.of(ONE));
-        long asked = nextAsked(0);
+        long asked = advanceToNextCheck(0);
         for (int status : List.of(200, 404, 404, 503, 503)) {
             answer(status);
-            asked = nextAsked(asked + 10);
+            asked = advanceToNextCheck(asked + 10);
         }
         questions.getLast().answer().fail("refused");
-        nextAsked(asked + 10);
+        advanceToNextCheck(asked + 10);
         answer(200);
         assertThat(events)
                 .containsExactly(

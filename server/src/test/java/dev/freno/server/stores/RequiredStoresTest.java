@@ -63,7 +63,7 @@ class RequiredStoresTest {
         List.of(orders, middle, primary).forEach(store -> read(store, 1));
     }
 
-    private static CheckRequest asks(String store) {
+    private static CheckRequest checkRequest(String store) {
         return CheckRequest.forWriteCheck("job", "mysql", store);
     }
 
@@ -79,12 +79,12 @@ class RequiredStoresTest {
         read(orders, 1);
         read(middle, 1);
         assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
-        assertThat(checker.check(asks("orders")).reason()).isEqualTo(CheckReason.STALE);
+        assertThat(checker.check(checkRequest("orders")).reason()).isEqualTo(CheckReason.STALE);
 
         StoreState lastKnown = primary.report(new DiscoveryStatus("static list", 1, 0L, null, null))
                 .withLastKnownValues(now)
                 .state();
-        assertThat(checker.explain(asks("orders"), orders.state(), Map.of(primary.key(), lastKnown), now)
+        assertThat(checker.explain(checkRequest("orders"), orders.state(), Map.of(primary.key(), lastKnown), now)
                         .verdict()
                         .reason())
                 .isEqualTo(CheckReason.OK);
@@ -95,21 +95,21 @@ class RequiredStoresTest {
         group.leading = true;
         readAll();
         now = new Moment(10 * SECOND, 0);
-        assertThat(checker.needsNewReadings(asks("orders"))).as("awake").isFalse();
+        assertThat(checker.needsNewReadings(checkRequest("orders"))).as("awake").isFalse();
         assertThat(dormancy.becomeDormantIfIdle(now.nanos()))
                 .as("asked about just now")
                 .isFalse();
         now = new Moment(20 * SECOND, 0);
         assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
 
-        assertThat(checker.needsNewReadings(asks("orders"))).isTrue();
+        assertThat(checker.needsNewReadings(checkRequest("orders"))).isTrue();
         CompletableFuture<Void> renewed =
-                checker.awaitNewReadings(asks("orders")).toCompletableFuture();
+                checker.awaitNewReadings(checkRequest("orders")).toCompletableFuture();
         assertThat(renewed).isNotDone();
         now = new Moment(20 * SECOND + 1, 0);
         read(primary, 6);
         assertThat(renewed).isDone();
-        assertThat(checker.check(asks("orders")).reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+        assertThat(checker.check(checkRequest("orders")).reason()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
 
     @Test
@@ -117,7 +117,7 @@ class RequiredStoresTest {
         group.leading = true;
         readAll();
         read(primary, 6);
-        checker.check(asks("orders"));
+        checker.check(checkRequest("orders"));
         assertThat(List.of(orders, middle, primary))
                 .extracting(store -> store.isLowPriorityBlocked(now.nanos()))
                 .containsExactly(false, false, true);
@@ -131,8 +131,9 @@ class RequiredStoresTest {
         read(primary, 6);
         primary.setWriteRefusalPeriod(new WriteRefusalPeriod(now.nanos(), now.nanos()));
         now = new Moment(now.nanos() + 7 * SECOND, 0);
-        CheckVerdict refused = checker.check(asks("orders"));
-        assertThat(checker.retryAfterSeconds(asks("orders"), refused, now)).isEqualTo(7);
+        CheckVerdict refused = checker.check(checkRequest("orders"));
+        assertThat(checker.retryAfterSeconds(checkRequest("orders"), refused, now))
+                .isEqualTo(7);
     }
 
     @Test

@@ -303,17 +303,17 @@ class RunningStoresTest {
     void reloadDuringARefusalPublishesItsEndButNoSecondStart() {
         start(new Cluster("main", "a"));
         lags.put("a", 5.0);
-        Eventually.eventually("refusal", () -> told(Event.StoreRefusesWrites.class) == 1);
+        Eventually.eventually("refusal", () -> countEvents(Event.StoreRefusesWrites.class) == 1);
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 2, 5 * SECOND)));
         assertThat(checker.retryAfterSeconds(
                         CheckRequest.forWriteCheck("job", "mysql", "main"), check("main"), MOMENTS.now()))
                 .isPositive();
         reload(null, new Cluster("main", "a").metrics(new MetricSpec("lag", 6, 5 * SECOND)));
-        Eventually.eventually("end", () -> told(Event.StoreAllowsWrites.class) == 1);
-        assertThat(told(Event.StoreRefusesWrites.class)).isEqualTo(1);
+        Eventually.eventually("end", () -> countEvents(Event.StoreAllowsWrites.class) == 1);
+        assertThat(countEvents(Event.StoreRefusesWrites.class)).isEqualTo(1);
     }
 
-    private long told(Class<? extends Event> kind) {
+    private long countEvents(Class<? extends Event> kind) {
         return List.copyOf(events).stream().filter(kind::isInstance).count();
     }
 

@@ -95,19 +95,19 @@ class SplitBrainCheckTest {
     }
 
     /** Makes these nodes one cluster, in which all replicate to each other. */
-    private void together(ScriptedServer... nodes) {
-        List.of(nodes).forEach(node -> sees(node, nodes));
+    private void formCluster(ScriptedServer... nodes) {
+        List.of(nodes).forEach(node -> setReportedMembers(node, nodes));
     }
 
     /** Sets the cluster members that one node reports. */
-    private void sees(ScriptedServer node, ScriptedServer... nodes) {
+    private void setReportedMembers(ScriptedServer node, ScriptedServer... nodes) {
         boolean tells = cluster.isEmpty() && nodes.length > 1;
         node.replicatingFrom(tells ? nodes : new ScriptedServer[0]).view =
                 new ClusterView(nodes.length, 0, cluster, node.address.toString());
     }
 
     /** Makes all connections to these servers fail from now on. */
-    private static void die(ServerException why, ScriptedServer... servers) {
+    private static void failConnections(ServerException why, ScriptedServer... servers) {
         for (ScriptedServer server : servers) {
             server.breaks = why;
             server.refuses = why;
@@ -123,18 +123,18 @@ class SplitBrainCheckTest {
     void clusterSplitInTwoFailsOnBothSides(String name) {
         cluster = name;
         ScriptedServer three = new ScriptedServer(4);
-        together(primary, one, two, three);
+        formCluster(primary, one, two, three);
         store.listHosts(primary, one, two, three).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
-        together(primary, one);
-        together(two, three);
+        formCluster(primary, one);
+        formCluster(two, three);
         store.advanceTime(Duration.ofSeconds(1));
         boolean isNamed = cluster.isEmpty();
         assertThat(List.of(newest(primary), newest(one)))
                 .allMatch(reading -> reading.contains(isNamed ? "db:3 may write" : "split brain: more nodes"));
         assertThat(List.of(newest(two), newest(three)))
                 .allMatch(reading -> reading.contains(isNamed ? "db:1 may write" : "split brain: more nodes"));
-        together(primary, one, two, three);
+        formCluster(primary, one, two, three);
         store.advanceTime(Duration.ofSeconds(1));
         assertThat(store.allowsWrites()).isTrue();
     }
@@ -162,11 +162,11 @@ class SplitBrainCheckTest {
     void twoNodeClusterRefusesWritesWhileOneNodeTimesOut(String name) {
         begin(name, 1);
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
-        together(primary, one);
+        formCluster(primary, one);
         store.listHosts(primary, one, replica).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
-        die(SILENCE, one);
-        together(primary);
+        failConnections(SILENCE, one);
+        formCluster(primary);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(newest(replica)).contains("db:2 may write");
         assertThat(store.allowsWrites()).isFalse();
@@ -177,10 +177,10 @@ class SplitBrainCheckTest {
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void lastOfThreeNodesHasNoLagWhenTheOthersStopTogether(String name) {
         begin(name, 2);
-        together(primary, one, two);
+        formCluster(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), one, two);
-        together(primary);
+        failConnections(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), one, two);
+        formCluster(primary);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(newest(primary)).startsWith("Value[value=0.0");
         assertThat(store.allowsWrites()).isTrue();
@@ -194,23 +194,23 @@ class SplitBrainCheckTest {
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void writesStayAllowedWhileANodeJoinsAndLeaves(String name) {
         begin(name, 1);
-        together(primary, one);
+        formCluster(primary, one);
         two.replicatingFrom().view = ClusterView.OUTSIDE;
         store.listHosts(primary, one, two).advanceTime(MOMENT);
         for (ScriptedServer first : List.of(primary, one, two)) {
             ScriptedServer[] all = {primary, one, two};
-            together(all);
+            formCluster(all);
             if (first == two) {
-                sees(primary, primary, one);
+                setReportedMembers(primary, primary, one);
             }
             allowsFor(MOMENT);
-            together(all);
+            formCluster(all);
             allowsFor(MOMENT);
-            together(primary, one);
-            sees(first, all);
+            formCluster(primary, one);
+            setReportedMembers(first, all);
             two.replicatingFrom().view = ClusterView.OUTSIDE;
             allowsFor(MOMENT);
-            together(primary, one);
+            formCluster(primary, one);
             allowsFor(MOMENT);
         }
     }
@@ -221,10 +221,10 @@ class SplitBrainCheckTest {
     void brokenOrUnreachableReplicasAreNotASplitBrain(String name) {
         begin(name, 2);
         ScriptedServer replica = new ScriptedServer(4).replicatingFrom(primary);
-        together(primary, one);
+        formCluster(primary, one);
         store.listHosts(primary, one, two.replicatingFrom(one), replica).advanceTime(MOMENT);
         two.replicatingFrom();
-        die(SILENCE, replica);
+        failConnections(SILENCE, replica);
         allowsFor(Duration.ofSeconds(3));
     }
 
@@ -236,14 +236,14 @@ class SplitBrainCheckTest {
     @ValueSource(strings = {"", "aaaa-bbbb"})
     void stoppedNodeAllowsWritesButOneThatTimesOutDoesNot(String name) {
         begin(name, 1);
-        together(primary, one, two);
+        formCluster(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
-        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
+        failConnections(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
         allowsFor(Duration.ofSeconds(3));
-        die(SILENCE, two);
+        failConnections(SILENCE, two);
         store.advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites()).as("it may write").isFalse();
-        die(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
+        failConnections(ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON), two);
         restart();
         store.listHosts(primary, one, two).advanceTime(Duration.ofSeconds(3));
         assertThat(store.allowsWrites())
@@ -261,11 +261,11 @@ class SplitBrainCheckTest {
         cluster = name;
         one.id = primary.id;
         two.id = primary.id;
-        together(primary, one, two);
+        formCluster(primary, one, two);
         store.listHosts(primary, one, two).advanceTime(MOMENT);
         assertThat(store.allowsWrites()).isTrue();
-        die(SILENCE, two);
-        together(primary, one);
+        failConnections(SILENCE, two);
+        formCluster(primary, one);
         store.advanceTime(Duration.ofSeconds(10));
         assertThat(store.allowsWrites()).isFalse();
     }
@@ -278,7 +278,7 @@ class SplitBrainCheckTest {
         restart();
         primary.view = new ClusterView(1);
         store.listHosts(primary, one, two, new ScriptedServer(9)).advanceTime(MOMENT);
-        die(SILENCE, two);
+        failConnections(SILENCE, two);
         allowsFor(Duration.ofSeconds(3));
     }
 
@@ -290,7 +290,7 @@ class SplitBrainCheckTest {
         cluster = "aaaa-bbbb";
         ScriptedServer replica = new ScriptedServer(4);
         ScriptedServer otherName = new ScriptedServer(5);
-        together(primary, one, two);
+        formCluster(primary, one, two);
         otherName.view = primary.view;
         store.addUnlistedServer(otherName)
                 .listHosts(primary, one, two, replica.replicatingFrom(otherName))
@@ -302,7 +302,7 @@ class SplitBrainCheckTest {
     @Test
     void unlistedNodesWithoutAdvertisedAddressesFailWithAdvice() {
         cluster = "aaaa-bbbb";
-        together(primary, one, two);
+        formCluster(primary, one, two);
         store.listHosts(primary, one).advanceTime(MOMENT);
         assertThat(newest(one)).contains("list them, or set wsrep_node_incoming_address");
     }

@@ -3,7 +3,7 @@ package dev.freno.server.trials;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.trials.TrialNode.Store;
+import dev.freno.server.trials.LagVerifyingNode.Store;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -27,7 +27,7 @@ class OwnHeartbeatsIT {
     private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     private static MariaDbCluster lab;
-    private static TrialNode node;
+    private static LagVerifyingNode node;
     private static volatile boolean writing = true;
     private static volatile boolean replicasWrite;
 
@@ -44,7 +44,7 @@ class OwnHeartbeatsIT {
         List<MariaDbTestServer> servers = lab.servers();
         servers.forEach(server ->
                 Thread.ofPlatform().daemon().name("beats of " + server.name()).start(() -> write(server)));
-        node = new TrialNode(
+        node = new LagVerifyingNode(
                 "\"MetricQuery\": \"heartbeat:meta.beats\",", new Store("replicas", lab.replica(0), lab.replica(1)));
     }
 

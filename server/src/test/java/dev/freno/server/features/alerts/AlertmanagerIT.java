@@ -63,7 +63,7 @@ class AlertmanagerIT {
     }
 
     /** Posts an alert to Alertmanager, as Prometheus does. */
-    private void tell(Instant since, Instant until) {
+    private void postAlert(Instant since, Instant until) {
         String body = "[{\"labels\":{\"alertname\":\"OrdersSlow\"},\"startsAt\":\"%s\",\"endsAt\":\"%s\"}]"
                 .formatted(since, until);
         eventually("the alert is taken", LocalNode.AWAIT_TIMEOUT, () -> {
@@ -111,7 +111,7 @@ class AlertmanagerIT {
             LocalNode asked = group.nodesOtherThan(leader).getFirst();
             try (ChildProcess _ = alertmanager(program.orElseThrow(), asked.port())) {
                 Instant since = Instant.now();
-                tell(since, since.plusSeconds(300));
+                postAlert(since, since.plusSeconds(300));
                 JsonNode first = await(asked, "the alert holds", rule -> rule.has("Reason"));
                 assertThat(first.path("Reason").asString()).isEqualTo("alert OrdersSlow");
                 // there may be no leader for a moment
@@ -128,11 +128,11 @@ class AlertmanagerIT {
                         asked,
                         "it is put off under another leader",
                         rule -> rule.path("ExpireAt").asString("").compareTo(end) > 0);
-                tell(since, Instant.now());
+                postAlert(since, Instant.now());
                 await(asked, "it goes with the alert", JsonNode::isMissingNode);
                 awaitEvent(asked, "\"Reason\":\"alert OrdersSlow is over\"");
 
-                tell(Instant.now(), Instant.now().plusSeconds(300));
+                postAlert(Instant.now(), Instant.now().plusSeconds(300));
                 await(asked, "it comes again", rule -> rule.has("Reason"));
             }
             await(asked, "it ends by itself", JsonNode::isMissingNode);

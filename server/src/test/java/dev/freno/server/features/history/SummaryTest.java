@@ -16,7 +16,7 @@ class SummaryTest {
     private final StoreTimeSeries store =
             new StoreTimeSeries(STEPS.count(), HistorySegment.maxTimeSeriesPerQuery(STEPS));
 
-    private void silent(int from, int to) {
+    private void recordTimeouts(int from, int to) {
         for (int i = from; i < to; i++) {
             store.addDataPoint(
                     i,
@@ -40,7 +40,7 @@ class SummaryTest {
         }
     }
 
-    private void well(int from, int to) {
+    private void recordHealthyValues(int from, int to) {
         for (int i = from; i < to; i++) {
             store.addDataPoint(
                     i, new MetricCheckResult("default", CheckReason.OK, 0, 1, SimulatedHistoryNode.R3, 0, null));
@@ -63,8 +63,8 @@ class SummaryTest {
     /** Regression: the summary named the moment without values at startup, rather than a lag of several minutes. */
     @Test
     void summaryNamesTheLagRatherThanMissingValuesAtStartup() {
-        silent(0, 1);
-        well(1, 6);
+        recordTimeouts(0, 1);
+        recordHealthyValues(1, 6);
         behind(6, 18);
 
         assertThat(text())
@@ -75,14 +75,14 @@ class SummaryTest {
     /** Regression: the summary read "for 17 s between 02:08 and 02:08". */
     @Test
     void summaryOfAShortRefusalNamesASingleMinute() {
-        well(0, 6);
+        recordHealthyValues(0, 6);
         behind(6, 8);
         assertThat(text()).startsWith("main1 refused writes for 20 s at 08:27 UTC. ");
     }
 
     @Test
     void summaryNamesALongUnreachableHostAfterTheLaggingOne() {
-        silent(0, 18);
+        recordTimeouts(0, 18);
         behind(18, 20);
 
         assertThat(text())
@@ -92,7 +92,7 @@ class SummaryTest {
 
     @Test
     void summaryNamesAnUnreachableHostWhenNothingElseFailed() {
-        silent(3, 4);
+        recordTimeouts(3, 4);
 
         assertThat(text()).contains("main1-r1:3306 had no value at 08:26. No app asked.");
     }
@@ -100,8 +100,8 @@ class SummaryTest {
     /** Regression: the summary read "took writes all the time", although no node had run for minutes. */
     @Test
     void summaryMentionsAPeriodWithoutData() {
-        well(0, 24);
-        well(42, 60);
+        recordHealthyValues(0, 24);
+        recordHealthyValues(42, 60);
         assertThat(text())
                 .isEqualTo(
                         "main1 was within its thresholds from 08:26 to 08:36 UTC; nothing is known of 3 min in between."
@@ -114,7 +114,7 @@ class SummaryTest {
      */
     @Test
     void summaryOfAHealthyStoreStillListsThrottledApps() {
-        well(0, 60);
+        recordHealthyValues(0, 60);
         for (int i = 0; i < 60; i++) {
             store.addDataPoint(i, "archiver", CheckReason.THRESHOLD_EXCEEDED, 10);
         }

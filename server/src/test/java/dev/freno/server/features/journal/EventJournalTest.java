@@ -64,7 +64,7 @@ class EventJournalTest {
         return new EventJournal(writer, "n1:1", where, KEPT, this::now, older -> {});
     }
 
-    private void tell(EventJournal journal, Event... events) {
+    private void addEvents(EventJournal journal, Event... events) {
         for (Event event : events) {
             journal.addEvent(event, EventEntry.of(event, "id-" + ids.incrementAndGet(), now().epochMillis(), "n1:1"));
         }
@@ -90,7 +90,7 @@ class EventJournalTest {
                 .toList();
     }
 
-    private static EventJournal.EventQuery about(
+    private static EventJournal.EventQuery queryAbout(
             @Nullable String app, @Nullable String store, @Nullable EventTopic topic) {
         return new EventJournal.EventQuery(0, Long.MAX_VALUE, app, store, Set.of("r1"), topic, 100);
     }
@@ -98,7 +98,7 @@ class EventJournalTest {
     @Test
     void journalRecordsTheAuthorAddressAndReasonOfACommand() {
         try (EventJournal journal = open(null)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
 
             assertThat(journal.findEvents(newest(1)).entries()).singleElement().satisfies(entry -> {
                 assertThat(entry.text())
@@ -115,7 +115,7 @@ class EventJournalTest {
     @Test
     void journalOmitsTheErrorDetailsOfAFailedProbe() {
         try (EventJournal journal = open(null)) {
-            tell(
+            addEvents(
                     journal,
                     fails("no access for freno_account"),
                     new Event.LeadershipChanged(true),
@@ -142,15 +142,17 @@ class EventJournalTest {
                     new RuleCommand.RecoverHost("r1", RuleOrigin.ofTimestampOnly(0)), ANN, CommandOutcome.DONE);
             Event ofOther = new Event.RuleCommandHandled(
                     new RuleCommand.RecoverHost("r9", RuleOrigin.ofTimestampOnly(0)), ANN, CommandOutcome.DONE);
-            tell(journal, THROTTLED, everywhere, ofHost, ofOther, refuses(), new Event.LeadershipChanged(true));
+            addEvents(journal, THROTTLED, everywhere, ofHost, ofOther, refuses(), new Event.LeadershipChanged(true));
 
-            assertThat(journal.findEvents(about(null, "mysql/main1", null)).entries())
+            assertThat(journal.findEvents(queryAbout(null, "mysql/main1", null)).entries())
                     .hasSize(4);
-            assertThat(journal.findEvents(about(null, "main1", null)).entries()).hasSize(4);
-            assertThat(journal.findEvents(about(null, "mysql/main2", null)).entries())
+            assertThat(journal.findEvents(queryAbout(null, "main1", null)).entries())
+                    .hasSize(4);
+            assertThat(journal.findEvents(queryAbout(null, "mysql/main2", null)).entries())
                     .hasSize(2);
-            assertThat(texts(journal, about("gh-ost", null, null))).containsExactly("gh-ost is no longer throttled.");
-            assertThat(texts(journal, about(null, null, EventTopic.STORES)))
+            assertThat(texts(journal, queryAbout("gh-ost", null, null)))
+                    .containsExactly("gh-ost is no longer throttled.");
+            assertThat(texts(journal, queryAbout(null, null, EventTopic.STORES)))
                     .containsExactly("mysql/main1 refuses writes: r1:3306 is at 7.60 s, the threshold is 1 s.");
         }
     }
@@ -160,7 +162,7 @@ class EventJournalTest {
         try (EventJournal journal = open(null)) {
             for (int i = 0; i < 5; i++) {
                 seconds.incrementAndGet();
-                tell(journal, i % 2 == 0 ? refuses() : THROTTLED);
+                addEvents(journal, i % 2 == 0 ? refuses() : THROTTLED);
             }
             long from = (seconds.get() - 3) * 1_000;
             EventSearchResult found = journal.findEvents(
@@ -177,15 +179,15 @@ class EventJournalTest {
     @Test
     void eventStormIsRateLimitedAndSummarizedAsACount() {
         try (EventJournal journal = open(null)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
             for (int i = 0; i < EventJournal.MAX_EVENTS_PER_WINDOW + 7; i++) {
-                tell(journal, fails(""));
+                addEvents(journal, fails(""));
             }
             for (int i = 0; i < EventJournal.MAX_REFUSALS_PER_WINDOW + 1; i++) {
-                tell(journal, new Event.LoginRefused(ANN, "wrong password"));
+                addEvents(journal, new Event.LoginRefused(ANN, "wrong password"));
             }
             seconds.addAndGet(EventJournal.WINDOW.toSeconds());
-            tell(journal, fails(""));
+            addEvents(journal, fails(""));
 
             assertThat(journal.findEvents(new EventJournal.EventQuery(
                                     0, Long.MAX_VALUE, null, null, Set.of(), EventTopic.HOSTS, 9_999))
@@ -193,17 +195,17 @@ class EventJournalTest {
                     .hasSize(EventJournal.MAX_EVENTS_PER_WINDOW + 2)
                     .extracting(EventEntry::text)
                     .contains("7 more events of this kind happened within 10 s.");
-            assertThat(texts(journal, about("archiver", null, null))).hasSize(1);
+            assertThat(texts(journal, queryAbout("archiver", null, null))).hasSize(1);
         }
     }
 
     @Test
     void journalKeepsALimitedNumberOfHostEvents() {
         try (EventJournal journal = open(null)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
             for (int i = 0; i < EventJournal.MAX_KEPT + 7; i++) {
                 seconds.addAndGet(1);
-                tell(journal, fails(""));
+                addEvents(journal, fails(""));
             }
             assertThat(journal.findEvents(newest(99_999)).entries()).hasSize(EventJournal.MAX_KEPT + 1);
         }
@@ -213,7 +215,7 @@ class EventJournalTest {
     @Test
     void eventsSurviveABriefForwardJumpOfTheClock() {
         try (EventJournal journal = open(null)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
             seconds.addAndGet(KEPT.toSeconds() + 1);
             assertThat(journal.findEvents(newest(9)).entries()).isEmpty();
             seconds.addAndGet(-KEPT.toSeconds());
@@ -224,7 +226,7 @@ class EventJournalTest {
     @Test
     void journalSurvivesARestartAndATruncatedLastLine() throws IOException {
         try (EventJournal journal = open(directory)) {
-            tell(journal, THROTTLED, refuses());
+            addEvents(journal, THROTTLED, refuses());
         }
         CompletableFuture.runAsync(() -> {}, writer).join();
         Path file = directory.resolve("deeds.jsonl");
@@ -232,7 +234,7 @@ class EventJournalTest {
         Files.writeString(file, "{\"Id\":\"cut sh", StandardOpenOption.APPEND);
         seconds.addAndGet(60);
         try (EventJournal journal = open(directory)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
             assertThat(journal.findEvents(newest(9)).entries())
                     .hasSize(3)
                     .extracting(EventEntry::id)
@@ -298,7 +300,7 @@ class EventJournalTest {
     void journalFallsBackToMemoryWhenItsDirectoryIsUnwritable() throws IOException {
         Path inTheWay = Files.createFile(directory.resolve("file"));
         try (EventJournal journal = open(inTheWay)) {
-            tell(journal, THROTTLED);
+            addEvents(journal, THROTTLED);
             assertThat(journal.findEvents(newest(9)).entries()).hasSize(1);
         }
     }

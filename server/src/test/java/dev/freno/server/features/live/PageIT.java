@@ -210,7 +210,7 @@ class PageIT {
             // slow.
             try (var _ = CheckPoller.start(node.port(), "/check/backfill/mysql/main1", CHECK_PAUSE)) {
                 inspect("trouble");
-                letGoOn(node, check);
+                exemptThroughDialog(node, check);
             }
             browser.click("li.trouble a", "main1");
             browser.awaitText(".verdict", "Has refused writes");
@@ -342,7 +342,7 @@ class PageIT {
     }
 
     /** Exempts one app through the dialog, verifies that another app is still refused, and ends the exemption. */
-    private void letGoOn(LocalNode node, String check) throws IOException {
+    private void exemptThroughDialog(LocalNode node, String check) throws IOException {
         browser.click("li.trouble button", "Exempt an app");
         browser.evalJavaScript("document.querySelector('dialog [name=app]').focus()");
         browser.typeText("archiver");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class StoreLoadHistoryTest {
     private final StoreLoadHistory history = new StoreLoadHistory(0);
 
-    private String past() {
+    private String chartJson() {
         return JsonWriter.startObject(history.toLoadChartData()).text();
     }
 
@@ -24,7 +24,7 @@ class StoreLoadHistoryTest {
         history.recordLoad(7_000, 9f);
         history.recordLoad(10_000, 0.2f);
 
-        assertThat(past()).isEqualTo("{\"Past\":[2.25,null],\"PastTo\":10000");
+        assertThat(chartJson()).isEqualTo("{\"Past\":[2.25,null],\"PastTo\":10000");
     }
 
     /** Samples are missing, for example, while the process is frozen. */
@@ -32,7 +32,7 @@ class StoreLoadHistoryTest {
     void loadHistoryHasNoValueForIntervalsWithoutSamples() {
         history.recordLoad(0, 0.5f);
         history.recordLoad(20_000, 0.5f);
-        assertThat(past()).isEqualTo("{\"Past\":[0.5,null,null,null],\"PastTo\":20000");
+        assertThat(chartJson()).isEqualTo("{\"Past\":[0.5,null,null,null],\"PastTo\":20000");
 
         history.recordLoad(99_999_999_999L, 0.5f);
         assertThat(history.loadOfLastFullInterval()).isNaN();

@@ -28,7 +28,7 @@ class WebPageSnapshotTest {
         snapshot.stores.putJsonFragment(name, look, () -> '"' + name + '"');
     }
 
-    private String told(int seen) {
+    private String changesSince(int seen) {
         return snapshot.changesSince("1-" + seen).json().toString();
     }
 
@@ -54,11 +54,11 @@ class WebPageSnapshotTest {
         store("main1", 0);
         store("main2", 1);
 
-        assertThat(told(1)).isEqualTo("{\"Now\":2,\"Stores\":[\"main2\"]");
-        assertThat(told(2)).isEqualTo("{\"Now\":2");
+        assertThat(changesSince(1)).isEqualTo("{\"Now\":2,\"Stores\":[\"main2\"]");
+        assertThat(changesSince(2)).isEqualTo("{\"Now\":2");
         String all = "{\"Now\":2,\"Node\":\"n1\",\"Stores\":[\"main1\",\"main2\"],\"Apps\":[],\"Events\":[]";
-        assertThat(told(0)).isEqualTo(all);
-        assertThat(told(99)).isEqualTo(all);
+        assertThat(changesSince(0)).isEqualTo(all);
+        assertThat(changesSince(99)).isEqualTo(all);
         for (String id : List.of("2-1", "1-x", "1--1", "")) {
             assertThat(snapshot.changesSince(id).json()).as(id).hasToString(all);
         }
@@ -69,13 +69,13 @@ class WebPageSnapshotTest {
         snapshot.beginNextVersion(2);
         snapshot.stores.removeObsoleteJsonFragments(Set.of("main1")::contains);
         snapshot.beginNextVersion(3);
-        assertThat(told(1)).isEqualTo("{\"Now\":3,\"Gone\":{\"Stores\":[\"main2\"],\"Apps\":[]}");
-        assertThat(told(2)).isEqualTo("{\"Now\":3");
-        assertThat(told(0)).doesNotContain("Gone", "main2");
+        assertThat(changesSince(1)).isEqualTo("{\"Now\":3,\"Gone\":{\"Stores\":[\"main2\"],\"Apps\":[]}");
+        assertThat(changesSince(2)).isEqualTo("{\"Now\":3");
+        assertThat(changesSince(0)).doesNotContain("Gone", "main2");
 
         snapshot.beginNextVersion(4);
         store("main2", 0);
-        assertThat(told(1)).isEqualTo("{\"Now\":4,\"Stores\":[\"main2\"]");
+        assertThat(changesSince(1)).isEqualTo("{\"Now\":4,\"Stores\":[\"main2\"]");
     }
 
     @Test
@@ -97,7 +97,7 @@ class WebPageSnapshotTest {
         snapshot.addEvent(event("late", 500));
         snapshot.addEvent(event("began", 100));
 
-        assertThat(told(0)).containsSubsequence("lost", "late", "began");
-        assertThat(told(1)).contains("late").doesNotContain("began");
+        assertThat(changesSince(0)).containsSubsequence("lost", "late", "began");
+        assertThat(changesSince(1)).contains("late").doesNotContain("began");
     }
 }

@@ -28,11 +28,12 @@ class PeerHealthPollerTest {
     private final List<InstanceKey> asked = new ArrayList<>();
     private final List<Boolean> byTls = new ArrayList<>();
     private final PeerStoreHealth health = new PeerStoreHealth(MAIN::equals);
-    private Supplier<FetchedResponse> answer = () -> says(0);
+    private Supplier<FetchedResponse> answer = () -> unhealthyForSeconds(0);
     private Moment now = new Moment(0, 0);
     private boolean leading = true;
     private Map<String, String> leaders = Map.of("there", "there:8087");
-    private final PeerHealthPoller poller = new PeerHealthPoller(this::status, false, this::ask, health, () -> now);
+    private final PeerHealthPoller poller =
+            new PeerHealthPoller(this::status, false, this::fetchFromPeer, health, () -> now);
 
     private GroupStatus status() {
         return new GroupStatus(
@@ -46,7 +47,7 @@ class PeerHealthPollerTest {
                 new HealthyNodesAndDomainLeaders(leaders, List.of(OWN)));
     }
 
-    private CompletableFuture<FetchedResponse> ask(InstanceKey peer, boolean tls) {
+    private CompletableFuture<FetchedResponse> fetchFromPeer(InstanceKey peer, boolean tls) {
         asked.add(peer);
         byTls.add(tls);
         return CompletableFuture.completedFuture(answer.get());
@@ -57,7 +58,7 @@ class PeerHealthPollerTest {
         poller.pollPeers();
     }
 
-    private static FetchedResponse says(long seconds) {
+    private static FetchedResponse unhealthyForSeconds(long seconds) {
         return new FetchedResponse(
                 200, Buffer.buffer("{\"mysql/main\":{\"SecondsSinceLastHealthy\":" + seconds + "}}"));
     }
@@ -75,7 +76,7 @@ class PeerHealthPollerTest {
         roundAt(0);
         assertThat(asked).containsExactly(new InstanceKey("there", 8087));
         assertThat(isHealthy()).isTrue();
-        answer = () -> says(3);
+        answer = () -> unhealthyForSeconds(3);
         roundAt(1_000);
         assertThat(isHealthy()).isFalse();
     }
@@ -93,7 +94,7 @@ class PeerHealthPollerTest {
         for (int second = 0; second < 4; second++) {
             roundAt(second * 1_000L);
         }
-        answer = () -> says(0);
+        answer = () -> unhealthyForSeconds(0);
         roundAt(4_000);
         roundAt(5_000);
         assertThat(byTls).containsExactly(false, false, true, false, true, true);
@@ -103,10 +104,10 @@ class PeerHealthPollerTest {
     @Test
     void onlyTheNewLeaderOfADomainIsPolledAfterALeaderChange() {
         leaders = Map.of("there", "there:8087", "twin", OWN);
-        answer = () -> says(9);
+        answer = () -> unhealthyForSeconds(9);
         roundAt(0);
         leaders = Map.of("there", "there2:8087", "twin", OWN);
-        answer = () -> says(0);
+        answer = () -> unhealthyForSeconds(0);
         roundAt(1_000);
         assertThat(asked).containsExactly(new InstanceKey("there", 8087), new InstanceKey("there2", 8087));
         assertThat(isHealthy()).isFalse();
@@ -139,7 +140,7 @@ class PeerHealthPollerTest {
                 roundAt(at);
             }
             assertThat(log.lines()).singleElement().asString().contains("there:8087", "status 500");
-            answer = () -> says(0);
+            answer = () -> unhealthyForSeconds(0);
             roundAt(3_000);
             assertThat(log.lines()).hasSize(2).last().asString().startsWith("INFO");
         }
@@ -148,7 +149,7 @@ class PeerHealthPollerTest {
     @Test
     void unhealthyStoreReportedByAPeerAndItsRecoveryAreEachLoggedOnce() {
         try (CapturedLog log = new CapturedLog(PeerHealthPoller.class)) {
-            answer = () -> says(7);
+            answer = () -> unhealthyForSeconds(7);
             for (long at = 0; at < 3_000; at += 1_000) {
                 roundAt(at);
             }
@@ -157,7 +158,7 @@ class PeerHealthPollerTest {
                     .asString()
                     .startsWith("WARN")
                     .contains("mysql/main", "there:8087");
-            answer = () -> says(0);
+            answer = () -> unhealthyForSeconds(0);
             roundAt(3_000);
             assertThat(log.lines()).hasSize(2).last().asString().startsWith("INFO");
         }

@@ -14,7 +14,7 @@ class PeerStoreHealthTest {
 
     private final PeerStoreHealth health = new PeerStoreHealth(List.of(MAIN, OTHER)::contains);
 
-    private void says(String peer, long seconds, long atNanos) {
+    private void recordPeerReport(String peer, long seconds, long atNanos) {
         health.recordPeerReport(peer, new PeerHealthReport(Map.of(MAIN, seconds)), atNanos);
     }
 
@@ -26,34 +26,34 @@ class PeerStoreHealthTest {
 
     @Test
     void storeIsUnhealthyOnceAPeerReportsOneUnhealthySecond() {
-        says("a", 0, 0);
+        recordPeerReport("a", 0, 0);
         assertThat(health.isHealthy(MAIN, 0)).isTrue();
-        says("a", 1, SECOND);
+        recordPeerReport("a", 1, SECOND);
         assertThat(health.isHealthy(MAIN, SECOND)).isFalse();
         assertThat(health.isHealthy(OTHER, SECOND)).isTrue();
-        says("a", 0, 2 * SECOND);
+        recordPeerReport("a", 0, 2 * SECOND);
         assertThat(health.isHealthy(MAIN, 2 * SECOND)).isTrue();
     }
 
     @Test
     void longestUnhealthyTimeOfAllPeersDecides() {
-        says("a", 0, 0);
-        says("b", 7, 0);
-        says("c", 3, 0);
+        recordPeerReport("a", 0, 0);
+        recordPeerReport("b", 7, 0);
+        recordPeerReport("c", 3, 0);
         assertThat(health.isHealthy(MAIN, 1)).isFalse();
         assertThat(health.unhealthyStores()).hasSize(1).containsKey(MAIN);
         assertThat(health.unhealthyStores().values())
                 .allMatch(objection -> objection.peer().equals("b"));
-        says("b", 0, SECOND);
+        recordPeerReport("b", 0, SECOND);
         assertThat(health.isHealthy(MAIN, SECOND)).isFalse();
-        says("c", 0, SECOND);
+        recordPeerReport("c", 0, SECOND);
         assertThat(health.isHealthy(MAIN, SECOND)).isTrue();
     }
 
     /** See D9 in compatibility.md. */
     @Test
     void lastReportOfAVanishedPeerCountsForFiveSeconds() {
-        says("a", 4, 0);
+        recordPeerReport("a", 4, 0);
         assertThat(health.isHealthy(MAIN, 5 * SECOND - 1)).isFalse();
         assertThat(health.isHealthy(MAIN, 5 * SECOND)).isTrue();
         health.dropExpiredReports(5 * SECOND);
@@ -63,7 +63,7 @@ class PeerStoreHealthTest {
     /** Otherwise every store would become unhealthy between two reports. */
     @Test
     void healthyReportDoesNotTurnUnhealthyAsItAges() {
-        says("a", 0, 0);
+        recordPeerReport("a", 0, 0);
         assertThat(health.isHealthy(MAIN, 4 * SECOND)).isTrue();
     }
 

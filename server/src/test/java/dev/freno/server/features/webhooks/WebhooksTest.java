@@ -123,7 +123,7 @@ class WebhooksTest {
                         },
                         reports::get),
                 List.of());
-        tell(300, "stores", "group");
+        configureWebhook(300, "stores", "group");
     }
 
     @AfterEach
@@ -133,7 +133,7 @@ class WebhooksTest {
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
 
-    private void happens(Event event) {
+    private void publishEvent(Event event) {
         webhooks.onEvent(event, EventEntry.of(event, "id", 0, "freno1:10008"));
     }
 
@@ -145,17 +145,17 @@ class WebhooksTest {
         leaderLookup.lock();
         try {
             Eventually.eventually("the webhook's thread is blocked", SOON, leaderLookup::hasQueuedThreads);
-            List.of(events).forEach(this::happens);
+            List.of(events).forEach(this::publishEvent);
         } finally {
             leaderLookup.unlock();
         }
     }
 
-    private void tell(int afterSeconds, String... topics) {
-        tell("/services/secret?a=b", afterSeconds, topics);
+    private void configureWebhook(int afterSeconds, String... topics) {
+        configureWebhook("/services/secret?a=b", afterSeconds, topics);
     }
 
-    private void tell(String path, int afterSeconds, String... topics) {
+    private void configureWebhook(String path, int afterSeconds, String... topics) {
         webhooks.applySettings(List.of(new WebhookSettings(
                 "chat",
                 new Secret("http://127.0.0.1:" + receiver.getAddress().getPort() + path),
@@ -179,12 +179,12 @@ class WebhooksTest {
     @Test
     void problemIsReportedAfterTheConfiguredDelayAndAgainWhenItEnds() {
         StoreKey brief = new StoreKey("mysql", "brief");
-        happens(refuses(MAIN1));
-        happens(refuses(brief));
+        publishEvent(refuses(MAIN1));
+        publishEvent(refuses(brief));
         seconds.addAndGet(200);
-        happens(new Event.StoreAllowsWrites(brief, Duration.ofSeconds(200)));
-        happens(new Event.MemberReachabilityChanged("freno2:10008", false));
-        awaitLook();
+        publishEvent(new Event.StoreAllowsWrites(brief, Duration.ofSeconds(200)));
+        publishEvent(new Event.MemberReachabilityChanged("freno2:10008", false));
+        awaitEventsProcessed();
         seconds.addAndGet(100);
         Message first = await(1);
         assertThat(first.text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
@@ -207,10 +207,10 @@ class WebhooksTest {
 
     @Test
     void unthrottledWriterIsReportedTogetherWithTheRefusal() {
-        happens(refuses(MAIN1));
+        publishEvent(refuses(MAIN1));
         seconds.addAndGet(100);
-        happens(new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
-        awaitLook();
+        publishEvent(new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20)));
+        awaitEventsProcessed();
         seconds.addAndGet(200);
         assertThat(await(1).text().lines())
                 .hasSize(2)
@@ -223,20 +223,20 @@ class WebhooksTest {
     @Test
     void unthrottledWriterIsReportedOnlyOncePerRefusal() {
         Event etl = new Event.UnthrottledWriterDetected(MAIN1, "etl", List.of("batch"), 0.6, Duration.ofMinutes(20));
-        happens(refuses(MAIN1));
-        happens(etl);
-        awaitLook();
+        publishEvent(refuses(MAIN1));
+        publishEvent(etl);
+        awaitEventsProcessed();
         seconds.addAndGet(300);
         assertThat(await(1).text()).contains("the account etl");
         seconds.addAndGet(600);
-        happens(etl);
-        happens(new Event.UnthrottledWriterDetected(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
+        publishEvent(etl);
+        publishEvent(new Event.UnthrottledWriterDetected(MAIN1, "shop", List.of("shop"), 0.6, Duration.ofMinutes(20)));
         assertThat(await(2).text()).contains("the account shop").doesNotContain("etl");
-        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(900)));
+        publishEvent(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(900)));
         assertThat(await(3).text()).startsWith("mysql/main1 accepts writes");
-        happens(refuses(MAIN1));
-        happens(etl);
-        awaitLook();
+        publishEvent(refuses(MAIN1));
+        publishEvent(etl);
+        awaitEventsProcessed();
         seconds.addAndGet(300);
         assertThat(await(4).text()).contains("the account etl");
     }
@@ -245,17 +245,17 @@ class WebhooksTest {
     @Test
     void removedMemberIsNotReportedAsUnreachable() {
         Event dies = new Event.MemberReachabilityChanged("freno2:10008", false);
-        happens(dies);
-        awaitLook();
+        publishEvent(dies);
+        awaitEventsProcessed();
         seconds.addAndGet(200);
-        happens(new Event.MembersChanged(List.of(), List.of("freno2:10008"), List.of("freno1:10008")));
-        awaitLook();
+        publishEvent(new Event.MembersChanged(List.of(), List.of("freno2:10008"), List.of("freno1:10008")));
+        awaitEventsProcessed();
         seconds.addAndGet(200);
         assertThat(await(1).text()).isEqualTo("The group has 1 member, removed: freno2:10008.");
-        happens(dies);
-        awaitLook();
+        publishEvent(dies);
+        awaitEventsProcessed();
         seconds.addAndGet(299);
-        awaitLook();
+        awaitEventsProcessed();
         assertThat(messages).hasSize(1);
         seconds.addAndGet(1);
         assertThat(await(2).text()).startsWith("freno2:10008 does not answer the leader");
@@ -286,16 +286,16 @@ class WebhooksTest {
     /** Regression: a store that recovered while no client checked it was reported as refusing writes. */
     @Test
     void timeWhileAStoreIsDormantDoesNotCountTowardsTheReportDelay() {
-        happens(refuses(MAIN1));
-        awaitLook();
+        publishEvent(refuses(MAIN1));
+        awaitEventsProcessed();
         seconds.addAndGet(100);
         reports.put(MAIN1, report(true, null));
-        awaitLook();
+        awaitEventsProcessed();
         seconds.addAndGet(10_000);
-        awaitLook();
+        awaitEventsProcessed();
         reports.put(MAIN1, report(false, null));
         seconds.addAndGet(299);
-        awaitLook();
+        awaitEventsProcessed();
         assertThat(messages).isEmpty();
         seconds.addAndGet(1);
         assertThat(await(1).text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
@@ -311,30 +311,30 @@ class WebhooksTest {
      */
     @Test
     void hostFailuresAreTrackedSeparatelyForEachMetric() {
-        tell(300, "hosts");
+        configureWebhook(300, "hosts");
         reports.put(MAIN1, report(false, "threads"));
-        happens(fails("threads"));
-        happens(fails("lag"));
-        happens(new Event.HostRecovered(MAIN1, DB1, "lag", Duration.ofSeconds(1)));
-        awaitLook();
+        publishEvent(fails("threads"));
+        publishEvent(fails("lag"));
+        publishEvent(new Event.HostRecovered(MAIN1, DB1, "lag", Duration.ofSeconds(1)));
+        awaitEventsProcessed();
         seconds.addAndGet(100);
-        happens(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1), List.of(), 0));
-        awaitLook();
+        publishEvent(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1), List.of(), 0));
+        awaitEventsProcessed();
         seconds.addAndGet(200);
         assertThat(await(1).text())
                 .isEqualTo(
                         "mysql/main1: db1:3306 has no value of threads: could not connect. This has lasted for 5 min.");
         reports.put(MAIN1, report(false, null)); // the metric is no longer configured
-        awaitLook();
+        awaitEventsProcessed();
         reports.put(MAIN1, report(false, "threads"));
-        happens(fails("threads"));
-        awaitLook();
+        publishEvent(fails("threads"));
+        awaitEventsProcessed();
         seconds.addAndGet(300);
         assertThat(await(2).text()).startsWith("mysql/main1: db1:3306 has no value of threads");
     }
 
     /** Waits until the webhook has processed all events published so far. */
-    private void awaitLook() {
+    private void awaitEventsProcessed() {
         int before = looks.get();
         Eventually.eventually("it looks", SOON, () -> looks.get() > before + 3);
     }
@@ -342,14 +342,14 @@ class WebhooksTest {
     @Test
     void followerReportsNoStoreProblemsButReportsAMissingLeader() {
         leader = LeaderLocation.ELSEWHERE;
-        happens(refuses(MAIN1));
-        happens(new Event.MembersChanged(List.of("x"), List.of(), List.of("x")));
+        publishEvent(refuses(MAIN1));
+        publishEvent(new Event.MembersChanged(List.of("x"), List.of(), List.of("x")));
         seconds.addAndGet(400);
-        awaitLook();
-        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(400)));
-        awaitLook();
+        awaitEventsProcessed();
+        publishEvent(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(400)));
+        awaitEventsProcessed();
         leader = LeaderLocation.NOBODY;
-        awaitLook();
+        awaitEventsProcessed();
         seconds.addAndGet(400);
         assertThat(await(1).text())
                 .isEqualTo(
@@ -362,19 +362,19 @@ class WebhooksTest {
     /** Regression: state left from the previous leadership suppressed the report. */
     @Test
     void reportDelayOfARefusalRestartsWhenLeadershipIsRegained() {
-        tell(300, "stores", "group", "hosts");
-        happens(refuses(MAIN1));
-        happens(new Event.MemberReachabilityChanged("freno2:10008", false));
-        happens(fails("lag"));
+        configureWebhook(300, "stores", "group", "hosts");
+        publishEvent(refuses(MAIN1));
+        publishEvent(new Event.MemberReachabilityChanged("freno2:10008", false));
+        publishEvent(fails("lag"));
         seconds.addAndGet(200);
-        happens(new Event.LeadershipChanged(false));
+        publishEvent(new Event.LeadershipChanged(false));
         leader = LeaderLocation.ELSEWHERE;
-        awaitLook();
+        awaitEventsProcessed();
         seconds.addAndGet(50);
         leader = LeaderLocation.HERE;
-        happens(new Event.LeadershipChanged(true));
-        happens(refuses(MAIN1));
-        awaitLook();
+        publishEvent(new Event.LeadershipChanged(true));
+        publishEvent(refuses(MAIN1));
+        awaitEventsProcessed();
         seconds.addAndGet(100);
         assertThat(await(1).text())
                 .as("hosts are watched all the time")
@@ -389,10 +389,10 @@ class WebhooksTest {
      */
     @Test
     void endOfALongRefusalIsReportedAfterALeaderChange() {
-        happens(new Event.LeadershipChanged(true));
+        publishEvent(new Event.LeadershipChanged(true));
         for (int lasted : new int[] {299, 300}) {
-            happens(refuses(MAIN1));
-            happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(lasted)));
+            publishEvent(refuses(MAIN1));
+            publishEvent(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(lasted)));
         }
         assertThat(await(1).text()).isEqualTo("mysql/main1 accepts writes after 5 min.");
     }
@@ -405,11 +405,11 @@ class WebhooksTest {
     void reconfiguredStoreIsReportedIfItStillRefusesWrites() {
         StoreKey mended = new StoreKey("mysql", "mended");
         StoreKey removed = new StoreKey("mysql", "removed");
-        List.of(mended, removed, MAIN1).forEach(store -> happens(refuses(store)));
+        List.of(mended, removed, MAIN1).forEach(store -> publishEvent(refuses(store)));
         seconds.addAndGet(100);
-        happens(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1, mended), List.of(removed), 0));
-        happens(new Event.StoreAllowsWrites(mended, Duration.ofSeconds(101)));
-        awaitLook();
+        publishEvent(new Event.ConfigurationReloaded(List.of(), List.of(MAIN1, mended), List.of(removed), 0));
+        publishEvent(new Event.StoreAllowsWrites(mended, Duration.ofSeconds(101)));
+        awaitEventsProcessed();
         seconds.addAndGet(200);
         assertThat(await(1).text()).isEqualTo("mysql/main1 refuses writes: no hosts. This has lasted for 5 min.");
     }
@@ -417,9 +417,9 @@ class WebhooksTest {
     /** Regression: the chat message showed neither the author nor the reason of a rule. */
     @Test
     void ruleIsReportedWithItsAuthorAndReason() {
-        tell(0, "rules");
+        configureWebhook(0, "rules");
         RuleOrigin origin = new RuleOrigin("ann", "10.4.0.17", 0, "locks on orders");
-        happens(new Event.RuleCommandHandled(
+        publishEvent(new Event.RuleCommandHandled(
                 new RuleCommand.SkipHost("db1", Expiry.NEVER, origin),
                 new Event.RequestSender("ann", "10.4.0.17", "10.4.0.17"),
                 Event.CommandOutcome.DONE));
@@ -428,7 +428,7 @@ class WebhooksTest {
 
     @Test
     void simultaneousEventsAreCombinedIntoOneMessage() {
-        tell(0, "stores");
+        configureWebhook(0, "stores");
         publishTogether(IntStream.range(0, 50)
                 .mapToObj(i -> refuses(new StoreKey("mysql", "s" + i)))
                 .toArray(Event[]::new));
@@ -441,11 +441,11 @@ class WebhooksTest {
 
     @Test
     void failedDeliveryIsRetriedAndRedirectsAreNotFollowed() {
-        tell(0, "stores");
+        configureWebhook(0, "stores");
         status = 302;
-        happens(refuses(MAIN1));
+        publishEvent(refuses(MAIN1));
         Eventually.eventually("three tries", SOON, () -> tries.get() >= 3);
-        happens(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(3)));
+        publishEvent(new Event.StoreAllowsWrites(MAIN1, Duration.ofSeconds(3)));
         status = 200;
         Eventually.eventually(
                 "both are told",
@@ -458,12 +458,12 @@ class WebhooksTest {
     /** Regression: correcting the URL or the token discarded all undelivered messages. */
     @Test
     void correctedWebhookReceivesThePendingMessages() {
-        tell("/wrong", 0, "stores");
+        configureWebhook("/wrong", 0, "stores");
         status = 404;
-        happens(refuses(MAIN1));
+        publishEvent(refuses(MAIN1));
         Eventually.eventually("a try", SOON, () -> tries.get() >= 1);
-        tell("/right", 0, "stores");
-        awaitLook();
+        configureWebhook("/right", 0, "stores");
+        awaitEventsProcessed();
         status = 200;
         assertThat(await(1).path()).isEqualTo("/right");
         assertThat(messages.getFirst().text()).isEqualTo("mysql/main1 refuses writes: no hosts.");
@@ -473,7 +473,7 @@ class WebhooksTest {
     @Test
     void followerReportsItsOwnLoginAndConfigurationEvents() {
         leader = LeaderLocation.ELSEWHERE;
-        tell(0, "access", "configuration");
+        configureWebhook(0, "access", "configuration");
         publishTogether(
                 new Event.AccessChanged(List.of("alice"), List.of(), List.of()),
                 new Event.LoginRefused(new Event.RequestSender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"),
@@ -487,8 +487,9 @@ class WebhooksTest {
 
     @Test
     void chatMentionsInUserInputAreNeutralized() {
-        tell(0, "access");
-        happens(new Event.LoginRefused(new Event.RequestSender("<!channel>", "10.0.0.1", "10.0.0.1"), "no @everyone"));
+        configureWebhook(0, "access");
+        publishEvent(
+                new Event.LoginRefused(new Event.RequestSender("<!channel>", "10.0.0.1", "10.0.0.1"), "no @everyone"));
         assertThat(await(1).text()).contains("&lt;!channel&gt;").doesNotContain("@everyone");
     }
 
@@ -500,11 +501,11 @@ class WebhooksTest {
     void messageIsTruncatedToTheLengthLimitOfChatServices() {
         refused = body ->
                 JsonMapper.shared().readTree(body).path("text").asString().length() > 2_000;
-        tell(1, "stores", "access");
+        configureWebhook(1, "stores", "access");
         for (int i = 0; i < 18; i++) {
-            happens(refuses(new StoreKey("mysql", "s" + i + "-".repeat(100))));
+            publishEvent(refuses(new StoreKey("mysql", "s" + i + "-".repeat(100))));
         }
-        awaitLook();
+        awaitEventsProcessed();
         seconds.incrementAndGet(); // no event is sent before the clock advances, so all are in one message
         assertThat(await(1).text().lines().toList())
                 .hasSizeBetween(10, 17)
@@ -513,7 +514,7 @@ class WebhooksTest {
                 .matches("And \\d more: freno events");
         assertThat(tries).hasValue(1);
         // Each & takes five characters.
-        happens(new Event.LoginRefused(new Event.RequestSender("&".repeat(900), "10.0.0.1", "10.0.0.1"), "no"));
+        publishEvent(new Event.LoginRefused(new Event.RequestSender("&".repeat(900), "10.0.0.1", "10.0.0.1"), "no"));
         assertThat(await(2).text()).startsWith("A login").contains("&amp;…").doesNotContain("more");
     }
 
@@ -521,9 +522,9 @@ class WebhooksTest {
     @Test
     void eventRejectedByTheReceiverDoesNotBlockOtherEvents() {
         refused = body -> body.contains("mysql/bad") || body.length() > 2_000;
-        tell(0, "stores");
+        configureWebhook(0, "stores");
         for (String name : List.of("a", "b", "bad", "c", "d", "e", "f", "g", "h", "i", "j", "k")) {
-            happens(refuses(new StoreKey("mysql", name)));
+            publishEvent(refuses(new StoreKey("mysql", name)));
         }
         Eventually.eventually(
                 "the others are told",
@@ -538,9 +539,9 @@ class WebhooksTest {
     /** Regression: the user name of a refused login was rendered as a link in the chat, which allowed phishing. */
     @Test
     void chatMarkupAndLinksInUserInputAreNeutralized() {
-        tell(0, "access");
+        configureWebhook(0, "access");
         String name = "[log in](www.evil.example) https://evil.example *a* _b_ ~c~ `d` ||e|| my_table \u001b[1m\u202e";
-        happens(new Event.LoginRefused(new Event.RequestSender(name, "10.0.0.1", "10.0.0.1"), "no"));
+        publishEvent(new Event.LoginRefused(new Event.RequestSender(name, "10.0.0.1", "10.0.0.1"), "no"));
         assertThat(await(1).text())
                 .contains("[log in] (www\u200b.evil.example) https:\u200b//evil.example ∗a∗", "my_table ?[1m?")
                 .doesNotContain("](", "*", "_b_", "~", "`", "|", "\u001b");

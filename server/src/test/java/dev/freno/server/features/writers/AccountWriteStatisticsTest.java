@@ -43,7 +43,7 @@ class AccountWriteStatisticsTest {
         log += bytes;
     }
 
-    private void ask() {
+    private void takeSample() {
         now += 2 * SECOND;
         tally.addCounterReading(new WritesByAccount(WriteVolumeUnit.BYTES, server, written, log), now);
     }
@@ -51,7 +51,7 @@ class AccountWriteStatisticsTest {
     private void write(int times, Map<String, Long> each) {
         for (int i = 0; i < times; i++) {
             each.forEach(this::write);
-            ask();
+            takeSample();
         }
     }
 
@@ -59,7 +59,7 @@ class AccountWriteStatisticsTest {
         return tally.summarize(new LastCheckTimes(asked, leads), REFUSES, moment());
     }
 
-    private @Nullable String named() {
+    private @Nullable String reportedAccount() {
         WritingAccount silent = summarize().silent();
         return silent == null ? null : silent.account();
     }
@@ -74,11 +74,11 @@ class AccountWriteStatisticsTest {
     @Test
     void accountThatWritesMostWithoutCheckingFrenoIsReported() {
         asked.put("batch", now / SECOND);
-        ask();
+        takeSample();
         write(2, Map.of("batch", MEGABYTE, "nightly_report", 4 * MEGABYTE));
-        assertThat(named()).isNull(); // two samples are too few
+        assertThat(reportedAccount()).isNull(); // two samples are too few
         write(1, Map.of("batch", MEGABYTE, "nightly_report", 4 * MEGABYTE));
-        assertThat(named()).isEqualTo("nightly_report");
+        assertThat(reportedAccount()).isEqualTo("nightly_report");
 
         WritingAccount silent = writer("nightly_report");
         assertThat(silent.share()).isCloseTo(0.8, within(0.001));
@@ -90,7 +90,7 @@ class AccountWriteStatisticsTest {
 
     @Test
     void noAccountIsReportedWhileTheStoreAcceptsWrites() {
-        ask();
+        takeSample();
         write(5, Map.of("nightly_report", 4 * MEGABYTE));
         assertThat(tally.summarize(new LastCheckTimes(asked, leads), 0, moment())
                         .silent())
@@ -101,9 +101,9 @@ class AccountWriteStatisticsTest {
     @Test
     void configuredAppsOfAnAccountDecideWhetherItChecksFreno() {
         asked.put("archiver", now / SECOND - 60);
-        ask();
+        takeSample();
         write(5, Map.of("batch_rw", 4 * MEGABYTE, "shop", 9 * MEGABYTE));
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
         assertThat(writer("batch_rw").asks()).isEqualTo(AccountChecksFreno.YES);
         assertThat(writer("shop").asks()).isEqualTo(AccountChecksFreno.NEED_NOT);
         assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("shop", "batch_rw");
@@ -112,9 +112,9 @@ class AccountWriteStatisticsTest {
     @Test
     void reportStatesHowLongAnAccountHasNotCheckedFreno() {
         asked.put("batch", now / SECOND - 3600);
-        ask();
+        takeSample();
         write(3, Map.of("Batch", MEGABYTE));
-        assertThat(named()).isEqualTo("Batch");
+        assertThat(reportedAccount()).isEqualTo("Batch");
         assertThat(writer("Batch").silentFor()).isEqualTo(Duration.ofSeconds(3608));
         leads = Duration.ofMinutes(2);
         assertThat(writer("Batch").silentFor()).isEqualTo(leads);
@@ -123,9 +123,9 @@ class AccountWriteStatisticsTest {
     @Test
     void newLeaderReportsNoAccountYet() {
         leads = Duration.ofSeconds(20);
-        ask();
+        takeSample();
         write(5, Map.of("batch", MEGABYTE));
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
         assertThat(writer("batch").asks()).isEqualTo(AccountChecksFreno.UNKNOWN);
         assertThat(tally.summarize(new LastCheckTimes(null, Duration.ofHours(1)), REFUSES, moment())
                         .silent())
@@ -136,40 +136,40 @@ class AccountWriteStatisticsTest {
     @Test
     void writerIsReportedEvenIfTheCounterOfAnotherAccountDecreases() {
         write("shop", 9 * MEGABYTE);
-        ask();
+        takeSample();
         for (int i = 0; i < 3; i++) {
             written.merge("shop", -MEGABYTE, Long::sum);
             write(1, Map.of("nightly_report", 4 * MEGABYTE));
         }
-        assertThat(named()).isEqualTo("nightly_report");
+        assertThat(reportedAccount()).isEqualTo("nightly_report");
         assertThat(writer("nightly_report").total()).isEqualTo(12 * MEGABYTE);
     }
 
     @Test
     void noAccountIsReportedAtALowWriteRate() {
-        ask();
+        takeSample();
         write(5, Map.of("batch", 150_000L));
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
         write(3, Map.of("batch", 250_000L));
-        assertThat(named()).isEqualTo("batch");
+        assertThat(reportedAccount()).isEqualTo("batch");
     }
 
     /** A replica may need minutes to apply one large transaction, while other accounts write at their usual rate. */
     @Test
     void singleTransactionGetsItsAccountReportedOnlyIfItIsHuge() {
-        ask();
+        takeSample();
         write(5, Map.of("shop", MEGABYTE));
         write("import", 30 * MEGABYTE);
         write(5, Map.of("shop", MEGABYTE));
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
         write("import", 1_000 * MEGABYTE);
         write(5, Map.of("shop", MEGABYTE));
-        assertThat(named()).isEqualTo("import");
+        assertThat(reportedAccount()).isEqualTo("import");
     }
 
     @Test
     void noWritesAreCountedAcrossACounterResetOrFailover() {
-        ask();
+        takeSample();
         write(3, Map.of("batch", MEGABYTE));
         written.clear(); // reset
         write(1, Map.of("batch", 2 * MEGABYTE, "shop", 5 * MEGABYTE));
@@ -179,7 +179,7 @@ class AccountWriteStatisticsTest {
         write(1, Map.of("batch", 500 * MEGABYTE));
         assertThat(summarize().all()).isEmpty();
         write(2, Map.of("batch", MEGABYTE));
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
 
         tally.resetBaseline(); // freno has reconnected
         write(1, Map.of("batch", 500 * MEGABYTE));
@@ -189,27 +189,27 @@ class AccountWriteStatisticsTest {
     /** A statement is counted only when it ends. Until then, a small writer would appear to cause all writes. */
     @Test
     void noAccountIsReportedWhileMostLogGrowthIsUnattributed() {
-        ask();
+        takeSample();
         for (int i = 0; i < 5; i++) {
             log += 20 * MEGABYTE;
             write(1, Map.of("batch", MEGABYTE));
         }
-        assertThat(named()).isNull();
+        assertThat(reportedAccount()).isNull();
         written.merge("copy", 100 * MEGABYTE, Long::sum);
-        ask();
-        assertThat(named()).isEqualTo("copy");
+        takeSample();
+        assertThat(reportedAccount()).isEqualTo("copy");
     }
 
     @Test
     void writesOfSystemAccountsAreIgnored() {
-        ask();
+        takeSample();
         write(5, Map.of("system user", MEGABYTE, "rdsadmin", MEGABYTE, "batch", MEGABYTE));
         assertThat(summarize().all()).extracting(WritingAccount::account).containsExactly("batch");
     }
 
     @Test
     void onlyTheTenLargestWritersAreListed() {
-        ask();
+        takeSample();
         Map<String, Long> all = new HashMap<>();
         IntStream.rangeClosed(1, 1_000).forEach(i -> all.put("tenant" + i, 1_000L * i));
         write(3, all);

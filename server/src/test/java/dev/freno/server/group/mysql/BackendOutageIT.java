@@ -73,7 +73,7 @@ final class BackendOutageIT {
      * Waits until each task that uses the backend has logged its failure and its recovery. A slow task may fail again
      * afterwards.
      */
-    private static void awaitSaid(CapturedLog log, String level, String why, int uses) {
+    private static void awaitLogged(CapturedLog log, String level, String why, int uses) {
         eventually(SOON, () -> {
             Map<String, List<String>> byUse = log.lines().stream()
                     .collect(Collectors.groupingBy(line -> line.replaceFirst("^\\S+ (over: )?the (\\w+) .*", "$2")));
@@ -105,7 +105,7 @@ final class BackendOutageIT {
             eventually("it leads again", SOON, node::isLeader);
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             assertThat(throttle(node, "c")).isEqualTo(new CommandResult.Committed());
-            awaitSaid(log, "WARN", "MySQL backend at 127.0.0.1:" + fixture.server.port(), 3);
+            awaitLogged(log, "WARN", "MySQL backend at 127.0.0.1:" + fixture.server.port(), 3);
         }
     }
 
@@ -141,7 +141,7 @@ final class BackendOutageIT {
             assertThat(node.rules().throttles()).extracting(Throttle::app).containsExactly("a");
             fixture.server.execute("set global read_only = 0");
             eventually("it leads again", SOON, node::isLeader);
-            awaitSaid(log, "WARN", "read-only", 2);
+            awaitLogged(log, "WARN", "read-only", 2);
         }
     }
 
@@ -204,7 +204,7 @@ final class BackendOutageIT {
             fixture.server.execute("create database " + fixture.schema + " character set utf8mb4");
             fixture.createTables(BackendSchema.createTableStatements(BackendSchema.DEFAULT_COLLATION));
             eventually("it leads", SOON, node::isLeader);
-            awaitSaid(log, "ERROR", fixture.schema, 3);
+            awaitLogged(log, "ERROR", fixture.schema, 3);
         }
     }
 }

@@ -179,15 +179,17 @@ final class RaftThreeNodesIT {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();
 
-        assertThat(ask(first, "transfer " + nodes.raftAddressOf(target))).isEqualTo("ok");
+        assertThat(queryStateMachine(first, "transfer " + nodes.raftAddressOf(target)))
+                .isEqualTo("ok");
 
         assertThat(nodes.awaitLeaderOtherThan(first)).isEqualTo(target);
-        assertThat(ask(target, "transfer " + nodes.raftAddressOf(target))).contains("leads already");
-        assertThat(ask(target, "transfer 127.0.0.1:1")).contains("not a member that answers");
-        assertThat(ask(target, "sing")).contains("not understood");
+        assertThat(queryStateMachine(target, "transfer " + nodes.raftAddressOf(target)))
+                .contains("leads already");
+        assertThat(queryStateMachine(target, "transfer 127.0.0.1:1")).contains("not a member that answers");
+        assertThat(queryStateMachine(target, "sing")).contains("not understood");
     }
 
-    private String ask(int node, String text) throws Exception {
+    private String queryStateMachine(int node, String text) throws Exception {
         return nodes.runningNode(node).queryStateMachine(text).get(60, TimeUnit.SECONDS);
     }
 
@@ -204,7 +206,7 @@ final class RaftThreeNodesIT {
                     .size();
             isolation.isolate(nodes.raftAddressOf(target));
 
-            String answer = ask(first, "transfer " + nodes.raftAddressOf(target));
+            String answer = queryStateMachine(first, "transfer " + nodes.raftAddressOf(target));
 
             // On a busy machine, the leader may notice first that the target is gone.
             assertThat(answer).isIn("ok", nodes.raftAddressOf(target) + " is not a member that answers");

@@ -41,7 +41,7 @@ class IdleStoreSettingsTest {
         return ((ConfigResult.Loaded) result).config();
     }
 
-    private static boolean maySleep(NodeConfig config, boolean sharesHealth) {
+    private static boolean mayBecomeDormant(NodeConfig config, boolean sharesHealth) {
         IdleStoreSettings dormancy = IdleStoreSettings.DEFAULT.withShareDomainEnabled(sharesHealth);
         dormancy.warnIfSettingHasNoEffect(config);
         return dormancy.newOnDemandProbing(config.stores().getFirst(), 0)
@@ -50,10 +50,13 @@ class IdleStoreSettingsTest {
 
     @Test
     void storeMayBeDormantOnlyWithASlowerDormantProbeInterval() throws IOException {
-        assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), false)).isTrue();
-        assertThat(maySleep(config("", "\"DormantProbeMillis\": 50,"), false)).isFalse();
-        assertThat(maySleep(config("", "\"DormantProbeMillis\": 0,"), false)).isFalse();
-        assertThat(maySleep(config("", ""), false)).isFalse();
+        assertThat(mayBecomeDormant(config("", "\"DormantProbeMillis\": 1000,"), false))
+                .isTrue();
+        assertThat(mayBecomeDormant(config("", "\"DormantProbeMillis\": 50,"), false))
+                .isFalse();
+        assertThat(mayBecomeDormant(config("", "\"DormantProbeMillis\": 0,"), false))
+                .isFalse();
+        assertThat(mayBecomeDormant(config("", ""), false)).isFalse();
         assertThat(log.lines()).isEmpty();
     }
 
@@ -63,7 +66,8 @@ class IdleStoreSettingsTest {
      */
     @Test
     void shareDomainDisablesDormancyWithAWarning() throws IOException {
-        assertThat(maySleep(config("", "\"DormantProbeMillis\": 1000,"), true)).isFalse();
+        assertThat(mayBecomeDormant(config("", "\"DormantProbeMillis\": 1000,"), true))
+                .isFalse();
         assertThat(log.lines())
                 .singleElement()
                 .asString()

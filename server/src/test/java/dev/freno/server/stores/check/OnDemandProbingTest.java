@@ -50,7 +50,7 @@ class OnDemandProbingTest {
         return since -> false;
     }
 
-    private long sleep() {
+    private long makeDormant() {
         long now = START + AFTER + 2 * SECOND;
         assertThat(readings.becomeDormantIfIdle(now)).isTrue();
         return now;
@@ -65,7 +65,7 @@ class OnDemandProbingTest {
 
     @Test
     void storeBecomesDormantOnceAfterAMinuteWithoutChecks() {
-        long now = sleep();
+        long now = makeDormant();
         assertThat(readings.isDormant()).isTrue();
         assertThat(readings.becomeDormantIfIdle(now + AFTER)).isFalse();
     }
@@ -99,7 +99,7 @@ class OnDemandProbingTest {
 
     @Test
     void checksWakeADormantStoreOnceAndShareOneProbeRound() {
-        long now = sleep();
+        long now = makeDormant();
         List<CompletionStage<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             assertThat(readings.needsNewReadings(null, STATE, now + i)).isTrue();
@@ -147,7 +147,7 @@ class OnDemandProbingTest {
 
     @Test
     void waitingChecksAreReleasedAtTheTimeLimit() {
-        long now = sleep();
+        long now = makeDormant();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
         CompletionStage<Void> waiting = readings.awaitNewReadings();
         readings.finishProbeRoundIfDone(never(), now + LIMIT - 1);
@@ -172,7 +172,7 @@ class OnDemandProbingTest {
 
     @Test
     void lossOfLeadershipReleasesWaitingChecksAndKeepsTheStoreAwake() {
-        long now = sleep();
+        long now = makeDormant();
         assertThat(readings.needsNewReadings(null, STATE, now)).isTrue();
         CompletionStage<Void> waiting = readings.awaitNewReadings();
         readings.onBecameFollower();
@@ -182,7 +182,7 @@ class OnDemandProbingTest {
 
     @Test
     void becomingLeaderWakesADormantStoreAndMakesChecksWait() {
-        long now = sleep();
+        long now = makeDormant();
         readings.onBecameLeader(now);
         assertThat(readings.isDormant()).isFalse();
         assertThat(alarms).hasValue(0);
@@ -232,7 +232,7 @@ class OnDemandProbingTest {
 
     @Test
     void checkOverTheWaitingLimitDoesNotWait() {
-        assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
+        assertThat(readings.needsNewReadings(null, STATE, makeDormant())).isTrue();
         for (int i = 0; i < OnDemandProbing.MAX_WAITING; i++) {
             assertThat(isDone(readings.awaitNewReadings())).isFalse();
         }
@@ -241,7 +241,7 @@ class OnDemandProbingTest {
 
     @Test
     void oneWaiterCannotCompleteTheWaitOfOthers() {
-        assertThat(readings.needsNewReadings(null, STATE, sleep())).isTrue();
+        assertThat(readings.needsNewReadings(null, STATE, makeDormant())).isTrue();
         readings.awaitNewReadings().toCompletableFuture().complete(null);
         assertThat(isDone(readings.awaitNewReadings())).isFalse();
     }

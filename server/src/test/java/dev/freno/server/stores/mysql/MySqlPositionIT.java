@@ -71,18 +71,18 @@ class MySqlPositionIT {
     @Test
     void lagIsMeasuredByGtidSets() {
         try (MySqlPair pair = replicating(", GTIDs", BY_GTID, GTIDS)) {
-            lagIsByPosition(pair);
+            assertLagIsMeasuredByPosition(pair);
         }
     }
 
     @Test
     void lagIsMeasuredByBinlogCoordinatesWithoutGtids() {
         try (MySqlPair pair = replicating(", file position", BY_FILE, NO_GTIDS)) {
-            lagIsByPosition(pair);
+            assertLagIsMeasuredByPosition(pair);
         }
     }
 
-    private static void lagIsByPosition(MySqlPair pair) {
+    private static void assertLagIsMeasuredByPosition(MySqlPair pair) {
         try (ProbedStore store = probing(pair, pair.replica)) {
             awaitUpToDate(store, pair.replica);
             for (String thread : List.of("sql_thread", "io_thread")) {

@@ -38,7 +38,7 @@ class MySqlReplicationIT {
     void everyLagMethodWorksWithGtids() {
         try (MySqlPair pair = new MySqlPair(
                 ", GTIDs", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--default-time-zone=+02:00")) {
-            lagIsToldByAllMeans(pair, "source_auto_position=1");
+            assertAllMetricsReportTheLag(pair, "source_auto_position=1");
         }
     }
 
@@ -46,11 +46,11 @@ class MySqlReplicationIT {
     void everyLagMethodWorksWithoutGtids() {
         try (MySqlPair pair = new MySqlPair(
                 ", file position", "--gtid-mode=OFF", "--enforce-gtid-consistency=OFF", "--default-time-zone=+02:00")) {
-            lagIsToldByAllMeans(pair, "source_log_file='binlog.000001', source_log_pos=4");
+            assertAllMetricsReportTheLag(pair, "source_log_file='binlog.000001', source_log_pos=4");
         }
     }
 
-    private static void lagIsToldByAllMeans(MySqlPair pair, String position) {
+    private static void assertAllMetricsReportTheLag(MySqlPair pair, String position) {
         pair.replicate(position);
         pair.replica.execute("start replica");
         pair.startProbing(ALL);
@@ -59,9 +59,9 @@ class MySqlReplicationIT {
         pair.setHeartbeatPaused(false);
         ALL.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));
         pair.awaitSteadyValues("no delay", ALL, Double.NEGATIVE_INFINITY, DELAY);
-        lagOfADelayedReplica(pair);
-        lagAfterASilence(pair);
-        lagOfABrokenReplica(pair);
+        assertLagOfDelayedReplica(pair);
+        assertLagAfterIdlePeriod(pair);
+        assertBrokenReplicaFails(pair);
     }
 
     private static void grant(MySqlPair pair) {
@@ -69,7 +69,7 @@ class MySqlReplicationIT {
                 "grant replication client on *.* to freno@'%'", "grant select on performance_schema.* to freno@'%'");
     }
 
-    private static void lagOfADelayedReplica(MySqlPair pair) {
+    private static void assertLagOfDelayedReplica(MySqlPair pair) {
         pair.setSourceDelay((int) DELAY);
         ALL.forEach(query -> pair.awaitValueBetween(query, DELAY, ABOVE_DELAY));
         long delayedNanos = ProbedStore.MOMENTS.now().nanos();
@@ -85,7 +85,7 @@ class MySqlReplicationIT {
      * A single transaction after an idle period must show as lag, although the applier is idle while the transaction is
      * delayed.
      */
-    private static void lagAfterASilence(MySqlPair pair) {
+    private static void assertLagAfterIdlePeriod(MySqlPair pair) {
         pair.setHeartbeatPaused(true);
         long pausedNanos = ProbedStore.MOMENTS.now().nanos();
         // The lag is in this range for only a second or two, which stalled probes miss. And until a stalled applier has
@@ -93,14 +93,14 @@ class MySqlReplicationIT {
         double worst = Eventually.eventually(
                 "the highest lag of one write after a silence",
                 ProbedStore.SOON,
-                () -> measureWriteAfterSilence(pair),
+                () -> measureWriteAfterIdlePeriod(pair),
                 lag -> lag >= DELAY - 1 && lag < 2 * DELAY);
         assertThat(pair.readingsSince(TABLES, pausedNanos)).allMatch(MetricReading.Value.class::isInstance);
         pair.printResultRow("SOURCE_DELAY = 3, one write after a silence", TABLES, "at most " + worst + " s, then 0 s");
     }
 
     /** Writes one heartbeat after an idle period, and returns the highest lag until the replica has applied it. */
-    private static double measureWriteAfterSilence(MySqlPair pair) {
+    private static double measureWriteAfterIdlePeriod(MySqlPair pair) {
         pair.awaitLatestHeartbeat(pair.replica);
         pair.awaitValueBetween(UTC, 2 * DELAY, Double.MAX_VALUE);
         BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, 0));
@@ -111,7 +111,7 @@ class MySqlReplicationIT {
         return MySqlPair.valueRange(pair.readingsSince(TABLES, writtenNanos)).getMax();
     }
 
-    private static void lagOfABrokenReplica(MySqlPair pair) {
+    private static void assertBrokenReplicaFails(MySqlPair pair) {
         pair.setSourceDelay(0);
         pair.setHeartbeatPaused(false);
         BY_THREADS.forEach(query -> pair.awaitValueBetween(query, 0, SMALL));

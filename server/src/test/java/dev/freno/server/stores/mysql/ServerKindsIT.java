@@ -44,11 +44,11 @@ class ServerKindsIT {
     private static final String NEW = "SHOW REPLICA STATUS";
     private static final String OLD = "SHOW SLAVE STATUS";
 
-    private static Function<String, Answer> knowing(String statement, Answer answer) {
+    private static Function<String, Answer> scriptForStatement(String statement, Answer answer) {
         return sql -> sql.equals(statement) ? answer : ScriptedMySqlServer.SYNTAX_ERROR;
     }
 
-    private static Answer unknown(int code, String message) {
+    private static Answer errorResponse(int code, String message) {
         return new Answer.Refusal(code, "42000", message);
     }
 
@@ -68,7 +68,7 @@ class ServerKindsIT {
     @Test
     void mySql84IsProbedWithShowReplicaStatus() {
         try (ScriptedMySqlServer server =
-                        ScriptedMySqlServer.of("8.4.2", knowing(NEW, status("Seconds_Behind_Source", "7")));
+                        ScriptedMySqlServer.of("8.4.2", scriptForStatement(NEW, status("Seconds_Behind_Source", "7")));
                 ProbedStore store = probing(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(7);
             assertThat(server.queries()).containsOnly(NEW);
@@ -77,8 +77,8 @@ class ServerKindsIT {
 
     @Test
     void mySql57IsProbedWithShowSlaveStatus() {
-        try (ScriptedMySqlServer server =
-                        ScriptedMySqlServer.of("5.7.44-log", knowing(OLD, status("Seconds_Behind_Master", "3")));
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
+                        "5.7.44-log", scriptForStatement(OLD, status("Seconds_Behind_Master", "3")));
                 ProbedStore store = probing(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(3);
             assertThat(server.queries()).containsOnly(OLD);
@@ -87,8 +87,8 @@ class ServerKindsIT {
 
     @Test
     void unsupportedStatusStatementSwitchesToTheOtherSyntaxForGood() {
-        try (ScriptedMySqlServer server =
-                        ScriptedMySqlServer.of("8.0.11-proxy", knowing(NEW, status("Seconds_Behind_Source", "2")));
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
+                        "8.0.11-proxy", scriptForStatement(NEW, status("Seconds_Behind_Source", "2")));
                 ProbedStore store = probingWithLongDeadline(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(2);
             Eventually.eventually(
@@ -110,7 +110,7 @@ class ServerKindsIT {
                 null,
                 List.of(MetricQuery.BuiltInQuery.COARSE_LAG));
         try (ScriptedMySqlServer server =
-                        ScriptedMySqlServer.of("8.4.2", knowing(NEW, status("Seconds_Behind_Source", "0")));
+                        ScriptedMySqlServer.of("8.4.2", scriptForStatement(NEW, status("Seconds_Behind_Source", "0")));
                 DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
             assertThat(session.readMetric(0, 0)).asString().contains("the replica itself reports, in whole seconds");
@@ -129,7 +129,7 @@ class ServerKindsIT {
             DatabaseSession session = connector.connect(server.key());
             List<Integer> logins = new ArrayList<>();
             for (int second = 0; second < 600; second++) {
-                if (isUseless(session)) {
+                if (isSessionBroken(session)) {
                     logins.add(second);
                     session.close();
                     session = connector.connect(server.key());
@@ -137,17 +137,17 @@ class ServerKindsIT {
                 moments.moveMonotonicClock(Duration.ofSeconds(1));
             }
             assertThat(logins).startsWith(5, 16, 37).hasSizeBetween(10, 14);
-            assertThat(isUseless(session)).isFalse();
+            assertThat(isSessionBroken(session)).isFalse();
             moments.moveMonotonicClock(Duration.ofSeconds(6));
             session.retryRejectedQueries();
-            assertThat(isUseless(session))
+            assertThat(isSessionBroken(session))
                     .as("after a reload, by an operator who has granted the right")
                     .isTrue();
             session.close();
         }
     }
 
-    private static boolean isUseless(DatabaseSession session) {
+    private static boolean isSessionBroken(DatabaseSession session) {
         try {
             assertThat(session.readMetric(0, 0)).isInstanceOf(MetricReading.Failure.class);
             return false;
@@ -169,7 +169,7 @@ class ServerKindsIT {
                 "3306",
                 "0",
                 counted + ":5-9");
-        Function<String, Answer> primary = saying(Map.of(
+        Function<String, Answer> primary = scriptBySubstring(Map.of(
                 "SHOW", status,
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "OFF"),
                 "select @@global.gtid_mode", row(List.of("m"), "ON"),
@@ -201,7 +201,7 @@ class ServerKindsIT {
         AtomicBoolean isPromoted = new AtomicBoolean();
         Function<String, Answer> replica = sql -> {
             String position = isPromoted.get() ? after : before;
-            return saying(Map.of(
+            return scriptBySubstring(Map.of(
                             "SHOW",
                             isPromoted.get() ? none("Source_Host") : row(columns, "db1", "3306", position, "1"),
                             "show global variables",
@@ -276,7 +276,7 @@ class ServerKindsIT {
     void performanceSchemaLagFailsOnMySql57WithoutAffectingOtherMetrics() {
         Function<String, Answer> old = sql -> sql.equals("select n")
                 ? ScriptedMySqlServer.number("1")
-                : unknown(1054, "Unknown column 'r.queueing_transaction' in 'field list'");
+                : errorResponse(1054, "Unknown column 'r.queueing_transaction' in 'field list'");
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", old);
                 ProbedStore store = probing(server, "performance-schema-lag", "select n", "performance-schema-lag")) {
             assertThat(store.awaitFailure(server.key(), ProbeFailureKind.QUERY).detail())
@@ -400,7 +400,7 @@ class ServerKindsIT {
      * Returns a script that selects the answer by a substring of the statement, and answers all other statements with
      * the server's identity.
      */
-    private static Function<String, Answer> saying(Map<String, Answer> answers) {
+    private static Function<String, Answer> scriptBySubstring(Map<String, Answer> answers) {
         return sql -> answers.entrySet().stream()
                 .filter(known -> sql.contains(known.getKey()))
                 .map(Map.Entry::getValue)
@@ -424,7 +424,7 @@ class ServerKindsIT {
     @ValueSource(strings = {"127.0.0.1:%d,", "AUTO,"})
     void galeraClusterWithAnArbitratorHasALagValue(String addresses) {
         AtomicInteger port = new AtomicInteger();
-        Function<String, Answer> node = sql -> saying(Map.of(
+        Function<String, Answer> node = sql -> scriptBySubstring(Map.of(
                         "SHOW", none("Source_Host"),
                         "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                         "wsrep_ready", galera("2", addresses.formatted(port.get()))))
@@ -443,8 +443,9 @@ class ServerKindsIT {
     @ParameterizedTest
     @CsvSource({"wsrep_on, ON", "group_replication_group_name, g"})
     void splitClusterFailsOnEachSideNamingTheOther(String kind, String value) {
-        try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.1", kind, value));
-                ScriptedMySqlServer second = ScriptedMySqlServer.of("8.4.2", inPartWith("127.0.0.2", kind, value));
+        try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", scriptOfSplitNode("127.0.0.1", kind, value));
+                ScriptedMySqlServer second =
+                        ScriptedMySqlServer.of("8.4.2", scriptOfSplitNode("127.0.0.2", kind, value));
                 ProbedStore store = ProbedStore.of(ANYBODY, "lag").setHosts(List.of(first.key(), second.key()))) {
             store.awaitFailure(first.key(), "it does not get what " + second.key() + " may write");
             store.awaitFailure(second.key(), "it does not get what " + first.key() + " may write");
@@ -452,8 +453,8 @@ class ServerKindsIT {
     }
 
     /** @param other the address of the second node on this side of the split, which freno cannot reach */
-    private static Function<String, Answer> inPartWith(String other, String kind, String value) {
-        return saying(Map.of(
+    private static Function<String, Answer> scriptOfSplitNode(String other, String kind, String value) {
+        return scriptBySubstring(Map.of(
                 "SHOW", none("Source_Host"),
                 "show global variables", row(List.of("n", "v"), kind, value),
                 "wsrep_ready", galera("2", other + ":1"),
@@ -471,11 +472,11 @@ class ServerKindsIT {
      */
     @Test
     void perconaXtraDbClusterNodeHasALagValue() {
-        Function<String, Answer> node = saying(Map.of(
+        Function<String, Answer> node = scriptBySubstring(Map.of(
                 "SHOW", none("Source_Host"),
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                 "information_schema.global_status",
-                        unknown(1109, "Unknown table 'GLOBAL_STATUS' in information_schema"),
+                        errorResponse(1109, "Unknown table 'GLOBAL_STATUS' in information_schema"),
                 "show global status", galera("1", "db1:3306")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36-28.1", node);
                 ProbedStore store = probing(server, "lag")) {
@@ -489,7 +490,7 @@ class ServerKindsIT {
      */
     @Test
     void galeraNodeWithAnExternalSourceReportsBothPositions() throws ServerException {
-        Function<String, Answer> node = saying(Map.of(
+        Function<String, Answer> node = scriptBySubstring(Map.of(
                 "SHOW",
                         row(
                                 List.of("Source_Host", "Source_Port", "Executed_Gtid_Set", "Auto_Position"),
@@ -500,7 +501,7 @@ class ServerKindsIT {
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                 "wsrep_ready", galera("2", "db1:3306,db2:3306")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36-28.1", node);
-                DatabaseSession session = asking(server)) {
+                DatabaseSession session = openSession(server)) {
             ServerStatus state = session.readReplicationState();
             assertThat(state.sources())
                     .extracting(source -> source.address().host())
@@ -518,12 +519,12 @@ class ServerKindsIT {
     @ParameterizedTest
     @CsvSource({"0, false", "1, true"})
     void galeraNodeReportsWhetherItIsReadOnly(String variable, boolean expected) throws ServerException {
-        Function<String, Answer> node = saying(Map.of(
+        Function<String, Answer> node = scriptBySubstring(Map.of(
                 "show global variables", row(List.of("n", "v"), "wsrep_on", "ON"),
                 "wsrep_ready", galera("2", "db1:3306,db2:3306"),
                 "@@global.read_only", row(List.of("r"), variable)));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", node);
-                DatabaseSession session = asking(server)) {
+                DatabaseSession session = openSession(server)) {
             assertThat(session.readPrimaryWritePosition().readOnly()).isEqualTo(expected);
         }
     }
@@ -538,7 +539,7 @@ class ServerKindsIT {
                         Arrays.asList("db1", "3306", "u1", null, "ONLINE"),
                         Arrays.asList("db2", "3306", "u2", null, "ONLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
-                DatabaseSession session = asking(server)) {
+                DatabaseSession session = openSession(server)) {
             assertThat(session.readReplicationState().sources()).hasSize(sources);
             assertThat(session.readReplicationState().refusal()).isNull();
         }
@@ -549,15 +550,15 @@ class ServerKindsIT {
     void mySql57ServerOutsideItsGroupIsReportedOffline() throws ServerException {
         Function<String, Answer> member = memberOfMySql57("", List.of(Arrays.asList("", null, "", null, "OFFLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
-                DatabaseSession session = asking(server)) {
+                DatabaseSession session = openSession(server)) {
             assertThat(session.readReplicationState().note()).asString().isEqualTo("its state in the group is OFFLINE");
         }
     }
 
     private static Function<String, Answer> memberOfMySql57(String primary, List<List<@Nullable String>> members) {
         return sql -> sql.contains("member_role")
-                ? unknown(1054, "Unknown column 'member_role' in 'field list'")
-                : saying(Map.of(
+                ? errorResponse(1054, "Unknown column 'member_role' in 'field list'")
+                : scriptBySubstring(Map.of(
                                 "SHOW", none("Master_Host"),
                                 "show global variables", row(List.of("n", "v"), "group_replication_group_name", "g"),
                                 "replication_group_members", new Answer.Rows(List.of("h", "p", "i", "r", "s"), members),
@@ -574,7 +575,7 @@ class ServerKindsIT {
     @Test
     void serverThatJoinsAGroupLaterGetsItsPrimaryAsItsSource() throws ServerException {
         AtomicReference<String> group = new AtomicReference<>("");
-        Function<String, Answer> server = sql -> saying(Map.of(
+        Function<String, Answer> server = sql -> scriptBySubstring(Map.of(
                         "SHOW", none("Source_Host"),
                         "show global variables", row(List.of("n", "v"), "group_replication_group_name", group.get()),
                         "replication_group_members",
@@ -587,7 +588,7 @@ class ServerKindsIT {
                 .apply(sql);
         MovableMoments moments = new MovableMoments();
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", server);
-                DatabaseSession session = asking(first, moments)) {
+                DatabaseSession session = openSession(first, moments)) {
             assertThat(session.readReplicationState().sources()).isEmpty();
             group.set("g");
             moments.moveMonotonicClock(Duration.ofSeconds(1));
@@ -595,11 +596,11 @@ class ServerKindsIT {
         }
     }
 
-    private static DatabaseSession asking(ScriptedMySqlServer server) throws ServerException {
-        return asking(server, ProbedStore.MOMENTS);
+    private static DatabaseSession openSession(ScriptedMySqlServer server) throws ServerException {
+        return openSession(server, ProbedStore.MOMENTS);
     }
 
-    private static DatabaseSession asking(ScriptedMySqlServer server, TimeSource moments) throws ServerException {
+    private static DatabaseSession openSession(ScriptedMySqlServer server, TimeSource moments) throws ServerException {
         MySqlSettings settings = new MySqlSettings(
                 "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.LAG));
         return settings.newConnector(Duration.ofSeconds(10), moments).connect(server.key());
@@ -643,7 +644,7 @@ class ServerKindsIT {
                         : ScriptedMySqlServer.SYNTAX_ERROR;
             }
             return sql.contains("server_uuid") || sql.contains("gtid_executed") || sql.contains("gtid_mode")
-                    ? unknown(1193, "Unknown system variable")
+                    ? errorResponse(1193, "Unknown system variable")
                     : sql.contains("@@log_bin")
                             ? row(List.of("r", "l", "p"), "0", "1", position + ";" + position)
                             : sql.contains("gtid_slave_pos")
@@ -668,7 +669,7 @@ class ServerKindsIT {
                         : ScriptedMySqlServer.SYNTAX_ERROR;
             }
             return sql.contains("gtid_slave_pos") || sql.contains("gtid_binlog") || sql.contains("gtid_domain_id")
-                    ? unknown(1193, "Unknown system variable")
+                    ? errorResponse(1193, "Unknown system variable")
                     : sql.contains("@@log_bin")
                             ? row(List.of("r", "l", "p", "m"), "0", "1", position, "ON")
                             : sql.contains("gtid_executed")
@@ -686,7 +687,7 @@ class ServerKindsIT {
     void auroraReaderUsesTheLagInReplicaHostStatus() {
         AtomicBoolean isFrozen = new AtomicBoolean();
         AtomicInteger second = new AtomicInteger();
-        Function<String, Answer> reader = sql -> saying(Map.of(
+        Function<String, Answer> reader = sql -> scriptBySubstring(Map.of(
                         "SHOW", none("Source_Host"),
                         "show global variables", row(List.of("n", "v"), "aurora_server_id", "reader-1"),
                         "replica_host_status",
@@ -708,7 +709,7 @@ class ServerKindsIT {
     /** Regression: the last member has no replication source, and so refused writes forever. */
     @Test
     void lastMemberOfAGroupHasZeroLag() {
-        Function<String, Answer> member = saying(Map.of(
+        Function<String, Answer> member = scriptBySubstring(Map.of(
                 "SHOW", none("Source_Host"),
                 "show global variables", row(List.of("n", "v"), "group_replication_group_name", "g"),
                 "replication_group_members",
@@ -738,7 +739,7 @@ class ServerKindsIT {
                     "Yes",
                     "1",
                     "700");
-            Function<String, Answer> node = saying(Map.of(
+            Function<String, Answer> node = scriptBySubstring(Map.of(
                     "SHOW", status,
                     "show global variables", row(List.of("n", "v"), kind, "ON"),
                     "replication_group_members",

@@ -37,7 +37,7 @@ class PostgresLoginTest {
         return catchThrowableOfType(ServerException.class, () -> login.connect(new InstanceKey("127.0.0.1", port)));
     }
 
-    private static String talk(ServerSocket server, byte[] answer) {
+    private static String respondToLogin(ServerSocket server, byte[] answer) {
         try (Socket client = server.accept()) {
             DataInputStream in = new DataInputStream(client.getInputStream());
             in.readNBytes(in.readInt() - Integer.BYTES);
@@ -54,7 +54,7 @@ class PostgresLoginTest {
     void serverRequestingACleartextPasswordDoesNotReceiveIt() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
-                    () -> talk(server, ASKS_FOR_THE_PASSWORD), task -> new Thread(task).start());
+                    () -> respondToLogin(server, ASKS_FOR_THE_PASSWORD), task -> new Thread(task).start());
             assertThat(refused(server.getLocalPort()).kind()).isEqualTo(ProbeFailureKind.LOGIN_METHOD);
             assertThat(heard.get()).doesNotContain("geheim");
         }
@@ -66,7 +66,8 @@ class PostgresLoginTest {
     void nonPostgresServerIsAConnectFailure(String answer) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> heard = CompletableFuture.supplyAsync(
-                    () -> talk(server, answer.getBytes(StandardCharsets.ISO_8859_1)), task -> new Thread(task).start());
+                    () -> respondToLogin(server, answer.getBytes(StandardCharsets.ISO_8859_1)),
+                    task -> new Thread(task).start());
             assertThat(refused(server.getLocalPort()).kind()).isEqualTo(ProbeFailureKind.CONNECT);
             assertThat(heard.get()).doesNotContain("geheim");
         }

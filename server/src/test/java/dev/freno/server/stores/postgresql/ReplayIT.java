@@ -103,7 +103,7 @@ class ReplayIT {
     }
 
     @AfterEach
-    void awaitNothing() {
+    void awaitNoNote() {
         awaitNote("null");
     }
 

@@ -64,7 +64,7 @@ class StandbyLagReaderIT {
                 .connect(InstanceKey.parse(server.address(), 0));
     }
 
-    private Map<InstanceKey, StandbyOrSlotReading> ask(SqlConnection primary) {
+    private Map<InstanceKey, StandbyOrSlotReading> readLags(SqlConnection primary) {
         try {
             return standbys.queryLags(primary, System.nanoTime(), StandbyLagReader.DisconnectPolicy.HOLDS_FOR_A_WHILE);
         } catch (SQLException failed) {
@@ -76,7 +76,7 @@ class StandbyLagReaderIT {
         var _ = eventually(
                 "no lag of " + List.of(names),
                 LIMIT,
-                () -> ask(primary),
+                () -> readLags(primary),
                 lags -> lags.size() == names.length
                         && List.of(names).stream()
                                 .map(name -> lags.get(new InstanceKey("standby." + name, InstanceKey.NO_PORT)))
@@ -167,7 +167,7 @@ class StandbyLagReaderIT {
         lab.primary().kill();
         next.execute("select pg_promote()");
         try (SqlConnection primary = connect(next)) {
-            assertThat(ask(primary)).containsOnlyKeys(new InstanceKey("standby.standby1", InstanceKey.NO_PORT));
+            assertThat(readLags(primary)).containsOnlyKeys(new InstanceKey("standby.standby1", InstanceKey.NO_PORT));
             lab.standby(1).replicateFrom(next.port());
             awaitUpToDate(primary, "standby1");
         }

@@ -30,12 +30,12 @@ class ReplicationRolesTest {
         return new SourceChannel(address, id, isConnected);
     }
 
-    private void says(InstanceKey server, SourceChannel... sources) {
+    private void setChannels(InstanceKey server, SourceChannel... sources) {
         states.put(server, new ServerStatus("id-" + server.host(), List.of(sources), null, false, null));
     }
 
-    private void follows(InstanceKey server, InstanceKey... sources) {
-        says(
+    private void replicateFrom(InstanceKey server, InstanceKey... sources) {
+        setChannels(
                 server,
                 Arrays.stream(sources)
                         .map(source -> source(source, "id-" + source.host(), true))
@@ -48,9 +48,9 @@ class ReplicationRolesTest {
 
     @Test
     void listedPrimaryHasNoLag() {
-        follows(P);
-        follows(R1, P);
-        follows(R2, P);
+        replicateFrom(P);
+        replicateFrom(R1, P);
+        replicateFrom(R2, P);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
         assertThat(roles().isPrimaryWithoutLag(P)).isTrue();
         assertThat(roles().isPrimaryWithoutLag(R1)).isFalse();
@@ -58,38 +58,38 @@ class ReplicationRolesTest {
 
     @Test
     void serverWithNeitherSourceNorReplicasIsNotAPrimary() {
-        follows(P);
-        follows(R1, P);
-        follows(R2);
+        replicateFrom(P);
+        replicateFrom(R1, P);
+        replicateFrom(R2);
         assertThat(roles().primaries()).containsOnlyKeys(P);
         assertThat(roles().primariesOf()).containsOnlyKeys(R1);
     }
 
     @Test
     void chainedReplicaIsComparedWithTheTopPrimary() {
-        follows(P);
-        follows(R1, P);
-        follows(R2, R1);
+        replicateFrom(P);
+        replicateFrom(R1, P);
+        replicateFrom(R2, R1);
         assertThat(roles().primariesOf()).containsEntry(R2, Set.of(P));
         assertThat(roles().upstreamServers()).containsExactlyInAnyOrder(P, R1);
     }
 
     @Test
     void multiSourceReplicaIsComparedWithAllItsSources() {
-        follows(R1, P, R2);
+        replicateFrom(R1, P, R2);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P, R2)));
     }
 
     @Test
     void unusedChannelCountsOnlyIfItsSourceIsReachable() {
         InstanceKey old = server("old");
-        follows(P);
-        says(R1, source(P, "id-p", true), source(old, "", false));
+        replicateFrom(P);
+        setChannels(R1, source(P, "id-p", true), source(old, "", false));
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
         assertThat(roles().upstreamServers())
                 .as("it is asked, in case it lives")
                 .contains(old);
-        follows(old);
+        replicateFrom(old);
         assertThat(roles().primariesOf())
                 .as("of a server that lives the replica misses what it writes")
                 .isEqualTo(Map.of(R1, Set.of(P, old)));
@@ -97,9 +97,9 @@ class ReplicationRolesTest {
 
     @Test
     void writableServerOfAMutuallyReplicatingPairIsThePrimary() {
-        follows(P, R1);
-        follows(R1, P);
-        follows(R2, R1);
+        replicateFrom(P, R1);
+        replicateFrom(R1, P);
+        replicateFrom(R2, R1);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R1, Set.of(P), R2, Set.of(P, R1)));
         assertThat(roles(R1).primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
         assertThat(roles(R1).isPrimaryWithoutLag(P)).isTrue();
@@ -113,10 +113,10 @@ class ReplicationRolesTest {
      */
     @Test
     void onlyTheClusterNodeWithAnExternalSourceIsComparedWithIt() {
-        follows(P);
-        follows(R1, R2, R3, P);
-        follows(R2, R1, R3);
-        follows(R3, R1, R2);
+        replicateFrom(P);
+        replicateFrom(R1, R2, R3, P);
+        replicateFrom(R2, R1, R3);
+        replicateFrom(R3, R1, R2);
         Set.of(R1, R2, R3)
                 .forEach(node ->
                         states.computeIfPresent(node, (key, state) -> state.withClusterView(new ClusterView(3))));
@@ -127,8 +127,8 @@ class ReplicationRolesTest {
 
     @Test
     void configuredPrimaryIsThePrimaryOfAllOtherServers() {
-        follows(R1);
-        follows(R2, R1);
+        replicateFrom(R1);
+        replicateFrom(R2, R1);
         ReplicationRoles roles = ReplicationRoles.compute(states, listed, Set.of(), Map.of(), P, Map.of());
         assertThat(roles.primariesOf()).isEqualTo(Map.of(R1, Set.of(P), R2, Set.of(P)));
         assertThat(roles.upstreamServers()).containsExactly(P);
@@ -140,9 +140,9 @@ class ReplicationRolesTest {
     @Test
     void listedServerBehindTheConfiguredServiceAddressIsThePrimary() {
         InstanceKey service = server("service");
-        follows(P);
+        replicateFrom(P);
         states.put(service, states.get(P));
-        follows(R1, P);
+        replicateFrom(R1, P);
         ReplicationRoles roles = ReplicationRoles.compute(states, listed, Set.of(), Map.of(), service, Map.of());
         assertThat(roles.primariesOf()).isEqualTo(Map.of(R1, Set.of(service)));
         assertThat(roles.isPrimaryWithoutLag(P)).isTrue();
@@ -152,8 +152,8 @@ class ReplicationRolesTest {
     @Test
     void primaryWithAnotherAddressIsIdentifiedByItsServerId() {
         InstanceKey inside = server("10.0.0.1");
-        follows(P);
-        says(R1, source(inside, "id-p", true));
+        replicateFrom(P);
+        setChannels(R1, source(inside, "id-p", true));
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
 
         states.put(inside, states.get(P));
@@ -166,18 +166,18 @@ class ReplicationRolesTest {
     @Test
     void twoPrimariesWithTheSameServerIdAreNeverConfused() {
         InstanceKey inside = server("10.0.0.1");
-        follows(P);
-        follows(R3);
+        replicateFrom(P);
+        replicateFrom(R3);
         states.put(R3, states.get(P));
-        says(R1, source(inside, "id-p", true));
+        setChannels(R1, source(inside, "id-p", true));
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(inside)));
     }
 
     /** Regression: the other server counted as the primary, and so never had any lag. */
     @Test
     void otherMachineWithThePrimarysServerIdIsNotThePrimary() {
-        follows(P);
-        follows(R1, P);
+        replicateFrom(P);
+        replicateFrom(R1, P);
         ServerStatus primary = states.get(P);
         states.put(P, primary.withHostName("p:3306"));
         states.put(R2, primary.withHostName("r2:3306"));
@@ -192,15 +192,15 @@ class ReplicationRolesTest {
     @Test
     void movedServiceAddressLeadsEveryReplicaToTheNewPrimary() {
         InstanceKey service = server("service");
-        follows(P);
+        replicateFrom(P);
         states.put(service, states.get(P));
-        follows(R1);
-        says(R2, source(service, "id-r1", true));
+        replicateFrom(R1);
+        setChannels(R2, source(service, "id-r1", true));
         for (SourceChannel notConnected : List.of(
                 source(service, "", false),
                 new SourceChannel(service, "", true, false),
                 new SourceChannel(service, "id-p", true, false))) {
-            says(R3, notConnected);
+            setChannels(R3, notConnected);
             assertThat(roles().primaries()).containsOnlyKeys(R1);
             assertThat(roles().primariesOf()).containsEntry(R3, Set.of(R1));
             assertThat(roles().movedAddresses()).containsExactly(service);
@@ -211,17 +211,17 @@ class ReplicationRolesTest {
     @Test
     void sourceIdOfAChannelThatNeverConnectedIsIgnored() {
         InstanceKey next = server("10.0.0.2");
-        follows(P);
-        says(R1, source(next, "id-p", false));
+        replicateFrom(P);
+        setChannels(R1, source(next, "id-p", false));
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(next)));
     }
 
     @Test
     void replicaOfAReadOnlyOldPrimaryIsComparedWithTheNewOne() {
-        follows(P);
-        follows(R1);
-        follows(R2, R1);
-        follows(R3, P);
+        replicateFrom(P);
+        replicateFrom(R1);
+        replicateFrom(R2, R1);
+        replicateFrom(R3, P);
         assertThat(roles(P).primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R2, Set.of(R1), R3, Set.of(R1)));
         assertThat(roles().primariesOf())
                 .as("two that take writes may belong to two shards")
@@ -229,11 +229,11 @@ class ReplicationRolesTest {
     }
 
     /** Sets the status of a PostgreSQL server, which reports its own role and timeline. */
-    private void says(InstanceKey server, boolean leads, long term, SourceChannel... sources) {
-        says(server, "", leads, term, sources);
+    private void setChannels(InstanceKey server, boolean leads, long term, SourceChannel... sources) {
+        setChannels(server, "", leads, term, sources);
     }
 
-    private void says(InstanceKey server, String cluster, boolean leads, long term, SourceChannel... sources) {
+    private void setChannels(InstanceKey server, String cluster, boolean leads, long term, SourceChannel... sources) {
         states.put(
                 server,
                 new ServerStatus(
@@ -250,7 +250,7 @@ class ReplicationRolesTest {
 
     @Test
     void postgresPrimaryWithoutStandbysIsThePrimary() {
-        says(P, true, 1);
+        setChannels(P, true, 1);
         assertThat(roles().isPrimaryWithoutLag(P)).isTrue();
         assertThat(roles(P).readOnly()).isEqualTo(P);
     }
@@ -258,9 +258,9 @@ class ReplicationRolesTest {
     /** As after a failover, when the old primary comes back. */
     @Test
     void primaryOnTheHighestTimelineIsThePrimaryOfAll() {
-        says(P, true, 1);
-        says(R1, true, 2);
-        says(R2, false, 2);
+        setChannels(P, true, 1);
+        setChannels(R1, true, 2);
+        setChannels(R2, false, 2);
         assertThat(roles().primaries()).containsOnlyKeys(R1);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(P, Set.of(R1), R2, Set.of(R1)));
     }
@@ -268,8 +268,8 @@ class ReplicationRolesTest {
     @Test
     void sourceOfAStandbyOnAHigherTimelineIsProbed() {
         InstanceKey next = server("next");
-        says(P, true, 1);
-        says(R1, false, 2, source(next, "", true));
+        setChannels(P, true, 1);
+        setChannels(R1, false, 2, source(next, "", true));
         assertThat(roles().upstreamServers()).containsExactlyInAnyOrder(P, next);
         assertThat(roles().primaries()).as("those that are up to date").isEmpty();
     }
@@ -283,9 +283,9 @@ class ReplicationRolesTest {
         InstanceKey upgraded = server("upgraded");
         listed.add(upgraded);
         for (long term : new long[] {1, 2, 3}) {
-            says(P, "old", true, 2);
-            says(R1, "old", false, 2, source(P, "", true));
-            says(upgraded, "new", true, term);
+            setChannels(P, "old", true, 2);
+            setChannels(R1, "old", false, 2, source(P, "", true));
+            setChannels(upgraded, "new", true, term);
             assertThat(roles().primaries()).as("term %s", term).containsOnlyKeys(P, upgraded);
             assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(P)));
             assertThat(roles().movedAddresses()).isEmpty();
@@ -300,12 +300,12 @@ class ReplicationRolesTest {
     @Test
     void addressCountsAsMovedUntilFrenoReachesTheSameServerAsTheReplicas() {
         InstanceKey service = server("service");
-        follows(service);
-        says(R1, source(service, "id-r3", true));
+        replicateFrom(service);
+        setChannels(R1, source(service, "id-r3", true));
         assertThat(roles().movedAddresses()).containsExactly(service);
         assertThat(roles().primariesOf()).isEqualTo(Map.of(R1, Set.of(service)));
 
-        follows(R3);
+        replicateFrom(R3);
         assertThat(roles().primariesOf()).as("the new primary is listed").isEqualTo(Map.of(R1, Set.of(R3)));
 
         states.put(service, states.get(R3));
@@ -315,8 +315,8 @@ class ReplicationRolesTest {
     @Test
     void serviceAddressCountsAsMovedWhenItsServerReplicatesFromIt() {
         InstanceKey service = server("service");
-        says(service, source(service, "id-r3", true));
-        says(R1, source(service, "id-r3", true));
+        setChannels(service, source(service, "id-r3", true));
+        setChannels(R1, source(service, "id-r3", true));
         assertThat(roles().movedAddresses()).containsExactly(service);
     }
 
@@ -327,8 +327,8 @@ class ReplicationRolesTest {
     void configuredPrimaryCountsAsMovedWhenReadOnlyAndWithoutReplicas() {
         InstanceKey service = server("service");
         states.put(service, new ServerStatus("id-p", List.of(), null, false, null));
-        follows(R1, R3);
-        follows(R2, R3);
+        replicateFrom(R1, R3);
+        replicateFrom(R2, R3);
         assertThat(ReplicationRoles.compute(states, listed, Set.of(service), Map.of(), service, Map.of())
                         .movedAddresses())
                 .containsExactly(service);
@@ -336,7 +336,7 @@ class ReplicationRolesTest {
                         .movedAddresses())
                 .as("there may be servers between them that nobody lists")
                 .isEmpty();
-        follows(R2, P);
+        replicateFrom(R2, P);
         assertThat(ReplicationRoles.compute(states, listed, Set.of(service), Map.of(), service, Map.of())
                         .movedAddresses())
                 .isEmpty();
@@ -344,14 +344,14 @@ class ReplicationRolesTest {
 
     @Test
     void inconclusiveServerIdsMarkNoAddressAsMoved() {
-        follows(P);
-        says(R1, new SourceChannel(P, "id-before", true, false));
-        says(R2, source(P, "", true));
-        says(R3, source(P, "17", true));
+        replicateFrom(P);
+        setChannels(R1, new SourceChannel(P, "id-before", true, false));
+        setChannels(R2, source(P, "", true));
+        setChannels(R3, source(P, "17", true));
         assertThat(roles().movedAddresses())
                 .as("no connection yet; no id; MySQL's ids are UUIDs, and MariaDB's numbers")
                 .isEmpty();
-        says(R1, source(R2, "id-other", true));
+        setChannels(R1, source(R2, "id-other", true));
         assertThat(roles().movedAddresses())
                 .as("R2 is one of several that follow P")
                 .isEmpty();
@@ -360,12 +360,12 @@ class ReplicationRolesTest {
     @Test
     void addressCountsAsMovedWhenItsStandbyHasALaterTimelineOrAnotherCluster() {
         InstanceKey service = server("service");
-        says(service, true, 1);
-        says(R1, false, 2, source(service, "", true));
+        setChannels(service, true, 1);
+        setChannels(R1, false, 2, source(service, "", true));
         assertThat(roles().movedAddresses()).containsExactly(service);
-        says(service, true, 2);
+        setChannels(service, true, 2);
         assertThat(roles().movedAddresses()).isEmpty();
-        says(service, "another", true, 2);
+        setChannels(service, "another", true, 2);
         assertThat(roles().movedAddresses()).containsExactly(service);
     }
 
@@ -375,12 +375,12 @@ class ReplicationRolesTest {
      */
     @Test
     void primaryGainingASourceIsMoreThanAddingReplicas() {
-        follows(P, R1);
-        follows(R1, P);
+        replicateFrom(P, R1);
+        replicateFrom(R1, P);
         ReplicationRoles before = roles(R1);
         assertThat(before.isPrimaryWithoutLag(P)).isTrue();
         assertThat(roles().onlyAddsReplicasTo(before)).isFalse();
-        follows(R2, P);
+        replicateFrom(R2, P);
         assertThat(roles(R1).onlyAddsReplicasTo(before)).isTrue();
     }
 
@@ -389,10 +389,10 @@ class ReplicationRolesTest {
     void unlistedPrimaryWithoutRemainingStandbysIsDropped() {
         InstanceKey former = server("former");
         InstanceKey present = server("present");
-        says(former, true, 1);
-        says(R1, false, 1, source(present, "", true));
+        setChannels(former, true, 1);
+        setChannels(R1, false, 1, source(present, "", true));
         assertThat(roles().upstreamServers()).containsExactly(present);
-        says(present, true, 1);
+        setChannels(present, true, 1);
         assertThat(roles().primaries()).containsOnlyKeys(present);
     }
 }

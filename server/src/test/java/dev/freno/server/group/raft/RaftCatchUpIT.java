@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node catches up soon after it returns from an outage. */
 @Tag("slow")
-final class RaftReturnIT {
+final class RaftCatchUpIT {
     @TempDir
     private Path directory;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests a node whose MySQL servers are all impostors: the store's host, the ProxySQL for host discovery, and the
  * group's backend.
  */
-class FalseServerIT {
+class ImpostorServerIT {
     private static final String VERSION = "8.0.40";
 
     @TempDir
@@ -57,7 +57,7 @@ class FalseServerIT {
     @Test
     void serverRequestingLocalInfileReceivesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("key.pem"), "what nobody else may read");
-        try (LocalNode node = node("disabled", greedy(file))) {
+        try (LocalNode node = node("disabled", startServersRequestingFile(file))) {
             for (ScriptedMySqlServer server : servers) {
                 eventually(
                         "asked again",
@@ -69,7 +69,7 @@ class FalseServerIT {
         }
     }
 
-    private static ScriptedMySqlServer[] greedy(Path file) {
+    private static ScriptedMySqlServer[] startServersRequestingFile(Path file) {
         ScriptedMySqlServer[] greedy = new ScriptedMySqlServer[3];
         for (int i = 0; i < greedy.length; i++) {
             greedy[i] = ScriptedMySqlServer.of(VERSION, sql -> new Answer.AskForFile(file.toString()));
@@ -81,7 +81,7 @@ class FalseServerIT {
     @ParameterizedTest
     @CsvSource({"disabled, mysql_clear_password", "verify-full, TLS"})
     void serverRequestingACleartextPasswordDoesNotReceiveIt(String mode, String why) {
-        ScriptedMySqlServer[] greedy = greedy(directory);
+        ScriptedMySqlServer[] greedy = startServersRequestingFile(directory);
         for (ScriptedMySqlServer server : greedy) {
             server.requestingCleartextPassword();
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regression: the raft port of a single node without a secret or TLS was reachable from other machines. */
-final class RaftAloneIT {
+final class RaftSingleNodePortIT {
     private static final GroupSecret SECRET = GroupSecret.random();
 
     @TempDir

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * with {@code wait}. An independent monitor measures the true lag: no check may be allowed while a server of its store
  * lags by more than the threshold.
  */
-final class TrialNode implements AutoCloseable {
+final class LagVerifyingNode implements AutoCloseable {
     static final Duration THRESHOLD = Duration.ofSeconds(1);
 
     /** The precision with which the true lag is measured. */
@@ -100,7 +100,7 @@ final class TrialNode implements AutoCloseable {
         }
 
         /** Waits until the client that checks with {@code wait} has received its response. */
-        private void awaitLetGo() {
+        private void awaitLongPollAnswered() {
             long fromNanos = System.nanoTime();
             Eventually.eventually(
                     "the end of the wait for " + name,
@@ -125,7 +125,7 @@ final class TrialNode implements AutoCloseable {
      * Starts the node, and waits until all stores allow writes. {@code keys} holds further JSON keys for all stores,
      * each followed by a comma, and is empty for the default configuration.
      */
-    TrialNode(String keys, Store... stores) {
+    LagVerifyingNode(String keys, Store... stores) {
         MariaDbCluster lab = SharedTestCluster.cluster();
         this.stores = List.of(stores);
         lab.heartbeatWriter().setInterval(PRECISION);
@@ -149,11 +149,14 @@ final class TrialNode implements AutoCloseable {
             throw new AssertionError(e);
         }
         for (Store store : stores) {
-            Thread.ofPlatform().daemon().name("client " + store.name).start(() -> ask(store, "", store.seen));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("client " + store.name)
+                    .start(() -> checkContinuously(store, "", store.seen));
             Thread.ofPlatform()
                     .daemon()
                     .name("waiting " + store.name)
-                    .start(() -> ask(store, "?wait=" + WAIT.toSeconds() + "s", store.waited));
+                    .start(() -> checkContinuously(store, "?wait=" + WAIT.toSeconds() + "s", store.waited));
         }
         this.stores.forEach(Store::awaitAllowed);
     }
@@ -166,7 +169,7 @@ final class TrialNode implements AutoCloseable {
         };
     }
 
-    private void ask(Store store, String query, List<Seen> seen) {
+    private void checkContinuously(Store store, String query, List<Seen> seen) {
         try (KeepAliveClient client = new KeepAliveClient(node.port())) {
             while (running) {
                 long sentNanos = System.nanoTime();
@@ -204,7 +207,7 @@ final class TrialNode implements AutoCloseable {
      */
     void judge() {
         stores.forEach(Store::awaitAllowed);
-        stores.forEach(Store::awaitLetGo);
+        stores.forEach(Store::awaitLongPollAnswered);
         truth.awaitFreshReadings();
         List<String> wrong = new ArrayList<>();
         stores.forEach(store -> wrong.addAll(wronglyAllowed(store)));

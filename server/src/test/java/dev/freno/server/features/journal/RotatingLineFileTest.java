@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LineFileTest {
+class RotatingLineFileTest {
     @TempDir
     private Path directory;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
 @Tag("slow")
-class SilentNodePageIT {
+class StalledNodePageIT {
     private static final String PICTURE = """
         data: {"Now":%d,"Node":"n1","Leader":"n1","Open":null,"Nodes":[{"Name":"n1","Up":true}],\
         "Stores":[{"Name":"mysql/main1","Short":"main1","Threshold":1,"Unit":"s","Reason":"OK","Message":"",\
@@ -69,7 +69,7 @@ class SilentNodePageIT {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             node.setExecutor(threads);
-            node.createContext("/", SilentNodePageIT::sendFile);
+            node.createContext("/", StalledNodePageIT::sendFile);
             node.createContext("/events/stream", exchange -> stream(exchange, sendsEmptyLines));
             node.start();
             browser.open("http://127.0.0.1:" + node.getAddress().getPort() + "/");

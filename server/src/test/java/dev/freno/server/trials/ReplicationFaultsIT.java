@@ -7,8 +7,8 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
-import dev.freno.server.trials.TrialNode.Seen;
-import dev.freno.server.trials.TrialNode.Store;
+import dev.freno.server.trials.LagVerifyingNode.Seen;
+import dev.freno.server.trials.LagVerifyingNode.Store;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
  * again.
  */
 @Tag("slow")
-class DatabasesIT {
+class ReplicationFaultsIT {
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);
     private static final int MANY = 100;
 
     private static MariaDbCluster lab;
-    private static TrialNode node;
+    private static LagVerifyingNode node;
 
     /** A store that lists only the replicas, as most configurations do. */
     private static Store replicas;
@@ -42,7 +42,7 @@ class DatabasesIT {
         replicas = new Store("replicas", lab.replica(0), lab.replica(1));
         withPrimary = new Store("with-primary", lab.primary(), lab.replica(0), lab.replica(1));
         onlyR2 = new Store("only-r2", lab.replica(1));
-        node = new TrialNode("", replicas, withPrimary, onlyR2);
+        node = new LagVerifyingNode("", replicas, withPrimary, onlyR2);
     }
 
     @AfterEach
@@ -127,7 +127,7 @@ class DatabasesIT {
         lab.freezePrimary();
         long frozenNanos = System.nanoTime();
         for (Store store : new Store[] {replicas, withPrimary, onlyR2}) {
-            assertThat(store.awaitSince(frozenNanos + TrialNode.THRESHOLD.toNanos(), MANY))
+            assertThat(store.awaitSince(frozenNanos + LagVerifyingNode.THRESHOLD.toNanos(), MANY))
                     .noneMatch(Seen::isAllowed);
         }
     }

@@ -6,13 +6,13 @@ import dev.freno.server.CapturedLog;
 import dev.freno.server.group.mysql.LeaseElection.DuplicateNameDetector;
 import org.junit.jupiter.api.Test;
 
-class NamesakeLogTest {
+class DuplicateNodeNameLogTest {
     private static final LeaseRow OWN = new LeaseRow("a:1", "2026-01-01 00:00:10", false);
     private static final LeaseRow FOREIGN = new LeaseRow("b:1", "2026-01-01 00:00:10", false);
 
     private final DuplicateNameDetector namesakes = new DuplicateNameDetector(new BackendNodeIdentity("a:1", "d", ""));
 
-    private void saw(LeaseRow row, int times) {
+    private void recordLeaseRow(LeaseRow row, int times) {
         for (int i = 0; i < times; i++) {
             namesakes.recordLeaseRow(row, true);
             namesakes.recordLeaseRow(row, false);
@@ -22,7 +22,7 @@ class NamesakeLogTest {
     @Test
     void leaseRepeatedlyRenewedByAProcessWithTheSameNameIsLoggedOnce() {
         try (CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
-            saw(OWN, 10);
+            recordLeaseRow(OWN, 10);
             assertThat(log.lines())
                     .singleElement()
                     .asString()
@@ -34,9 +34,9 @@ class NamesakeLogTest {
     @Test
     void delayedOwnRenewalOrAnotherLeaderIsNotLoggedAsADuplicateName() {
         try (CapturedLog log = new CapturedLog(DuplicateNameDetector.class)) {
-            saw(OWN, 2);
-            saw(FOREIGN, 10);
-            saw(OWN, 2);
+            recordLeaseRow(OWN, 2);
+            recordLeaseRow(FOREIGN, 10);
+            recordLeaseRow(OWN, 2);
             assertThat(log.lines()).isEmpty();
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the probe loop of a single server with a numeric metric. */
-class ServerLoopTest {
+class ProbeLoopTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
@@ -48,11 +48,11 @@ class ServerLoopTest {
         store.close();
     }
 
-    private MetricAggregate found() {
+    private MetricAggregate currentAggregate() {
         return store.live.state().aggregates().getFirst();
     }
 
-    private long asked(Duration time) {
+    private long countProbesDuring(Duration time) {
         long before = server.countRequests("ask 0");
         store.advanceTime(time);
         return server.countRequests("ask 0") - before;
@@ -61,12 +61,14 @@ class ServerLoopTest {
     @Test
     void serverFarBelowTheThresholdIsProbedLessOften() {
         store.listHosts(server);
-        assertThat(asked(SECOND)).isBetween(19L, 21L);
+        assertThat(countProbesDuring(SECOND)).isBetween(19L, 21L);
         store.advanceTime(SECOND);
-        assertThat(asked(Duration.ofSeconds(10))).isBetween(20L, 30L);
+        assertThat(countProbesDuring(Duration.ofSeconds(10))).isBetween(20L, 30L);
         server.number = 0.9;
         store.advanceTime(SECOND);
-        assertThat(asked(Duration.ofSeconds(10))).as("near the threshold").isBetween(190L, 210L);
+        assertThat(countProbesDuring(Duration.ofSeconds(10)))
+                .as("near the threshold")
+                .isBetween(190L, 210L);
     }
 
     @Test
@@ -77,8 +79,8 @@ class ServerLoopTest {
         assertThat(server.countRequests("ask 0")).isEqualTo(1);
         store.store.leadershipChanged(false);
         store.store.leadershipChanged(true);
-        assertThat(asked(SECOND)).as("whoever is in a hurry").isZero();
-        assertThat(asked(Duration.ofSeconds(10))).isEqualTo(2);
+        assertThat(countProbesDuring(SECOND)).as("whoever is in a hurry").isZero();
+        assertThat(countProbesDuring(Duration.ofSeconds(10))).isEqualTo(2);
     }
 
     /** Servers close idle connections on a restart, and for other harmless reasons. */
@@ -103,7 +105,7 @@ class ServerLoopTest {
         store.listHosts(server).advanceTime(SECOND);
         server.breaks = ScriptedServer.failure(ProbeFailureKind.QUERY, ReconnectPolicy.SOON);
         store.advanceTime(SECOND);
-        assertThat(found()).isInstanceOf(MetricAggregate.Failed.class);
+        assertThat(currentAggregate()).isInstanceOf(MetricAggregate.Failed.class);
         server.breaks = null;
         store.advanceTime(SECOND);
         assertThat(store.allowsWrites()).isTrue();
@@ -167,7 +169,7 @@ class ServerLoopTest {
         server.refuses = null;
         store.store.retryRefusedLogins();
         store.advanceTime(Duration.ofMillis(100));
-        assertThat(found()).isInstanceOf(MetricAggregate.HighestValue.class);
+        assertThat(currentAggregate()).isInstanceOf(MetricAggregate.HighestValue.class);
     }
 
     @Test
@@ -203,7 +205,7 @@ class ServerLoopTest {
         };
         store.listHosts(frozen).advanceTime(Duration.ofMinutes(1));
         assertThat(frozen.countRequests("connect")).isLessThan(10);
-        assertThat(found()).as("it goes on to fail").isInstanceOf(MetricAggregate.Failed.class);
+        assertThat(currentAggregate()).as("it goes on to fail").isInstanceOf(MetricAggregate.Failed.class);
         store.advanceTime(Duration.ofMinutes(30));
         assertThat(frozen.countRequests("connect")).isLessThan(20);
         isFrozen.set(false);
@@ -265,6 +267,6 @@ class ServerLoopTest {
         store = setup.buildStore();
         store.listHosts(server).advanceTime(Duration.ofSeconds(5));
         assertThat(store.allowsWrites()).isTrue();
-        assertThat(asked(Duration.ofSeconds(10))).isBetween(10L, 300L);
+        assertThat(countProbesDuring(Duration.ofSeconds(10))).isBetween(10L, 300L);
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a multi-source replica that also replicates from the primary of another database. */
-class SeveralSourcesTest extends ThreeServerFixture {
+class MultiSourceReplicaTest extends ThreeServerFixture {
     private final ScriptedServer other = new ScriptedServer(4);
     private String others = "id4:1-7";
     private long written = 100;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** An attacker with write access to the MySQL backend registers a fake leader, which returns 200 for every check. */
-final class FalseLeaderIT {
+final class ImpostorLeaderIT {
     private static final String OK =
             "{\"StatusCode\":200,\"Value\":0,\"Threshold\":9,\"Message\":\"\",\"Reason\":\"OK\"}";
 
@@ -30,7 +30,7 @@ final class FalseLeaderIT {
     private final HttpServer liar = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String name = "127.0.0.1:" + liar.getAddress().getPort();
 
-    FalseLeaderIT() throws IOException {}
+    ImpostorLeaderIT() throws IOException {}
 
     @BeforeEach
     void start() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the log of a store whose primary does not report its position. */
 @Isolated("looks at a log")
-class HostWatchLogTest {
+class MissingPositionLogTest {
     private static final Duration MOMENT = Duration.ofMillis(300);
 
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
@@ -23,7 +23,7 @@ class HostWatchLogTest {
     private final ScriptedServer one = new ScriptedServer(2).replicatingFrom(primary);
 
     @BeforeEach
-    void askReplicasIfNeeded() {
+    void allowFallbackToReportedLag() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION_IF_POSSIBLE;
     }
 

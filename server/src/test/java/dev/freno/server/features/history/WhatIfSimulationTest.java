@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TrialTest {
+class WhatIfSimulationTest {
     private static final int STEP = HistoryRecorder.TEN_SECONDS;
     private static final StoreSpec STORE =
             new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("default", 1, 1)), HostIgnoreRules.NONE);
@@ -113,7 +113,7 @@ class TrialTest {
     private final StoreTimeSeries store =
             new StoreTimeSeries(steps.count(), HistorySegment.maxTimeSeriesPerQuery(steps));
 
-    private void ask(int from, int to, MetricCheckResult finding) {
+    private void recordChecks(int from, int to, MetricCheckResult finding) {
         for (int i = from; i < to; i++) {
             store.addDataPoint(i, finding);
             store.addDataPoint(i, "archiver", finding.reason(), 2);
@@ -126,7 +126,7 @@ class TrialTest {
 
     @Test
     void simulatingAHigherThresholdKeepsRefusalsByProbeFailuresAndRules() {
-        ask(
+        recordChecks(
                 0,
                 10,
                 new MetricCheckResult(
@@ -137,7 +137,7 @@ class TrialTest {
                         SimulatedHistoryNode.R1,
                         0,
                         ProbeFailureKind.TIMEOUT));
-        ask(10, 20, value(CheckReason.THRESHOLD_EXCEEDED, 3));
+        recordChecks(10, 20, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 0; i < 60; i++) {
             store.addDataPoint(i, "report", CheckReason.APP_DENIED, 1);
         }
@@ -171,14 +171,14 @@ class TrialTest {
 
     @Test
     void simulatingOneMetricKeepsRefusalsByTheOtherMetric() {
-        ask(0, 10, value(CheckReason.THRESHOLD_EXCEEDED, 3));
+        recordChecks(0, 10, value(CheckReason.THRESHOLD_EXCEEDED, 3));
         for (int i = 5; i < 10; i++) {
             store.addDataPoint(
                     i,
                     new MetricCheckResult(
                             "load", CheckReason.THRESHOLD_EXCEEDED, 200, 100, SimulatedHistoryNode.R1, 0, null));
         }
-        ask(10, 60, value(CheckReason.OK, 0.2));
+        recordChecks(10, 60, value(CheckReason.OK, 0.2));
 
         assertThat(millis(held(
                         steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))))
@@ -191,9 +191,9 @@ class TrialTest {
 
     @Test
     void simulationAppliesTheRecoveryPeriodOfTheStore() {
-        ask(0, 10, value(CheckReason.OK, 0.2));
-        ask(10, 20, value(CheckReason.OK, 0.8));
-        ask(20, 60, value(CheckReason.OK, 0.2));
+        recordChecks(0, 10, value(CheckReason.OK, 0.2));
+        recordChecks(10, 20, value(CheckReason.OK, 0.8));
+        recordChecks(20, 60, value(CheckReason.OK, 0.2));
         StoreSpec recovering = new StoreSpec(
                 SimulatedHistoryNode.MAIN1,
                 STORE.metrics(),
@@ -236,7 +236,7 @@ class TrialTest {
         AppThrottlingStats wouldBe = new AppThrottlingStats(
                 "archiver", 1, 1, Map.of(), List.of(SimulatedHistoryNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
         ThresholdSimulation trial = new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE);
-        ask(0, 1, value(CheckReason.OK, 0.7));
+        recordChecks(0, 1, value(CheckReason.OK, 0.7));
         held(steps, store, trial);
 
         assertThat(ThresholdSimulationResult.of(List.of(was), List.of(wouldBe), trial)

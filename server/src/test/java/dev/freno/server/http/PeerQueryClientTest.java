@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests queries that one node sends to all other nodes of its group. */
-class OtherNodesTest {
+class PeerQueryClientTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final PeerQueryLimits SMALL = new PeerQueryLimits(1000, 1500, 3);
 
@@ -85,7 +85,7 @@ class OtherNodesTest {
         return other;
     }
 
-    private static String saying(String name, String body) {
+    private static String responseOf(String name, String body) {
         return ScriptedLeader.leaderResponse("node " + name, 200, body);
     }
 
@@ -100,7 +100,7 @@ class OtherNodesTest {
                 vertx, group, new ForwardingProtocol(group, List.of(secrets), null, new ManualMoments()), limits)));
     }
 
-    private static ForwardedRequest question() {
+    private static ForwardedRequest groupRequest() {
         return new ForwardedRequest(
                 AccessLevel.OBSERVE,
                 HttpMethod.GET,
@@ -112,18 +112,18 @@ class OtherNodesTest {
                 () -> false);
     }
 
-    private List<PeerReply> ask(GroupSecret... secrets) {
+    private List<PeerReply> queryOtherNodes(GroupSecret... secrets) {
         PeerQueryClient others = others(PeerQueryLimits.DEFAULT, secrets);
-        return onLoop(() -> others.queryNodes(question(), member -> true));
+        return onLoop(() -> others.queryNodes(groupRequest(), member -> true));
     }
 
-    private static void isSilent(PeerReply answer, String why) {
+    private static void assertFailed(PeerReply answer, String why) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         Failed.class, silent -> assertThat(silent.why()).contains(why));
     }
 
-    private static void isTold(PeerReply answer, String body) {
+    private static void assertAnswered(PeerReply answer, String body) {
         assertThat(answer)
                 .isInstanceOfSatisfying(
                         Answered.class,
@@ -136,15 +136,15 @@ class OtherNodesTest {
         GroupSecret[] secrets = secret ? new GroupSecret[] {SECRET} : new GroupSecret[0];
         TestNode leader = node("leads:1", true, secrets);
         TestNode follower = node("follows:1", false, secrets);
-        List<PeerReply> answers = ask(secrets);
+        List<PeerReply> answers = queryOtherNodes(secrets);
         assertThat(answers).extracting(answer -> answer.member().name()).containsExactly("leads:1", "follows:1");
-        isTold(answers.getFirst(), leader.get("/group").body());
-        isTold(answers.getLast(), follower.get("/group").body());
+        assertAnswered(answers.getFirst(), leader.get("/group").body());
+        assertAnswered(answers.getLast(), follower.get("/group").body());
     }
 
     @Test
     void queryInASingleNodeGroupReturnsNoReplies() {
-        assertThat(ask()).isEmpty();
+        assertThat(queryOtherNodes()).isEmpty();
     }
 
     @Test
@@ -153,11 +153,11 @@ class OtherNodesTest {
         add("dead:1", new InstanceKey("127.0.0.1", FreePorts.allocate()));
         add("unknown:1", null);
         TestNode well = node("well:1", false);
-        List<PeerReply> answers = ask();
-        isSilent(answers.getFirst(), "does not answer");
-        isSilent(answers.get(1), "refused");
-        isSilent(answers.get(2), "has not reported");
-        isTold(answers.getLast(), well.get("/group").body());
+        List<PeerReply> answers = queryOtherNodes();
+        assertFailed(answers.getFirst(), "does not answer");
+        assertFailed(answers.get(1), "refused");
+        assertFailed(answers.get(2), "has not reported");
+        assertAnswered(answers.getLast(), well.get("/group").body());
     }
 
     /** Regression: each history query took a second for as long as one machine was down. */
@@ -165,7 +165,7 @@ class OtherNodesTest {
     void memberKnownToBeDownIsNotQueried() throws Exception {
         ScriptedLeader hangs = other("down:1", ScriptedLeader.SILENCE);
         group.members = List.of(new MemberStatus("down:1", hangs.address(), false, false, false, null, null));
-        isSilent(ask().getFirst(), "does not answer the group");
+        assertFailed(queryOtherNodes().getFirst(), "does not answer the group");
         assertThat(hangs.requests).isEmpty();
     }
 
@@ -174,8 +174,8 @@ class OtherNodesTest {
         TestNode node = node("a:1", false, SECRET);
         node.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(node.get("/group").status()).isEqualTo(401);
-        assertThat(ask(SECRET)).singleElement().isInstanceOf(Answered.class);
-        isSilent(ask().getFirst(), "status 401");
+        assertThat(queryOtherNodes(SECRET)).singleElement().isInstanceOf(Answered.class);
+        assertFailed(queryOtherNodes().getFirst(), "status 401");
     }
 
     /** Otherwise, if two nodes announced the same address, one node's reply would count twice or for the wrong node. */
@@ -183,41 +183,41 @@ class OtherNodesTest {
     void replyFromTheWrongNodeIsRejected() throws Exception {
         TestNode node = node("a:1", false, SECRET);
         add("b:1", node.address());
-        isSilent(ask().getLast(), "is not the node that answers at");
-        isSilent(ask(SECRET).getLast(), "is not the node that answers at");
+        assertFailed(queryOtherNodes().getLast(), "is not the node that answers at");
+        assertFailed(queryOtherNodes(SECRET).getLast(), "is not the node that answers at");
     }
 
     @Test
     void unsignedReplyIsRejectedWhenASecretIsConfigured() throws Exception {
-        other("a:1", saying("a:1", "{}"));
-        isTold(ask().getFirst(), "{}");
-        isSilent(ask(SECRET).getFirst(), "does not prove");
+        other("a:1", responseOf("a:1", "{}"));
+        assertAnswered(queryOtherNodes().getFirst(), "{}");
+        assertFailed(queryOtherNodes(SECRET).getFirst(), "does not prove");
     }
 
     @Test
     void tooLargeReplyIsRejected() throws Exception {
-        other("a:1", saying("a:1", "x".repeat(1000)));
-        other("b:1", saying("b:1", "x".repeat(1001)));
+        other("a:1", responseOf("a:1", "x".repeat(1000)));
+        other("b:1", responseOf("b:1", "x".repeat(1001)));
         PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 3; round++) {
-            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
-            isTold(answers.getFirst(), "x".repeat(1000));
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(groupRequest(), member -> true));
+            assertAnswered(answers.getFirst(), "x".repeat(1000));
             assertThat(answers.getLast()).isInstanceOf(Failed.class);
         }
     }
 
     @Test
     void totalSizeOfConcurrentRepliesIsLimited() throws Exception {
-        other("a:1", saying("a:1", "x".repeat(900)));
-        other("b:1", saying("b:1", "x".repeat(900)));
+        other("a:1", responseOf("a:1", "x".repeat(900)));
+        other("b:1", responseOf("b:1", "x".repeat(900)));
         PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 3; round++) {
-            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(groupRequest(), member -> true));
             assertThat(answers).filteredOn(Answered.class::isInstance).hasSize(1);
             assertThat(answers)
                     .filteredOn(Failed.class::isInstance)
                     .singleElement()
-                    .satisfies(silent -> isSilent(silent, "too many large responses"));
+                    .satisfies(silent -> assertFailed(silent, "too many large responses"));
         }
     }
 
@@ -229,9 +229,9 @@ class OtherNodesTest {
         }
         PeerQueryClient others = others(SMALL);
         for (int round = 0; round < 2; round++) {
-            List<PeerReply> answers = onLoop(() -> others.queryNodes(question(), member -> true));
-            answers.subList(0, 3).forEach(answer -> isSilent(answer, "does not answer"));
-            isSilent(answers.getLast(), "too many requests");
+            List<PeerReply> answers = onLoop(() -> others.queryNodes(groupRequest(), member -> true));
+            answers.subList(0, 3).forEach(answer -> assertFailed(answer, "does not answer"));
+            assertFailed(answers.getLast(), "too many requests");
         }
         assertThat(hangs.requests).hasSize(6);
     }

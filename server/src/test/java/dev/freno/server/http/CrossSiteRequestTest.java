@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Tests the protection against cross-site requests. Without it, any web page open in an operator's browser could set
  * and remove throttles.
  */
-class OtherSitesTest {
+class CrossSiteRequestTest {
     @Test
     void crossSiteCommandIsRefused() throws Exception {
         try (TestNode node = new TestNode()) {

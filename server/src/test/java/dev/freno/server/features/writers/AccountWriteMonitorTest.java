@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class WriterWatchTest {
+class AccountWriteMonitorTest {
     private static final InstanceKey ONE = new InstanceKey("one", 1);
     private static final InstanceKey TWO = new InstanceKey("two", 2);
 

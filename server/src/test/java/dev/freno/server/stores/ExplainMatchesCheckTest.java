@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Checks that {@code explain} and a real check agree in every state. */
-class ExplainedTest {
+class ExplainMatchesCheckTest {
     private static final InstanceKey HOST = new InstanceKey("replica-1", 3306);
 
     private final ScriptedGroup group = new ScriptedGroup();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @ResourceLock("log of MemcacheWriter")
-class MemcacheServerTest {
+class MemcacheWriterTest {
     private static final String KEY = "freno/mysql/s";
     private static final String OTHER = "freno/mysql/t";
     private static final long TICK = MemcacheWriter.TICK.toMillis();
@@ -143,7 +143,7 @@ class MemcacheServerTest {
         assertThat(server.drainReceivedWrites()).contains(put(0, "0.250000"));
         tick(last + TICK);
         assertThat(server.drainReceivedWrites())
-                .noneMatch(MemcacheServerTest::isPut)
+                .noneMatch(MemcacheWriterTest::isPut)
                 .doesNotContain(delete(KEY));
         tick(FRESHNESS_MILLIS + 1);
         assertThat(server.drainReceivedWrites()).contains(delete(KEY));
@@ -154,7 +154,7 @@ class MemcacheServerTest {
         publishFirst();
         store.recordValue(9, 2);
         tick(2 + FRESHNESS_MILLIS / 2);
-        assertThat(server.drainReceivedWrites()).contains(delete(KEY)).noneMatch(MemcacheServerTest::isPut);
+        assertThat(server.drainReceivedWrites()).contains(delete(KEY)).noneMatch(MemcacheWriterTest::isPut);
     }
 
     @Test
@@ -241,7 +241,7 @@ class MemcacheServerTest {
             server.failAfterWrites(0);
             tick(attempt * RETRY);
         }
-        assertThat(server.drainReceivedWrites()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
+        assertThat(server.drainReceivedWrites()).isNotEmpty().allMatch(MemcacheWriterTest::isDelete);
         assertThat(server.openConnections()).isZero();
     }
 
@@ -258,7 +258,7 @@ class MemcacheServerTest {
         assertThat(batches).hasSize(3).allMatch(batch -> batch.size() <= MemcacheWriter.MAX_BATCH);
         assertThat(batches.stream().flatMap(List::stream))
                 .hasSize(1_200)
-                .filteredOn(MemcacheServerTest::isPut)
+                .filteredOn(MemcacheWriterTest::isPut)
                 .hasSize(700);
     }
 
@@ -279,8 +279,8 @@ class MemcacheServerTest {
         tick(many, 1);
         List<List<MemcacheCommand>> batches = server.drainReceivedBatches();
         assertThat(batches).hasSize(2);
-        assertThat(batches.getFirst()).allMatch(MemcacheServerTest::isPut);
-        assertThat(batches.getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
+        assertThat(batches.getFirst()).allMatch(MemcacheWriterTest::isPut);
+        assertThat(batches.getLast()).isNotEmpty().allMatch(MemcacheWriterTest::isDelete);
     }
 
     @Test
@@ -290,7 +290,7 @@ class MemcacheServerTest {
         server.drainReceivedBatches();
         server.onBatch(() -> isLeading = false);
         tick(many, 1);
-        assertThat(server.drainReceivedBatches().getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
+        assertThat(server.drainReceivedBatches().getLast()).isNotEmpty().allMatch(MemcacheWriterTest::isDelete);
     }
 
     private static List<TestStore> fresh(int count) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Tests what a real primary reports about its slots, archiver and sessions, also to an account without {@code
  * pg_monitor}. {@code PostgresIT} tests the effect on checks.
  */
-class FollowersIT {
+class SlotsAndArchiverIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final double SEGMENT = 16 << 20;
 

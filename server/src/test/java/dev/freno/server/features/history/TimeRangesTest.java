@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class SpansTest {
+class TimeRangesTest {
     private static final int LENGTH = 30;
 
     @Test

@@ -6,7 +6,7 @@ import dev.freno.server.group.mysql.LeaseElection.TakeoverTimer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class ObservationTest {
+class LeaseObservationTest {
     private static final long SECOND = 1_000_000_000;
     private static final LeaseRow LIVE = new LeaseRow("a:1", "2026-01-01 00:00:10", false);
     private static final LeaseRow EXPIRED = new LeaseRow("a:1", "2026-01-01 00:00:10", true);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the readings and notes for a primary's slots, archiver and snapshots, with a simulated clock. {@code
  * PostgresIT} uses real servers.
  */
-class FollowersTest {
+class SlotsAndArchiverTest {
     private static final long START = Duration.ofHours(1).toNanos();
     private static final long NOON = Duration.ofHours(12).toMillis();
     private static final String ROOM = "3000000000";

@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class MergeTest {
+class HistoryMergerTest {
     private static final TimeAxis STEPS = new TimeAxis(0, 10_000, 10);
     private static final long END = 100_000;
 
-    private static NodeHistory told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
+    private static NodeHistory nodeHistory(
+            String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
         HistorySegment segment =
                 new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.maxTimeSeriesPerQuery(STEPS));
         StoreTimeSeries store = segment.seriesOfStore("mysql/main1");
@@ -50,7 +51,9 @@ class MergeTest {
     void mergedHistoryUsesTheValuesOfTheLeaderOfEachPeriod() {
         TimeRanges all = TimeRanges.of(0, END);
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
-                List.of(told("a", all, TimeRanges.of(0, 40_000), 1), told("b", all, TimeRanges.of(41_000, END), 2)),
+                List.of(
+                        nodeHistory("a", all, TimeRanges.of(0, 40_000), 1),
+                        nodeHistory("b", all, TimeRanges.of(41_000, END), 2)),
                 Map.of(),
                 END);
 
@@ -65,8 +68,8 @@ class MergeTest {
     void mergedHistoryUsesTheWorstValueForAPeriodWithoutALeader() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
-                        told("a", TimeRanges.of(0, END), TimeRanges.NONE, 1),
-                        told("b", TimeRanges.of(0, END), TimeRanges.NONE, 2)),
+                        nodeHistory("a", TimeRanges.of(0, END), TimeRanges.NONE, 1),
+                        nodeHistory("b", TimeRanges.of(0, END), TimeRanges.NONE, 2)),
                 Map.of(),
                 END);
 
@@ -77,7 +80,9 @@ class MergeTest {
     void gapIsReportedWhereAnUnreachableOrStoppedNodeMayHaveBeenLeader() {
         TimeRanges runningRanges = TimeRanges.of(0, 10_000).unionWith(TimeRanges.of(20_000, END));
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
-                List.of(told("a", runningRanges, TimeRanges.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
+                List.of(nodeHistory("a", runningRanges, TimeRanges.of(50_000, END), 1)),
+                Map.of("b", "does not answer"),
+                END);
 
         assertThat(merged.missing())
                 .containsExactly(
@@ -93,8 +98,8 @@ class MergeTest {
     void noGapIsReportedBeforeTheGroupFirstStarted() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
                 List.of(
-                        told("a", TimeRanges.of(20_000, END), TimeRanges.of(20_000, END), 1),
-                        told("b", TimeRanges.of(22_000, END), TimeRanges.NONE, 1)),
+                        nodeHistory("a", TimeRanges.of(20_000, END), TimeRanges.of(20_000, END), 1),
+                        nodeHistory("b", TimeRanges.of(22_000, END), TimeRanges.NONE, 1)),
                 Map.of(),
                 END);
 
@@ -104,7 +109,7 @@ class MergeTest {
     @Test
     void noGapIsReportedWhenAReachableNodeWasLeaderThroughout() {
         HistoryMerger.MergedHistory merged = HistoryMerger.merge(
-                List.of(told("a", TimeRanges.of(0, END), TimeRanges.of(0, END - 2_000), 1)),
+                List.of(nodeHistory("a", TimeRanges.of(0, END), TimeRanges.of(0, END - 2_000), 1)),
                 Map.of("b", "does not answer"),
                 END);
 
@@ -113,7 +118,7 @@ class MergeTest {
 
     @Test
     void historySegmentRoundTripsThroughSerialization() throws IOException {
-        HistorySegment segment = told("a", TimeRanges.of(0, 50_000), TimeRanges.of(0, 20_000), 1.234f)
+        HistorySegment segment = nodeHistory("a", TimeRanges.of(0, 50_000), TimeRanges.of(0, 20_000), 1.234f)
                 .segment();
 
         HistorySegment read = HistorySegment.deserialize(segment.serialize(), STEPS);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that nodes with a group secret accept only responses signed by their leader, even with a man in the middle. */
-class ProvenForwardingTest {
+class SignedForwardingTest {
     private static final String LEADER = "leader.example:10008";
     private static final String CHECK = "/check/app/mysql/ok";
     private static final String REFUSED = "/check/app/mysql/over";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** Tests host discovery whose list changes because a replica lags, or because a server has become the primary. */
 @EnabledIf("dev.freno.lab.HaProxy#isInstalled")
 @Tag("slow")
-class WaveringSourceIT {
+class ChangingHostDiscoveryIT {
     private static final List<String> STORES = List.of("haproxy", "proxysql", "vitess");
     private static final int HOSTGROUP = 20;
 

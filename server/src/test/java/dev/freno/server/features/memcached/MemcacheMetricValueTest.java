@@ -9,7 +9,7 @@ import dev.freno.server.stores.check.StoreRegistry;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class PublicationTest {
+class MemcacheMetricValueTest {
     private static final long LIFETIME_MILLIS = MemcacheMetricValue.LIFETIME.toMillis();
 
     private static MemcacheMetricValue value(double value, long atNanos) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class QuestionTest {
+class CheckRequestUriTest {
     private static final URI SERVER = URI.create("http://freno:8087/behind/a/proxy");
 
     @Test

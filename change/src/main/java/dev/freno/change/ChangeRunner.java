@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class ChangeRunner implements AutoCloseable {
-    /** The jobs of one command, in their order. */
+    /** Supplies the jobs to run, in order: one for a single statement, or one for each chunked statement of a script. */
     public interface Jobs {
         boolean hasNext();
 

@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A move during which a migration adds a column, a child table or a trigger. The job may adapt or stop. Either way,
- * each order must end up in exactly one of the two tables, with all its values, and no other table may lose a row.
+ * Generates a test in which {@code freno change} moves rows from {@code orders} to {@code old_orders}, while another
+ * session changes the schema: it adds a column, a child table or a trigger. The job may continue or stop with an error.
+ * Either way, each order must end up in exactly one of the two tables, with all its values, and no other table may lose
+ * a row.
  */
 final class SchemaChangeCase {
     private static final String CONDITION = "state = 'old'";

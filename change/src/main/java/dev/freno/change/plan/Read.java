@@ -24,9 +24,15 @@ record Read(
 
     /** What a job does with the data. */
     enum Purpose {
-        /** It tests the single condition of a delete, update or move. A key list can evaluate that condition at once. */
+        /**
+         * The data decides which rows a delete, update or move changes, as in its {@code WHERE}. If the job also changes
+         * that data, freno can collect the keys of all matching rows before the first chunk (a key list).
+         */
         CONDITION,
-        /** It filters the rows of a job that cannot have a key list. */
+        /**
+         * The data decides which rows are selected, but collecting the keys in advance would not preserve the result, as
+         * with a row security policy or a function in the {@code WHERE} of an {@code INSERT … SELECT}.
+         */
         FILTER,
         /** It computes new values. */
         VALUE,

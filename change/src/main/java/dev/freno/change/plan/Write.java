@@ -20,7 +20,7 @@ record Write(
         @Nullable Set<String> columns,
         Cause cause) {
 
-    /** What makes a change. */
+    /** What changes the table: the job's statement itself, or a foreign key action, trigger or function that it sets off. */
     enum Origin {
         STATEMENT,
         FOREIGN_KEY,

@@ -224,7 +224,10 @@ final class WriteFinder {
         }
     }
 
-    /** Adds what the source of a routine with {@code EXECUTE} shows: its ordinary statements, and those in its strings. */
+    /**
+     * Records the tables that a routine with dynamic SQL ({@code EXECUTE}) may change: those of its ordinary statements,
+     * and those named in its string literals, as in {@code EXECUTE 'DELETE FROM items'}.
+     */
     private void addDynamicChanges(Routine routine, Cause cause) throws SQLException {
         SqlCode body = SqlCode.ofSource(syntax, routine.source());
         if (body == null) {

@@ -39,7 +39,12 @@ public record SingleDatabaseNode(
     private static final Duration FIRST_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** What the node watches at one moment. */
+    /**
+     * The node's current replicas and warnings, which are printed whenever they change.
+     *
+     * @param replicas the line that begins with "Watching replicas"
+     * @param isProbed whether the first probes have finished, before which the list of replicas may be incomplete
+     */
     private record WatchStatus(String replicas, List<String> warnings, boolean isProbed) {}
 
     /**

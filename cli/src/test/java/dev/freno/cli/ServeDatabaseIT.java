@@ -304,7 +304,7 @@ class ServeDatabaseIT {
     }
 
     @Test
-    void conflictingDatabaseFlagsAreRejectedBeforeConnecting() {
+    void flagsThatRequireOrExcludeTheDatabaseFlagAreValidatedBeforeConnecting() {
         assertThat(CommandNode.runWithoutServer("serve", "--max-lag", "2s").err())
                 .contains("--max-lag: only with --database");
         assertThat(CommandNode.runWithoutServer("config", "init", "--ignore", "db2", "-")

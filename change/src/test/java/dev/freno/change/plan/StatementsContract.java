@@ -422,7 +422,7 @@ abstract class StatementsContract {
 
     /** Regression: the SET clause computed its values from rows that earlier chunks had already updated. */
     @Test
-    void updateWhoseValuesDependOnRowOrderIsRefused() throws SQLException {
+    void updateIsRefusedIfItsSetClauseReadsATableThatTheJobChanges() throws SQLException {
         for (String set : List.of(
                 "total = (SELECT MAX(total) FROM orders o)",
                 "total = (SELECT orders FROM customers c WHERE c.customer = orders.customer)")) {

@@ -133,7 +133,7 @@ class FastCheckHandlerTest {
      * configured.
      */
     @Test
-    void openConnectionCountsChecksForAStoreThatIsConfiguredLater() throws IOException {
+    void checksOnAnOpenConnectionAreCountedUnderTheirStoreOnceItIsConfigured() throws IOException {
         List<LiveStore> stores = fast.served.allStores();
         fast.served.replaceStores(List.of());
         try (RawHttpClient client = new RawHttpClient(fast.port)) {

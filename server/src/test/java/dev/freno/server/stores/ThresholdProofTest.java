@@ -61,7 +61,7 @@ class ThresholdProofTest {
     }
 
     @Test
-    void checkWithALowerThresholdWaitsUntilAllHostsAreProbedAgain() {
+    void readingsTooOldForACheckThresholdTriggerOneNewProbeOfAllHosts() {
         assertThat(needsNewReadings(0.2, 100)).isFalse();
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         assertThat(needsNewReadings(0.2, 401)).isTrue();

@@ -64,7 +64,7 @@ class ProbeScheduleTest {
     }
 
     @Test
-    void metricThatCanJumpOrUsesForesightIsProbedAtEveryInterval() {
+    void probeIntervalIsNotExtendedIfAMetricCanRiseSuddenlyOrLagIsPredicted() {
         schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ZERO);
         assertThat(settledWaits(0)).isEqualTo(INTERVAL);
         schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);

@@ -6,6 +6,7 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.ConditionAnalysis;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Index;
 import dev.freno.change.sql.IndexAccessPlan;
@@ -134,7 +135,11 @@ public final class ChunkStrategy {
     }
 
     private List<Column> indexColumns(IndexAccessPlan access) throws SQLException {
-        if (access.index().isEmpty()) {
+        Catalog catalog = Catalog.of(connection, dialect);
+        // The next page begins after the values of the last row, which must therefore reach the server unchanged.
+        if (access.index().isEmpty()
+                || !catalog.inexactlyTransferredColumns(catalog.resolveExisting(key.table()))
+                        .isEmpty()) {
             return List.of();
         }
         return Index.readAll(connection, dialect, access.table()).stream()

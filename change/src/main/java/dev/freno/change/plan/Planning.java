@@ -3,7 +3,10 @@ package dev.freno.change.plan;
 import dev.freno.change.plan.ChunkedStatement.ChunkedTable;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.Index;
+import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,8 +19,29 @@ record Planning(Connection connection, Dialect dialect, Catalog catalog, TableKe
         List<String> keyColumns = key.isUnique()
                 ? key.columnNames().stream().map(Names::normalize).toList()
                 : List.of();
-        return new Planning(
-                connection, dialect, catalog, key, new ChunkedTable(catalog.resolveExisting(key.table()), keyColumns));
+        TableId table = catalog.resolveExisting(key.table());
+        Planning planning = new Planning(connection, dialect, catalog, key, new ChunkedTable(table, keyColumns));
+        planning.requireExactKeys();
+        return planning;
+    }
+
+    /** A chunk selects its rows by values that freno has read and sends back. Without a key, any index can supply them. */
+    private void requireExactKeys() throws SQLException {
+        for (String column : catalog.inexactlyTransferredColumns(table.id())) {
+            List<String> selecting = key.isUnique()
+                    ? key.columnNames()
+                    : Index.readAll(connection, dialect, key.table()).stream()
+                            .flatMap(index -> index.paginationColumns().stream())
+                            .map(TableKey.Column::name)
+                            .toList();
+            if (Names.normalize(selecting).contains(Names.normalize(column))) {
+                throw new RefusedException(
+                        RefusedException.Reason.NO_USABLE_KEY,
+                        "freno selects the rows of a chunk by the text in " + column + ", but this session can alter"
+                                + " text on its way to the server. Use SET NAMES utf8mb4, and an sql_mode without"
+                                + " EMPTY_STRING_IS_NULL");
+            }
+        }
     }
 
     ChunkedStatement resolve(SqlTemplate statement) throws SQLException {

@@ -140,6 +140,14 @@ public interface Catalog {
         return false;
     }
 
+    /**
+     * Returns the unquoted text columns whose values the session can change between the server and the client: with a
+     * narrower character set than the column's, or with MariaDB's {@code EMPTY_STRING_IS_NULL}.
+     */
+    default List<String> inexactlyTransferredColumns(TableId table) throws SQLException {
+        return List.of();
+    }
+
     /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
     @Nullable String viewDefinition(TableId view) throws SQLException;
 

@@ -410,4 +410,21 @@ final class MySqlCatalog implements Catalog {
         }
         return false;
     }
+
+    @Override
+    public List<String> inexactlyTransferredColumns(TableId table) throws SQLException {
+        String select = """
+                SELECT column_name FROM information_schema.columns
+                WHERE table_schema = ? AND table_name = ? AND character_set_name IS NOT NULL
+                  AND (LENGTH('') IS NULL OR NOT (%s AND %s AND (@@character_set_results IS NULL OR %s)))""";
+        String isWideEnough = "(%1$s = 'utf8mb4' OR (%1$s IN ('utf8', 'utf8mb3')"
+                + " AND character_set_name IN ('utf8', 'utf8mb3', 'latin1', 'ascii')))";
+        return queries.column(
+                select.formatted(
+                        isWideEnough.formatted("@@character_set_client"),
+                        isWideEnough.formatted("@@character_set_connection"),
+                        isWideEnough.formatted("@@character_set_results")),
+                schemaOf(table.name()),
+                MySqlDialect.unqualifiedName(table.name()));
+    }
 }

@@ -35,13 +35,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class EffectsContract {
     private static final int CHUNK_ROWS = 25;
     private static final Map<Reason, String> EXPLANATIONS = Map.of(
-            Reason.READS_OWN_WRITES, "would depend on the order|into which it inserts|which the copy changes",
-            Reason.CHANGES_ROW_TWICE, "changed twice|copy the new rows",
-            Reason.NOT_LIMITED_TO_CHUNK, "once for each chunk",
-            Reason.LOSES_DATA, "an earlier statement copies",
-            Reason.UNCOPIED_CHILD_ROWS, "would delete rows of items without a copy",
-            Reason.NEEDS_ALL_ROWS, "something else for a chunk|deferrable constraint",
-            Reason.UNKNOWN_EFFECTS, "order of the rows|can read any table|random values|which changes a table");
+            Reason.READS_OWN_WRITES,
+            "would depend on the order|into which it inserts|which the copy changes",
+            Reason.CHANGES_ROW_TWICE,
+            "changed twice|copy the new rows",
+            Reason.NO_USABLE_KEY,
+            "can alter text",
+            Reason.NOT_LIMITED_TO_CHUNK,
+            "once for each chunk",
+            Reason.LOSES_DATA,
+            "an earlier statement copies",
+            Reason.UNCOPIED_CHILD_ROWS,
+            "would delete rows of items without a copy",
+            Reason.NEEDS_ALL_ROWS,
+            "something else for a chunk|deferrable constraint",
+            Reason.UNKNOWN_EFFECTS,
+            "order of the rows|can read any table|random values|which changes a table");
 
     final List<String> notices = new ArrayList<>();
     Connection connection;

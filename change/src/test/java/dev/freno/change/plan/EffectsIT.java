@@ -14,6 +14,7 @@ import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.StandaloneServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -253,5 +254,20 @@ class EffectsIT extends EffectsContract {
                 () -> validate("SET @batch = next_batch()", "UPDATE orders SET total = @batch WHERE true"));
         assertThat(refusal).hasMessageContaining("changes a table");
         assertThat(countRows("old_orders")).isZero();
+    }
+
+    /** Regression: the bounds of the chunks matched no row, and the job reported that it was done. */
+    @Test
+    void textKeyIsRefusedIfTheSessionAltersText() throws SQLException {
+        execute("CREATE TABLE tags (name VARCHAR(9) PRIMARY KEY) CHARSET utf8mb4");
+        List<String> settings = new ArrayList<>(List.of("SET character_set_connection = latin1", "SET NAMES utf8"));
+        if (isMariaDb()) {
+            settings.add("SET sql_mode = 'EMPTY_STRING_IS_NULL'");
+        }
+        for (String setting : settings) {
+            assertRefused(Reason.NO_USABLE_KEY, setting, "DELETE FROM tags WHERE true");
+            assertThat(validate(setting, "DELETE FROM orders WHERE true").jobs())
+                    .hasSize(1);
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.freno.change.plan.Read.Purpose;
 import dev.freno.change.plan.Read.Rows;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
@@ -228,12 +229,28 @@ final class EffectsAnalyzer {
                 defaulted.addAll(new SqlCode(value).words());
             }
         }
+        requireKnownColumns(table, assigned);
         writes.addUpdate(table, assigned, kept, TriggerEvent.UPDATE);
         for (Catalog.ColumnDefinition column : catalog.columns(table)) {
             if (defaulted.contains(Names.normalize(column.name()))) {
                 SqlTemplate value = statement.scopes.sql.of(column.defaultValue());
                 reads.add(Read.of(table, new SqlCode(value).words(), Purpose.VALUE, Rows.OF_CHUNK));
                 addIndirect(ExpressionEffects.ofDefaultValue(catalog, value), Purpose.VALUE, reads, indirect);
+            }
+        }
+    }
+
+    /** The server also accepts other names for a column: MySQL's {@code _rowid}, or a name that PostgreSQL truncates. */
+    private void requireKnownColumns(TableId table, Set<String> assigned) throws SQLException {
+        Set<String> known = Names.normalize(catalog.columns(table).stream()
+                .map(Catalog.ColumnDefinition::name)
+                .toList());
+        for (String column : assigned) {
+            if (!known.contains(column)) {
+                throw new RefusedException(
+                        RefusedException.Reason.UNKNOWN_EFFECTS,
+                        "freno finds no column " + column + " in " + table.displayName()
+                                + ". Write the name that the table's definition has");
             }
         }
     }

@@ -18,6 +18,7 @@ import dev.freno.change.syntax.TableSource.Derived;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
 import dev.freno.change.syntax.With;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class Scopes {
     /** A column of one item of a {@code FROM} clause, in lower case. */
     record Column(Factor factor, String name) {}
+
+    private static final int MAX_NAME_BYTES = 63;
 
     final SqlTemplate sql;
     final SqlStatement root;
@@ -285,6 +288,9 @@ final class Scopes {
             if (sql.isPostgres() && (isRow || (isOwn && !all.contains(word) && !word.equals("ctid")))) {
                 return false;
             }
+            if ((column == null || isOwn) && !all.contains(word) && mayRenameColumn(word, all)) {
+                return false;
+            }
             if (column == null || isOwn) {
                 columns.add(word);
             }
@@ -320,5 +326,12 @@ final class Scopes {
             }
         }
         return false;
+    }
+
+    /** MySQL's {@code _rowid} stands for an integer key, and PostgreSQL truncates a name to 63 bytes. */
+    private static boolean mayRenameColumn(String name, List<String> columns) {
+        return name.equals("_rowid")
+                || (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES
+                        && columns.stream().anyMatch(name::startsWith));
     }
 }

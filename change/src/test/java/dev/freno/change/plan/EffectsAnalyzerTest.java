@@ -268,4 +268,14 @@ class EffectsAnalyzerTest {
         catalog.trigger("orders", TriggerEvent.UPDATE, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; END");
         assertThat(judge("UPDATE orders SET state = total WHERE {chunk}")).isEqualTo(expected);
     }
+
+    /** Regression: {@code SET _rowid = _rowid + 100} moved rows into later chunks, which updated them again. */
+    @Test
+    void assignmentToAnotherNameOfAColumnIsRefused() throws SQLException {
+        assertThat(judge("UPDATE orders SET _rowid = 1 WHERE {chunk}")).isEqualTo("UNKNOWN_EFFECTS");
+        String name = "c".repeat(63);
+        catalog.column("orders", new ColumnDefinition(name, "", "", false));
+        assertThat(judge("UPDATE orders SET " + name + " = (SELECT max(" + name + "x) FROM orders) WHERE {chunk}"))
+                .isEqualTo("READS_OWN_WRITES");
+    }
 }

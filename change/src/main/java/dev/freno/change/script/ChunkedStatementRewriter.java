@@ -72,7 +72,7 @@ final class ChunkedStatementRewriter {
     private List<ChangeTask> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
         if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
             ParsedQuery change = qualifyAssignments(new ParsedQuery(statement, 0));
-            ParsedQuery exact = withoutAntiJoins(change, true);
+            ParsedQuery exact = mayDropJoins(change) ? withoutAntiJoins(change, true) : change;
             List<ChangeTask> tasks = candidatesForDeleteOrUpdate(exact);
             // Release 1.3.0 rewrote anti-joins on date columns, too, and saved its checkpoints under that text.
             ParsedQuery earlier = withoutAntiJoins(change, false);
@@ -204,6 +204,16 @@ final class ChunkedStatementRewriter {
         return tasks;
     }
 
+    /** In an {@code UPDATE} with a join, MariaDB can compute {@code SET a = b, b = a} from the old values. Without one, it does not. */
+    private boolean mayDropJoins(ParsedQuery change) throws SQLException {
+        return change.sql.isPostgres()
+                || !change.startsWithKeyword("UPDATE")
+                || change.sources.size() == 1
+                || change.changedTables().size() != 1
+                || change.changedTables().get(0).table().isEmpty()
+                || areAssignmentsIndependentOfEachOther(change);
+    }
+
     /**
      * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
      */
@@ -284,7 +294,8 @@ final class ChunkedStatementRewriter {
         if (assignments.size() == 1) {
             return true;
         }
-        String table = dialect.quotedTableName(connection, update.sources.get(0).table());
+        String table = dialect.quotedTableName(
+                connection, update.changedTables().get(0).table());
         Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         Sql.queryRows(connection, "SHOW COLUMNS FROM " + table)
                 .forEach(column -> changed.add(column.getOrDefault("field", "")));

@@ -270,4 +270,14 @@ class EffectsIT extends EffectsContract {
                     .hasSize(1);
         }
     }
+
+    /** Regression: without its join, the second assignment saw the result of the first. */
+    @Test
+    void updateWithAnAntiJoinKeepsTheOrderOfItsAssignments() throws SQLException {
+        execute("ALTER TABLE orders ADD earlier INT DEFAULT 0");
+        assertSameAsPlain(
+                "UPDATE orders o LEFT JOIN old_orders a ON a.id = o.id SET o.earlier = o.total, o.total = o.earlier"
+                        + " WHERE a.id IS NULL",
+                "SELECT * FROM orders ORDER BY id");
+    }
 }

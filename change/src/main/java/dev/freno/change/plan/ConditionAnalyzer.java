@@ -117,6 +117,9 @@ final class ConditionAnalyzer {
         }
         List<ChecksummedTable> tables = new ArrayList<>();
         for (String name : names) {
+            if (!planning.catalog().mayReadAllColumns(name)) {
+                return List.of();
+            }
             List<String> all;
             try {
                 all = List.copyOf(

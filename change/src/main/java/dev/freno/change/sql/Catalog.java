@@ -148,6 +148,11 @@ public interface Catalog {
         return List.of();
     }
 
+    /** Returns false if PostgreSQL would reject {@code SELECT *}, and so abort the transaction. */
+    default boolean mayReadAllColumns(String table) throws SQLException {
+        return true;
+    }
+
     /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
     @Nullable String viewDefinition(TableId view) throws SQLException;
 

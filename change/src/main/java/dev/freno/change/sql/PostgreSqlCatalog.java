@@ -18,7 +18,7 @@ final class PostgreSqlCatalog implements Catalog {
     /** A recursive {@code WITH} query that lists a table, its partitions, and the tables that inherit from it. */
     static final String PARTS = """
             WITH RECURSIVE part (id) AS (
-              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+              SELECT CAST(? AS oid) UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             """;
 
     /**
@@ -28,7 +28,7 @@ final class PostgreSqlCatalog implements Catalog {
             , found AS (SELECT oid AS id, c.conname, c.conrelid, c.confrelid, c.conkey, c.confkey, c.confdeltype,
                 c.confupdtype, c.conparentid
               FROM pg_constraint c WHERE contype = 'f' AND confrelid IN (SELECT id FROM part))
-            SELECT conname, conrelid::regclass::text AS child, confrelid::regclass::text AS parent,
+            SELECT conname, conrelid, conrelid::regclass::text AS child, confrelid::regclass::text AS parent,
               confdeltype, confupdtype,
               (SELECT string_agg(quote_ident(attname), chr(10) ORDER BY array_position(conkey, attnum))
                 FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)) AS columns,
@@ -38,7 +38,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     /** A foreign table whose server names another database or a file cannot show rows of this database. */
     private static final String TABLES = """
-            SELECT c.oid::regclass::text AS name, lower(relname) AS relname, lower(nspname) AS nspname,
+            SELECT c.oid AS id, c.oid::regclass::text AS name, lower(relname) AS relname, lower(nspname) AS nspname,
                 pg_table_is_visible(c.oid) AS is_visible, relkind = 'v' AS is_view,
                 EXISTS (SELECT 1 FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver
                     WHERE ftrelid = c.oid AND NOT EXISTS (SELECT 1 FROM unnest(srvoptions || ftoptions) o
@@ -53,11 +53,11 @@ final class PostgreSqlCatalog implements Catalog {
                 CASE WHEN attidentity <> '' THEN 'nextval()' ELSE coalesce(pg_get_expr(adbin, adrelid),
                     (SELECT pg_get_expr(typdefaultbin, 0) FROM pg_type WHERE oid = atttypid)) END AS expression
             FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
-            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
+            WHERE attrelid = CAST(? AS oid) AND attnum > 0 AND NOT attisdropped ORDER BY attnum""";
 
     private static final String POLICIES = """
             SELECT pg_get_expr(polqual, polrelid) FROM pg_policy
-            WHERE polrelid = to_regclass(?) AND polqual IS NOT NULL AND row_security_active(polrelid)
+            WHERE polrelid = CAST(? AS oid) AND polqual IS NOT NULL AND row_security_active(polrelid)
                 AND EXISTS (SELECT 1 FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)""";
 
     private static final String DEFERRABLE_CONSTRAINTS = PARTS + """
@@ -73,6 +73,9 @@ final class PostgreSqlCatalog implements Catalog {
     private final Dialect dialect;
     private final PostgreSqlRoutines routines;
     private final Map<String, @Nullable TableId> resolvedTables = new HashMap<>();
+
+    /** The OIDs by canonical name. {@code to_regclass} fails for a table in a schema on which the role has no {@code USAGE}. */
+    private final Map<String, String> oids = new HashMap<>();
 
     PostgreSqlCatalog(Connection connection, Dialect dialect) {
         this.connection = connection;
@@ -97,12 +100,19 @@ final class PostgreSqlCatalog implements Catalog {
         return resolvedTables.get(table);
     }
 
-    private static TableId toTableId(Map<String, String> row) {
+    private String oidOf(String table) throws SQLException {
+        return oids.getOrDefault(canonicalName(table), "0");
+    }
+
+    private TableId toTableId(Map<String, String> row) {
         String name = row.getOrDefault("name", "");
         TableId.Kind kind = "t".equals(row.get("is_view"))
                 ? TableId.Kind.VIEW
                 : "t".equals(row.get("is_proxy")) ? TableId.Kind.PROXY : TableId.Kind.TABLE;
-        return new TableId(name, name, kind, Set.copyOf(lines(row, "storage")));
+        TableId table = new TableId(name, name, kind, Set.copyOf(lines(row, "storage")));
+        oids.put(name, row.getOrDefault("id", "0"));
+        resolvedTables.put(name, table);
+        return table;
     }
 
     private static List<String> lines(Map<String, String> row, String column) {
@@ -114,9 +124,9 @@ final class PostgreSqlCatalog implements Catalog {
         if (names.isEmpty()) {
             return List.of();
         }
-        // Schemas without USAGE are left out, because to_regclass fails for their tables.
+        // A view or a SECURITY DEFINER function can also reach a schema on which the role has no USAGE.
         String select = TABLES + "lower(relname) = ANY (string_to_array(?, chr(10)))"
-                + " AND has_schema_privilege(n.oid, 'USAGE') AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
+                + " AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
         List<TableId> tables = new ArrayList<>();
         for (Map<String, String> row :
                 queries.rows(select, names.stream().map(Name::name).collect(Collectors.joining("\n")))) {
@@ -133,7 +143,7 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public List<ColumnDefinition> columns(TableId table) throws SQLException {
         List<ColumnDefinition> columns = new ArrayList<>();
-        for (Map<String, String> row : queries.rows(COLUMNS, table.name())) {
+        for (Map<String, String> row : queries.rows(COLUMNS, oidOf(table.name()))) {
             boolean isGenerated = "t".equals(row.get("is_generated"));
             String expression = row.getOrDefault("expression", "");
             columns.add(new ColumnDefinition(
@@ -155,7 +165,11 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();
-        for (Map<String, String> row : queries.rows(FOREIGN_KEYS, canonicalName(table))) {
+        for (Map<String, String> row : queries.rows(FOREIGN_KEYS, oidOf(table))) {
+            if (!oids.containsKey(row.getOrDefault("child", ""))) {
+                queries.rows(TABLES + "c.oid = CAST(? AS oid)", row.getOrDefault("conrelid", "0"))
+                        .forEach(this::toTableId);
+            }
             keys.add(new ForeignKey(
                     row.getOrDefault("conname", ""),
                     row.getOrDefault("child", ""),
@@ -178,7 +192,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public List<Routine> triggers(String table, TriggerEvent event) throws SQLException {
-        return routines.findTriggers(canonicalName(table), event);
+        return routines.findTriggers(oidOf(table), event);
     }
 
     @Override
@@ -193,12 +207,12 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public List<String> rowSecurityConditions(TableId table) throws SQLException {
-        return queries.column(POLICIES, table.name());
+        return queries.column(POLICIES, oidOf(table.name()));
     }
 
     @Override
     public List<DeferrableConstraint> deferrableConstraints(TableId table) throws SQLException {
-        return queries.rows(DEFERRABLE_CONSTRAINTS, table.name()).stream()
+        return queries.rows(DEFERRABLE_CONSTRAINTS, oidOf(table.name())).stream()
                 .map(row -> new DeferrableConstraint(
                         row.getOrDefault("conname", ""),
                         lines(row, "columns"),
@@ -208,13 +222,14 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public String viewDefinition(TableId view) throws SQLException {
-        return Sql.queryString(connection, "SELECT pg_get_viewdef(to_regclass(?))", view.name());
+        return Sql.queryString(connection, "SELECT pg_get_viewdef(CAST(? AS oid))", oidOf(view.name()));
     }
 
     @Override
     public boolean hasHeirs(TableId table) throws SQLException {
-        String select = "SELECT 1 FROM pg_class WHERE oid = to_regclass(?) AND relkind <> 'p'";
-        return table.storage().size() > 1 && !queries.rows(select, table.name()).isEmpty();
+        String select = "SELECT 1 FROM pg_class WHERE oid = CAST(? AS oid) AND relkind <> 'p'";
+        return table.storage().size() > 1
+                && !queries.rows(select, oidOf(table.name())).isEmpty();
     }
 
     @Override
@@ -225,5 +240,14 @@ final class PostgreSqlCatalog implements Catalog {
                         .distinct()
                         .count()
                 < columns.size();
+    }
+
+    @Override
+    public boolean mayReadAllColumns(String table) throws SQLException {
+        String select =
+                "SELECT 1 FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped"
+                        + " WHERE c.oid = CAST(? AS oid) AND NOT (has_schema_privilege(relnamespace, 'USAGE')"
+                        + " AND has_column_privilege(c.oid, attnum, 'SELECT')) LIMIT 1";
+        return queries.rows(select, oidOf(table)).isEmpty();
     }
 }

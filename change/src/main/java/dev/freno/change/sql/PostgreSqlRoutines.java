@@ -159,11 +159,11 @@ final class PostgreSqlRoutines {
                 .toList();
     }
 
-    List<Routine> findTriggers(String table, TriggerEvent event) throws SQLException {
+    List<Routine> findTriggers(String tableOid, TriggerEvent event) throws SQLException {
         int triggerTypeBit = event == TriggerEvent.INSERT ? 4 : event == TriggerEvent.DELETE ? 8 : 16;
         String ruleType = event == TriggerEvent.INSERT ? "3" : event == TriggerEvent.DELETE ? "4" : "2";
         List<Routine> triggers = new ArrayList<>();
-        for (Map<String, String> row : queries.rows(TRIGGERS, table, triggerTypeBit)) {
+        for (Map<String, String> row : queries.rows(TRIGGERS, tableOid, triggerTypeBit)) {
             String function = row.getOrDefault("proname", "");
             String source = row.getOrDefault("source", "");
             if (source.isEmpty() && COLUMN_SETTING_TRIGGERS.contains(function)) {
@@ -179,7 +179,7 @@ final class PostgreSqlRoutines {
                     source.isEmpty() ? null : source,
                     !"v".equals(row.get("provolatile"))));
         }
-        for (Map<String, String> row : queries.rows(RULES, table, ruleType)) {
+        for (Map<String, String> row : queries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(
                     row.getOrDefault("rulename", ""),
                     "",

@@ -306,4 +306,20 @@ class EffectsPostgresIT extends EffectsContract {
         createTriggerOnPrices("cents", "least(NEW.cents, 20)");
         assertThatThrownBy(() -> validate(upsert)).hasMessageContaining("partial sums");
     }
+
+    /** Regression: the inner view counted as no table, so the average rose with each chunk. */
+    @Test
+    void viewInASchemaThatTheRoleMayNotUseIsSeenToReadTheTable() throws SQLException {
+        execute(
+                "CREATE SCHEMA internal",
+                "CREATE VIEW internal.usual AS SELECT avg(total) AS mean FROM orders",
+                "CREATE VIEW usual AS SELECT mean FROM internal.usual",
+                "CREATE ROLE purging",
+                "GRANT USAGE ON SCHEMA shop TO purging",
+                "GRANT SELECT, DELETE ON orders, usual TO purging",
+                "SET ROLE purging");
+        ChangeTask delete = new ChangeTask.Delete("orders", "total < (SELECT mean FROM usual)", null);
+        assertThat(ChangePlan.of(connection, Dialect.of(connection), delete).reasonToCollectKeysFirst())
+                .isNotEmpty();
+    }
 }

@@ -54,7 +54,7 @@ final class EffectsAnalyzer {
         this.chunkedTable = chunkedTable;
         this.statements = statements;
         this.syntax = statements.get(0).scopes.sql.syntax;
-        this.writes = new WriteFinder(catalog, syntax, deletesChildren);
+        this.writes = new WriteFinder(catalog, syntax, chunkedTable, deletesChildren);
     }
 
     /** Analyses statements that run as they are written. */
@@ -162,6 +162,9 @@ final class EffectsAnalyzer {
             }
             if (target.statement() instanceof SqlStatement.Delete || hasMergeAction(target, MergeVerb.DELETE)) {
                 writes.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
+                if (table.equals(chunkedTable.id())) {
+                    addColumnsUsedByTriggers(TriggerEvent.DELETE);
+                }
             }
             if (hasMergeAction(target, MergeVerb.INSERT)) {
                 writes.addStatement(table, TriggerEvent.INSERT, TriggerEvent.UPDATE);
@@ -178,6 +181,18 @@ final class EffectsAnalyzer {
                 Set<String> assigned = new TreeSet<>();
                 upsert.assignments().forEach(assignment -> assigned.addAll(statement.columnsOf(assignment)));
                 writes.addUpdate(table, assigned, Set.of(), TriggerEvent.INSERT);
+            }
+        }
+    }
+
+    /** A trigger of the plain statement gets each row as it was before any trigger or foreign key has changed it. */
+    private void addColumnsUsedByTriggers(TriggerEvent event) throws SQLException {
+        for (Routine trigger :
+                syntax.isPostgres ? catalog.triggers(chunkedTable.id().name(), event) : List.<Routine>of()) {
+            SqlCode body = SqlCode.ofSource(syntax, trigger.source());
+            Set<String> columns = body == null ? null : TriggerRow.findColumnsUsed(body.sql());
+            if (columns == null || !columns.isEmpty()) {
+                reads.add(Read.of(chunkedTable.id(), columns, Purpose.ORIGINAL, Rows.OF_CHUNK));
             }
         }
     }
@@ -230,6 +245,10 @@ final class EffectsAnalyzer {
             }
         }
         requireKnownColumns(table, assigned);
+        if (table.equals(chunkedTable.id())) {
+            reads.add(Read.of(table, assigned, Purpose.ORIGINAL, Rows.OF_CHUNK));
+            addColumnsUsedByTriggers(TriggerEvent.UPDATE);
+        }
         writes.addUpdate(table, assigned, kept, TriggerEvent.UPDATE);
         for (Catalog.ColumnDefinition column : catalog.columns(table)) {
             if (defaulted.contains(Names.normalize(column.name()))) {

@@ -88,10 +88,21 @@ record JobEffects(
         return switch (read.rows()) {
             // A row that is deleted before its chunk needs no change any more, but it does need its copy.
             case OF_CHUNK ->
-                !write.isDirect() && (write.event() != TriggerEvent.DELETE || read.purpose() == Purpose.COPY);
+                read.purpose() == Purpose.ORIGINAL
+                        ? changesRowOfLaterChunk(write)
+                        : !write.isDirect() && (write.event() != TriggerEvent.DELETE || read.purpose() == Purpose.COPY);
             case COPIES_OF_CHUNK -> !write.isDirect() || write.cause().statementEvent() != TriggerEvent.INSERT;
             case ANY -> true;
         };
+    }
+
+    /** A row that is deleted early still fires its delete triggers, but it misses the triggers of an update. */
+    private static boolean changesRowOfLaterChunk(Write write) {
+        return !write.isDirect()
+                && !write.cause().staysInRow()
+                && (write.event() == TriggerEvent.UPDATE
+                        || (write.event() == TriggerEvent.DELETE
+                                && write.cause().statementEvent() != TriggerEvent.DELETE));
     }
 
     /** Whether the job changes a column that a read includes, even if only in the row that is read. */

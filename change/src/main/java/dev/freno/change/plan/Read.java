@@ -37,7 +37,9 @@ record Read(
         /** It computes new values. */
         VALUE,
         /** It copies the rows. */
-        COPY
+        COPY,
+        /** It assigns the columns, or passes them to a trigger. Both assume that no earlier chunk has changed them. */
+        ORIGINAL
     }
 
     /** Which rows of the table a chunk reads. */

@@ -48,8 +48,14 @@ final class SqlCode {
      * A statement that changes a table.
      *
      * @param columns the columns that an {@code UPDATE} assigns; null if they are unknown
+     * @param rowColumns the columns that the {@code WHERE} clause compares with those of the trigger's row, as in
+     *     {@code id = NEW.id}
      */
-    record Change(Name table, TriggerEvent event, @Nullable Set<String> columns) {}
+    record Change(Name table, TriggerEvent event, @Nullable Set<String> columns, Set<String> rowColumns) {
+        Change(Name table, TriggerEvent event, @Nullable Set<String> columns) {
+            this(table, event, columns, Set.of());
+        }
+    }
 
     private final SqlTemplate sql;
 
@@ -308,9 +314,13 @@ final class SqlCode {
             }
             Name table = nameEndingAt(i);
             if (isUpdate) {
-                changes.add(new Change(table, TriggerEvent.UPDATE, assignedColumns(statement)));
+                changes.add(new Change(
+                        table,
+                        TriggerEvent.UPDATE,
+                        assignedColumns(statement),
+                        TriggerRow.findOwnColumnsCompared(statement)));
             } else if (!isInsert) {
-                changes.add(new Change(table, TriggerEvent.DELETE, null));
+                changes.add(new Change(table, TriggerEvent.DELETE, null, TriggerRow.findOwnColumnsCompared(statement)));
             } else {
                 changes.add(new Change(table, TriggerEvent.INSERT, null));
                 if (statement.containsKeyword(Set.of("UPDATE")) || sql.tokenEquals(verb, "REPLACE")) {

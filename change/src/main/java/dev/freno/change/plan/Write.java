@@ -36,8 +36,18 @@ record Write(
      * @param statementEvent what the statement itself does
      * @param foreignKeys the foreign keys from the statement's table to the changed table; empty if the chain has
      *     any other link
+     * @param staysInRow whether each trigger in the chain changes only the row that has fired it, found by the job's key
      */
-    record Cause(Origin origin, String name, TriggerEvent statementEvent, List<ForeignKey> foreignKeys) {
+    record Cause(
+            Origin origin, String name, TriggerEvent statementEvent, List<ForeignKey> foreignKeys, boolean staysInRow) {
+        Cause(Origin origin, String name, TriggerEvent statementEvent, List<ForeignKey> foreignKeys) {
+            this(origin, name, statementEvent, foreignKeys, false);
+        }
+
+        Cause leavingRow() {
+            return new Cause(origin, name, statementEvent, foreignKeys);
+        }
+
         static Cause statement(TriggerEvent event) {
             return new Cause(Origin.STATEMENT, "", event, List.of());
         }

@@ -1,5 +1,6 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.plan.ChunkedStatement.ChunkedTable;
 import dev.freno.change.plan.Write.Cause;
 import dev.freno.change.plan.Write.Origin;
 import dev.freno.change.sql.Catalog;
@@ -41,7 +42,11 @@ final class WriteFinder {
 
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
-    WriteFinder(Catalog catalog, SqlTokenizer syntax, boolean deletesChildren) {
+    /** The table that the job splits; null if the changes are not those of a chunk. */
+    private final @Nullable ChunkedTable chunkedTable;
+
+    WriteFinder(Catalog catalog, SqlTokenizer syntax, @Nullable ChunkedTable chunkedTable, boolean deletesChildren) {
+        this.chunkedTable = chunkedTable;
         this.catalog = catalog;
         this.syntax = syntax;
         this.deletesChildren = deletesChildren;
@@ -49,7 +54,7 @@ final class WriteFinder {
 
     /** Returns what deleting rows of a table changes, beginning with that table itself. */
     static List<Write> findWritesOfDelete(Catalog catalog, SqlTokenizer syntax, TableId table) throws SQLException {
-        WriteFinder finder = new WriteFinder(catalog, syntax, false);
+        WriteFinder finder = new WriteFinder(catalog, syntax, null, false);
         finder.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
         return finder.writes;
     }
@@ -105,7 +110,8 @@ final class WriteFinder {
         List<Routine> triggers = isCascade && !syntax.isPostgres ? List.of() : catalog.triggers(table.name(), event);
         Set<String> columns = assigned == null ? null : addImplicitColumns(table, assigned, kept, triggers);
         writes.add(new Write(table, event, columns, cause));
-        if (!visited.add(Arrays.asList(table, event, columns, cause.origin(), cause.statementEvent(), triggers))) {
+        if (!visited.add(Arrays.asList(
+                table, event, columns, cause.origin(), cause.statementEvent(), cause.staysInRow(), triggers))) {
             return;
         }
         if (table.kind() != TableId.Kind.TABLE) {
@@ -118,11 +124,17 @@ final class WriteFinder {
         }
         for (Routine trigger : triggers) {
             firedTriggers.add(trigger);
+            boolean isFirst = cause.origin() == Origin.STATEMENT;
+            boolean isRowOfChunk =
+                    (isFirst || cause.staysInRow()) && chunkedTable != null && table.equals(chunkedTable.id());
             addRoutine(
                     trigger,
-                    cause.origin() == Origin.STATEMENT
-                            ? new Cause(Origin.TRIGGER, trigger.name(), cause.statementEvent(), List.of())
-                            : new Cause(cause.origin(), cause.name(), cause.statementEvent(), List.of()));
+                    new Cause(
+                            isFirst ? Origin.TRIGGER : cause.origin(),
+                            isFirst ? trigger.name() : cause.name(),
+                            cause.statementEvent(),
+                            List.of(),
+                            isRowOfChunk));
         }
     }
 
@@ -201,7 +213,7 @@ final class WriteFinder {
     private void addRoutine(Routine first, Cause cause) throws SQLException {
         for (Routine routine :
                 ExpressionEffects.ofRoutine(catalog, syntax, first).calledRoutines()) {
-            if (!visited.add(List.of(routine, cause.origin(), cause.statementEvent()))) {
+            if (!visited.add(List.of(routine, cause.origin(), cause.statementEvent(), cause.staysInRow()))) {
                 continue;
             }
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
@@ -219,7 +231,12 @@ final class WriteFinder {
         for (SqlCode.Change change : body.changes()) {
             for (TableId table :
                     ExpressionEffects.findTables(catalog, Set.of(change.table()), body, routine.schema())) {
-                addChange(table, change.event(), change.columns(), cause);
+                boolean isOwnRow = chunkedTable != null
+                        && routine.kind() != Routine.Kind.FUNCTION
+                        && table.equals(chunkedTable.id())
+                        && !chunkedTable.key().isEmpty()
+                        && change.rowColumns().containsAll(chunkedTable.key());
+                addChange(table, change.event(), change.columns(), isOwnRow ? cause : cause.leavingRow());
             }
         }
     }
@@ -236,11 +253,11 @@ final class WriteFinder {
         addWrittenChanges(routine, body, cause);
         DynamicSql dynamic = DynamicSql.of(body);
         for (TableId table : ExpressionEffects.findTables(catalog, dynamic.tables(), body, routine.schema())) {
-            addChange(table, TriggerEvent.UPDATE, null, cause);
-            addChange(table, TriggerEvent.DELETE, null, cause);
+            addChange(table, TriggerEvent.UPDATE, null, cause.leavingRow());
+            addChange(table, TriggerEvent.DELETE, null, cause.leavingRow());
         }
         if (dynamic.mayChangeAnyTable()) {
-            causesOfDynamicChanges.add(cause);
+            causesOfDynamicChanges.add(cause.leavingRow());
         }
     }
 

@@ -278,4 +278,26 @@ class EffectsAnalyzerTest {
         assertThat(judge("UPDATE orders SET " + name + " = (SELECT max(" + name + "x) FROM orders) WHERE {chunk}"))
                 .isEqualTo("READS_OWN_WRITES");
     }
+
+    /** Regression: a later chunk overwrote what the trigger had written, or passed the changed row to the trigger. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.customer | READS_OWN_WRITES",
+                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.id OR total = 1 | READS_OWN_WRITES",
+                "UPDATE | DELETE FROM orders WHERE id = NEW.id + 1 | READS_OWN_WRITES",
+                "UPDATE | UPDATE orders SET closed = 1 WHERE id = NEW.customer | accepted",
+                "UPDATE | UPDATE orders o SET state = 1 WHERE o.id = NEW.id | accepted",
+                "UPDATE | DELETE FROM orders WHERE id = NEW.id AND total = 0 | accepted",
+                "DELETE | UPDATE orders SET total = OLD.total WHERE customer = OLD.id | READS_OWN_WRITES",
+                "DELETE | UPDATE orders SET total = total - 1 WHERE id = OLD.customer | accepted",
+                "DELETE | DELETE FROM orders WHERE customer = OLD.id | accepted",
+            })
+    void triggerMustNotChangeWhatALaterChunkAssignsOrPassesToATrigger(TriggerEvent event, String body, String expected)
+            throws SQLException {
+        catalog.trigger("orders", event, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; RETURN OLD; END");
+        String change = event == TriggerEvent.UPDATE ? "UPDATE orders SET state = 5" : "DELETE FROM orders";
+        assertThat(judge(change + " WHERE {chunk}")).isEqualTo(expected);
+    }
 }

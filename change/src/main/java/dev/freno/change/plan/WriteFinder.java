@@ -256,6 +256,9 @@ final class WriteFinder {
             addChange(table, TriggerEvent.UPDATE, null, cause.leavingRow());
             addChange(table, TriggerEvent.DELETE, null, cause.leavingRow());
         }
+        for (TableId table : ExpressionEffects.findTables(catalog, dynamic.insertedTables(), body, routine.schema())) {
+            addChange(table, TriggerEvent.INSERT, null, cause.leavingRow());
+        }
         if (dynamic.mayChangeAnyTable()) {
             causesOfDynamicChanges.add(cause.leavingRow());
         }

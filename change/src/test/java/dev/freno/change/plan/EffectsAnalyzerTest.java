@@ -257,6 +257,7 @@ class EffectsAnalyzerTest {
                 "EXECUTE format('INSERT INTO %I SELECT ($1).*', 'archive') USING OLD # accepted",
                 "IF TG_OP = 'UPDATE' THEN EXECUTE 'INSERT INTO ' || log || ' VALUES (1)'; END IF # accepted",
                 "EXECUTE 'UPDATE shops SET quota = 0' # accepted",
+                "EXECUTE 'INSERT INTO orders VALUES (1)' # READS_OWN_WRITES",
                 "EXECUTE 'UPDATE orders SET total = 0' # READS_OWN_WRITES",
                 "EXECUTE format('UPDATE %I SET total = 0', TG_TABLE_NAME) # READS_OWN_WRITES",
                 "EXECUTE 'DELETE FROM ' || TG_TABLE_NAME # READS_OWN_WRITES",

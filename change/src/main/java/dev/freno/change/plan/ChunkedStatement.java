@@ -248,6 +248,11 @@ final class ChunkedStatement {
         return limitedTables.stream().anyMatch(limited -> Scopes.isSame(limited, table));
     }
 
+    /** Returns the lower-case columns of the chunked table's unique key; empty if it has none. */
+    List<String> key() {
+        return chunkedTable.key();
+    }
+
     List<Target> targets() {
         return targets;
     }

@@ -48,7 +48,12 @@ final class EffectsCheck {
             refuseValuesDrawnForEachChunk(statement.scopes);
         }
         refuseTriggersOnSetNull();
-        new TriggerCheck(catalog, effects, statements.get(0).scopes.sql.syntax).check();
+        new TriggerCheck(
+                        catalog,
+                        effects,
+                        statements.get(0).scopes.sql.syntax,
+                        statements.get(0).key())
+                .check();
     }
 
     /**

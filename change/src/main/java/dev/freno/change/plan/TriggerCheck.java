@@ -1,13 +1,17 @@
 package dev.freno.change.plan;
 
 import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Refuses the PostgreSQL rules and triggers whose result depends on how the rows are divided into statements. */
 final class TriggerCheck {
@@ -15,7 +19,10 @@ final class TriggerCheck {
     private final JobEffects effects;
     private final SqlTokenizer syntax;
 
-    TriggerCheck(Catalog catalog, JobEffects effects, SqlTokenizer syntax) {
+    private final List<String> key;
+
+    TriggerCheck(Catalog catalog, JobEffects effects, SqlTokenizer syntax, List<String> key) {
+        this.key = key;
         this.catalog = catalog;
         this.effects = effects;
         this.syntax = syntax;
@@ -27,7 +34,7 @@ final class TriggerCheck {
                 throw new RefusedException(
                         Reason.NOT_LIMITED_TO_CHUNK,
                         "the rule " + trigger.name()
-                                + " has a query, or an action that does not use OLD or NEW. It would"
+                                + " has a query, or an action that is not limited to one OLD or NEW row. It would"
                                 + " run once for each chunk, and see the changes of earlier chunks. Replace the rule by a"
                                 + " row-level trigger, or disable it during the job with ALTER TABLE … DISABLE RULE");
             }
@@ -42,16 +49,51 @@ final class TriggerCheck {
     }
 
     /** A rule such as {@code DO ALSO INSERT INTO log VALUES (OLD.id)} does, and so does {@code DO INSTEAD NOTHING}. */
-    private boolean actsOnEachRowAlone(Routine rule) {
-        SqlCode action = SqlCode.ofSource(syntax, rule.source());
-        if (action == null
-                || action.words().contains("select")
-                || action.words().contains("using")) {
+    private boolean actsOnEachRowAlone(Routine rule) throws SQLException {
+        SqlCode code = SqlCode.ofSource(syntax, rule.source());
+        if (code == null || code.words().contains("select") || code.words().contains("using")) {
             return false;
         }
-        return action.changes().isEmpty()
-                || action.words().contains("old")
-                || action.words().contains("new");
+        SqlTemplate sql = code.sql();
+        for (int verb = 0; verb < sql.tokens.size(); verb++) {
+            if (sql.isKeyword(verb, Set.of("INSERT", "UPDATE", "DELETE")) && !sql.tokenEquals(verb + 1, "SET")) {
+                int end = verb;
+                while (end < sql.tokens.size()
+                        && !sql.tokenEquals(end, ";")
+                        && sql.tokens.get(end).group() >= sql.tokens.get(verb).group()) {
+                    end++;
+                }
+                if (!actsOnEachRowAlone(rule, sql.of(sql.textOfTokenRange(verb, end)))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * The {@code UPDATE} of a rule changes a row once for each statement, however many rows lead to it. So that row must
+     * belong to one key of the job's table, or get the same values each time.
+     */
+    private boolean actsOnEachRowAlone(Routine rule, SqlTemplate action) throws SQLException {
+        Set<String> used = TriggerRow.findColumnsUsed(action);
+        if (used != null && used.isEmpty()) {
+            return false;
+        }
+        if (!action.tokenEquals(0, "UPDATE")) {
+            return true;
+        }
+        // pg_get_ruledef writes the table before each column that is read.
+        boolean assignsConstants = IntStream.range(action.findKeyword(0, "SET"), action.findKeyword(0, "WHERE"))
+                .noneMatch(i -> action.tokenEquals(i, ".") || action.tokenEquals(i, "FROM"));
+        boolean isOfChunkedTable = false;
+        for (TriggerEvent event : TriggerEvent.values()) {
+            isOfChunkedTable |= catalog.triggers(effects.table().name(), event).contains(rule);
+        }
+        return assignsConstants
+                || (isOfChunkedTable
+                        && !key.isEmpty()
+                        && TriggerRow.findComparisons(action).keySet().containsAll(key));
     }
 
     private boolean readsSettings() {

@@ -146,6 +146,8 @@ class EffectsPostgresIT extends EffectsContract {
             strings = {
                 "ALSO INSERT INTO old_orders (id) SELECT count(*) FROM orders",
                 "ALSO INSERT INTO old_orders (id) VALUES (0)",
+                "ALSO UPDATE old_orders SET total = total + 1 WHERE note = OLD.note",
+                "ALSO (INSERT INTO old_orders (id) VALUES (OLD.id); INSERT INTO old_orders (id) VALUES (0))",
                 "INSTEAD UPDATE old_orders SET total = (SELECT max(total) FROM old_orders) WHERE id = OLD.id"
             })
     void ruleThatWouldRunOnceForEachChunkIsRefused(String action) throws SQLException {
@@ -321,5 +323,14 @@ class EffectsPostgresIT extends EffectsContract {
         ChangeTask delete = new ChangeTask.Delete("orders", "total < (SELECT mean FROM usual)", null);
         assertThat(ChangePlan.of(connection, Dialect.of(connection), delete).reasonToCollectKeysFirst())
                 .isNotEmpty();
+    }
+
+    @Test
+    void ruleThatUpdatesOneRowForEachKeyIsAccepted() throws SQLException {
+        execute(
+                "INSERT INTO old_orders SELECT * FROM orders",
+                "CREATE RULE noted AS ON DELETE TO orders DO ALSO (UPDATE old_orders SET total = total + 1 WHERE id = OLD.id;"
+                        + " UPDATE old_orders SET note = 'seen' WHERE total = OLD.total)");
+        assertThat(validate("DELETE FROM orders WHERE true").jobs()).hasSize(1);
     }
 }

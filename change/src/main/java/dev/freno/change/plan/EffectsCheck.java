@@ -47,6 +47,7 @@ final class EffectsCheck {
 
             refuseValuesDrawnForEachChunk(statement.scopes);
         }
+        refuseFunctionsThatSeeEarlierRows();
         refuseTriggersOnSetNull();
         new TriggerCheck(
                         catalog,
@@ -219,6 +220,51 @@ final class EffectsCheck {
                             + " when rows are deleted, and the trigger "
                             + triggers.get(0).name()
                             + " would run for rows that a later chunk deletes. First set that column to NULL with --update");
+        }
+    }
+
+    /**
+     * Refuses a condition like {@code has_duplicate(id)}, whose function sees the changes of the statement that calls it.
+     * The plain statement keeps the last of the duplicates, whereas a key list would contain all of them.
+     */
+    private void refuseFunctionsThatSeeEarlierRows() throws SQLException {
+        for (ConditionTerm term : effects.terms()) {
+            for (Expression expression : term.expression().descendants(Expression.class)) {
+                for (Expression.Call call : expression.calls()) {
+                    if (expression.names().stream()
+                            .anyMatch(name -> call.arguments().contains(name.span()))) {
+                        refuseReadOfChangedRows(call);
+                    }
+                }
+            }
+        }
+    }
+
+    private void refuseReadOfChangedRows(Expression.Call call) throws SQLException {
+        Catalog.Name name = new Catalog.Name(
+                Names.normalize(call.name().qualifier()),
+                Names.normalize(call.name().last()));
+        for (Routine function : catalog.routines(List.of(name))) {
+            if (function.readsSnapshot() || function.source() == null) {
+                continue;
+            }
+            for (ExpressionEffects.IndirectRead found : ExpressionEffects.ofRoutine(
+                            catalog, call.span().source().syntax, function)
+                    .reads()) {
+                Read read = Read.of(found.table(), found.columns(), Purpose.CONDITION, Rows.ANY);
+                if (found.table().sharesRowsWith(effects.table())
+                        && effects.writes().stream()
+                                .anyMatch(write -> write.isDirect() && effects.changesColumnOf(read, write))) {
+                    throw new RefusedException(
+                            Reason.READS_OWN_WRITES,
+                            function.name() + "() reads " + found.table().displayName()
+                                    + ", and sees the rows that the plain"
+                                    + " statement has changed so far, so the result would depend on the order of the rows."
+                                    + " To change all rows that match now, "
+                                    + (effects.isPostgres() ? "declare the function STABLE, or " : "")
+                                    + "write its query as a subquery");
+                }
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.freno.change.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.plan.ChunkedStatement.ChunkedTable;
 import dev.freno.change.plan.RepeatSafety.Level;
@@ -300,5 +301,17 @@ class EffectsAnalyzerTest {
         catalog.trigger("orders", event, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; RETURN OLD; END");
         String change = event == TriggerEvent.UPDATE ? "UPDATE orders SET state = 5" : "DELETE FROM orders";
         assertThat(judge(change + " WHERE {chunk}")).isEqualTo(expected);
+    }
+
+    /** Regression: the plain statement kept the last duplicate of each group, but the job deleted all of them. */
+    @Test
+    void functionOfTheRowThatSeesTheStatementsOwnChangesIsRefused() throws SQLException {
+        catalog.function("twins", "SELECT count(*) FROM orders WHERE customer = $1");
+        ChunkedStatement delete = resolve("DELETE FROM orders WHERE (twins(customer) > 1) AND {chunk}");
+        assertThatThrownBy(() -> new EffectsCheck(catalog, analyse(delete), List.of(delete)).check())
+                .hasMessageContaining("twins() reads orders");
+
+        ChunkedStatement update = resolve("UPDATE orders SET state = 1 WHERE (twins(customer) > 1) AND {chunk}");
+        new EffectsCheck(catalog, analyse(update), List.of(update)).check();
     }
 }

@@ -185,7 +185,7 @@ class StatementsPostgresIT extends StatementsContract {
     @Test
     void bodiesOfFunctionsAndTriggersDetermineTheNeedForAKeyList() throws SQLException {
         execute(
-                "CREATE FUNCTION is_rare(n INT) RETURNS BOOLEAN LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT COUNT(*) FROM logged) < n; END'");
+                "CREATE FUNCTION is_rare(n INT) RETURNS BOOLEAN STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT COUNT(*) FROM logged) < n; END'");
         execute(
                 "CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.total := coalesce(NEW.total, 0) + 1; RETURN NEW; END'");
         execute("CREATE TRIGGER touch BEFORE UPDATE ON totals FOR EACH ROW EXECUTE FUNCTION touch()");

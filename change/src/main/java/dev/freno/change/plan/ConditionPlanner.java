@@ -43,6 +43,9 @@ final class ConditionPlanner {
                 new EffectsAnalyzer(planning.catalog(), planning.table(), resolved, false).analyseJobWithCondition();
         EffectsCheck check = new EffectsCheck(planning.catalog(), effects, resolved);
         check.check();
+        for (ChunkedStatement statement : resolved) {
+            new RowOrderCheck(planning, effects, statement).check();
+        }
         if (copy != null && copy.isOwnStatement()) {
             check.refuseConditionOnCopies();
         }

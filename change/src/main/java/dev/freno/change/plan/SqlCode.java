@@ -243,7 +243,8 @@ final class SqlCode {
 
     /**
      * Whether the code may read columns of a table without naming them: with {@code *}, {@code NATURAL JOIN}, a list of
-     * column aliases, or the whole row as a value, as in {@code to_jsonb(o)}.
+     * column aliases, or the whole row as a value, as in {@code to_jsonb(o)}. On PostgreSQL, {@code ctid} and the order
+     * of tied rows in a window change with an update of any column.
      */
     boolean mayReadUnnamedColumns(String table) {
         Set<String> rowNames = new HashSet<>(Set.of(table));
@@ -264,6 +265,7 @@ final class SqlCode {
         }
         return selectsAllColumns()
                 || sql.containsKeyword(Set.of("NATURAL", "TABLE"))
+                || (sql.isPostgres() && (sql.containsKeyword(Set.of("OVER")) || words().contains("ctid")))
                 || indexes()
                         .anyMatch(i -> sql.isPostgres()
                                 && rowNames.contains(word(i))

@@ -111,6 +111,7 @@ final class StatementPlanner {
         new EffectsCheck(planning.catalog(), effects, changes).check();
         for (ChunkedStatement change : changes) {
             new DeferredChecks(planning).refuseCollisions(change, effects);
+            new RowOrderCheck(planning, effects, change).check();
         }
         List<SqlTemplate> executed = new ArrayList<>();
         for (SqlTemplate statement : statements) {

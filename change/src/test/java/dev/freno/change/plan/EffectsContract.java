@@ -340,4 +340,19 @@ abstract class EffectsContract {
 
         assertThat(countRows("orders")).isEqualTo(30);
     }
+
+    /** Regression: each chunk numbered the tied rows differently, so two rows got the same number. */
+    @Test
+    void numberingRowsNeedsAnOrderWithoutTies() throws SQLException {
+        String copy = "INSERT INTO old_orders (id, total) SELECT o.id, x.n FROM orders o"
+                + " JOIN (SELECT id, %s AS n FROM orders %s) x ON x.id = o.id";
+        assertRefused(Reason.READS_OWN_WRITES, copy.formatted("row_number() OVER ()", ""));
+        assertRefused(Reason.READS_OWN_WRITES, copy.formatted("lag(id) OVER w", "WINDOW w AS (ORDER BY note DESC)"));
+        assertRefused(Reason.READS_OWN_WRITES, copy.formatted("sum(id) OVER (ORDER BY note ROWS 1 PRECEDING)", ""));
+        validate(copy.formatted("rank() OVER (ORDER BY note)", ""));
+        validate(copy.formatted("row_number() OVER w", "WINDOW w AS (PARTITION BY note ORDER BY id DESC)"));
+        assertSameAsPlain(
+                copy.formatted("row_number() OVER (PARTITION BY lower(note) ORDER BY note DESC, total)", ""),
+                "SELECT * FROM old_orders ORDER BY id");
+    }
 }

@@ -333,4 +333,21 @@ class EffectsPostgresIT extends EffectsContract {
                         + " UPDATE old_orders SET note = 'seen' WHERE total = OLD.total)");
         assertThat(validate("DELETE FROM orders WHERE true").jobs()).hasSize(1);
     }
+
+    /** Regression: the updated rows moved to the end of the table, so later chunks picked another row. */
+    @Test
+    void updateMustNotPickARowByWhereItIsStored() throws SQLException {
+        String update = "UPDATE orders SET total = (%s) WHERE true";
+        for (String first : List.of(
+                "SELECT o.id FROM orders o WHERE o.note = orders.note LIMIT 1",
+                "SELECT DISTINCT ON (note) id FROM orders",
+                "SELECT id FROM orders WHERE ctid = (SELECT min(ctid) FROM orders)")) {
+            assertRefused(Reason.READS_OWN_WRITES, update.formatted(first));
+        }
+        validate(update.formatted("SELECT length(o.note) FROM orders o ORDER BY 1 LIMIT 1"));
+        assertSameAsPlain(
+                update.formatted(
+                        "SELECT o.id FROM orders o WHERE o.note = orders.note AND o.id < orders.id ORDER BY -o.id LIMIT 1"),
+                "SELECT * FROM orders ORDER BY id");
+    }
 }

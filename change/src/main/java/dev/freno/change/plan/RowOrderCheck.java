@@ -1,0 +1,320 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.plan.Scopes.Column;
+import dev.freno.change.sql.Catalog.TriggerEvent;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableId;
+import dev.freno.change.sql.UniqueKeyFinder;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.Expression.Call;
+import dev.freno.change.syntax.Name;
+import dev.freno.change.syntax.Node;
+import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.QueryBody.SelectItem;
+import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.TableSource;
+import dev.freno.change.syntax.TableSource.Table;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Refuses a subquery on the job's own table that numbers or picks rows in an order with ties. The plain statement breaks
+ * each tie once, but each chunk may break it differently: PostgreSQL stores an updated row in another place, and a chunk
+ * can read the table through another index. {@code row_number() OVER (ORDER BY day)} would give two rows the same number.
+ *
+ * <p>The condition of a delete, update or move needs no such check, because a key list evaluates it once.
+ */
+final class RowOrderCheck {
+    /** The window functions that return the same value for tied rows, unless their frame counts {@code ROWS}. */
+    private static final Set<String> SAME_FOR_TIED_ROWS = Set.of(
+            "rank",
+            "dense_rank",
+            "percent_rank",
+            "cume_dist",
+            "count",
+            "sum",
+            "avg",
+            "min",
+            "max",
+            "bool_and",
+            "bool_or",
+            "every",
+            "bit_and",
+            "bit_or",
+            "bit_xor",
+            "stddev",
+            "stddev_pop",
+            "stddev_samp",
+            "variance",
+            "var_pop",
+            "var_samp",
+            "median",
+            "percentile_cont",
+            "percentile_disc");
+
+    private static final Set<String> FRAMES = Set.of("ROWS", "RANGE", "GROUPS");
+    private static final Set<String> AFTER_SORT_KEY = Set.of("ASC", "DESC", "NULLS", "USING");
+
+    private final Planning planning;
+    private final JobEffects effects;
+    private final Scopes scopes;
+    private final SqlTemplate sql;
+
+    /** Whether the job changes where the rows of its table are stored. */
+    private final boolean movesRows;
+
+    RowOrderCheck(Planning planning, JobEffects effects, ChunkedStatement statement) {
+        this.planning = planning;
+        this.effects = effects;
+        this.scopes = statement.scopes;
+        this.sql = scopes.sql;
+        this.movesRows = sql.isPostgres()
+                && effects.writes().stream()
+                        .anyMatch(write -> write.isDirect()
+                                && write.event() == TriggerEvent.UPDATE
+                                && write.mayChange(effects.table()));
+    }
+
+    void check() throws SQLException {
+        for (Select select : scopes.root.descendants(Select.class)) {
+            if (!isInCondition(select) && !scopes.readsChunk(select) && readsOwnTable(select)) {
+                checkWindows(select);
+                if (movesRows) {
+                    checkPickedRows(select);
+                    refuseOrderOfCtid(select);
+                }
+            }
+        }
+    }
+
+    private boolean isInCondition(Node node) {
+        return effects.terms().stream()
+                .map(term -> term.expression().span())
+                .anyMatch(term -> term.source().equals(sql) && term.contains(node.span()));
+    }
+
+    private boolean readsOwnTable(Select select) throws SQLException {
+        for (Node source : select.from()) {
+            for (Table table : source.descendants(Table.class)) {
+                TableId id = scopes.tableOf(table);
+                if (id != null && id.sharesRowsWith(effects.table())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void checkWindows(Select select) throws SQLException {
+        for (SelectItem item : select.items()) {
+            for (Call call : item.value().calls()) {
+                Span window = call.window();
+                if (window == null) {
+                    continue;
+                }
+                List<Expression> keys = new ArrayList<>();
+                boolean countsRows = addKeysOfWindow(select, item.value(), window, keys);
+                if (countsRows
+                        || !SAME_FOR_TIED_ROWS.contains(
+                                Names.normalize(call.name().text()))) {
+                    refuseTies(select, keys, call.name().text() + "()");
+                }
+            }
+        }
+    }
+
+    /** Adds the keys of {@code PARTITION BY} and {@code ORDER BY}, and returns whether the frame counts {@code ROWS}. */
+    private boolean addKeysOfWindow(Select select, Expression around, Span window, List<Expression> keys) {
+        boolean isDefinition = sql.tokenEquals(window.start(), "(");
+        int first = isDefinition ? window.start() + 1 : window.start();
+        boolean countsRows = false;
+        for (Expression named : select.windows()) {
+            // The WINDOW clause has the form: name AS (definition).
+            int name = named.span().start() - 2;
+            if (!named.span().equals(window)
+                    && sql.normalizedTokens(name, name + 1).equals(sql.normalizedTokens(first, first + 1))) {
+                countsRows |= addKeysOfWindow(select, named, named.span(), keys);
+            }
+        }
+        if (!isDefinition) {
+            return countsRows;
+        }
+        int end = Math.min(window.end() - 1, sql.findKeyword(first, window.start(), FRAMES));
+        int start = -1;
+        for (int i = first; i <= end; i++) {
+            boolean isOnTop = i == end || sql.tokens.get(i).group() == window.start();
+            boolean endsKey = i == end
+                    || sql.tokenEquals(i, ",")
+                    || sql.tokenEquals(i, "ORDER")
+                    || sql.isKeyword(i, AFTER_SORT_KEY);
+            if (isOnTop && endsKey && start >= 0) {
+                keys.add(around.part(start, i));
+                start = -1;
+            }
+            if (isOnTop && (sql.tokenEquals(i, "BY") || sql.tokenEquals(i, ","))) {
+                start = i + 1;
+            }
+        }
+        return countsRows || (sql.tokenEquals(end, "ROWS") && !isWholePartition(end));
+    }
+
+    private boolean isWholePartition(int frame) {
+        return sql.tokenEquals(frame + 2, "UNBOUNDED") && sql.tokenEquals(frame + 5, "UNBOUNDED");
+    }
+
+    /** {@code LIMIT} and {@code DISTINCT ON} return the first rows of the query's order. */
+    private void checkPickedRows(Select select) throws SQLException {
+        Query query = scopes.enclosing(select, Query.class);
+        if (query == null
+                || (query.limit() == null && select.distinctOn().isEmpty())
+                || sql.tokenEquals(query.span().start() - 2, "EXISTS")) {
+            return;
+        }
+        List<Expression> keys = new ArrayList<>();
+        for (Expression list : select.distinctOn()) {
+            keys.add(UnchunkableClauseCheck.resolveOutputColumn(select.items(), list));
+        }
+        Query.OrderBy orderBy = query.orderBy();
+        for (Query.SortKey key : orderBy == null ? List.<Query.SortKey>of() : orderBy.keys()) {
+            keys.add(UnchunkableClauseCheck.resolveOutputColumn(select.items(), key.value()));
+        }
+        Set<String> sorted = keys.stream().map(Node::text).collect(Collectors.toSet());
+        if (!select.items().stream()
+                .allMatch(item -> sorted.contains(item.value().text()))) {
+            refuseTies(select, keys, query.limit() == null ? "DISTINCT ON" : "LIMIT");
+        }
+    }
+
+    /** A {@code ctid} may identify a row, but {@code min(ctid)} finds another row once the first has been updated. */
+    private void refuseOrderOfCtid(Select select) {
+        Node query = scopes.enclosing(select, Query.class);
+        for (Expression expression : (query == null ? select : query).descendants(Expression.class)) {
+            for (Name name : expression.names()) {
+                boolean isSelected = expression.asName() != null && scopes.parentOf(expression) instanceof SelectItem;
+                boolean isEquated = sql.tokenEquals(name.span().end(), "=")
+                        || (sql.tokenEquals(name.span().start() - 1, "=")
+                                && !sql.tokenEquals(name.span().start() - 2, "<")
+                                && !sql.tokenEquals(name.span().start() - 2, ">"));
+                if (name.last().equals("ctid") && !isSelected && !isEquated) {
+                    throw refusal("an update changes the ctid of its row");
+                }
+            }
+        }
+    }
+
+    /** Searches the data for two rows with the same keys, unless a unique key of the table rules them out. */
+    private void refuseTies(Select select, List<Expression> sortKeys, String clause) throws SQLException {
+        List<Expression> keys = new ArrayList<>(sortKeys);
+        List<String> filters = new ArrayList<>(List.of("TRUE"));
+        Expression where = select.where();
+        for (Expression term : where == null ? List.<Expression>of() : where.conjuncts()) {
+            if (!readsOuterQuery(select, term)) {
+                filters.add("(" + term.text() + ")");
+            } else {
+                keys.addAll(findColumnEqualToOuterValue(select, term));
+            }
+        }
+        List<String> values = new ArrayList<>();
+        for (Expression key : keys) {
+            if (!readsOuterQuery(select, key)) {
+                values.add(key.text());
+            }
+        }
+        if (containsUniqueKey(select, keys)) {
+            return;
+        }
+        boolean canSearch = !select.span().containsChunkPlaceholder();
+        for (Node source : select.from()) {
+            canSearch &= !readsOuterQuery(select, source)
+                    && source.descendants(TableSource.CteReference.class).stream()
+                            .allMatch(use -> select.span().contains(use.definition()));
+        }
+        if (!canSearch || hasTies(select, values, filters)) {
+            throw refusal("the order for " + clause + (canSearch ? " has" : " can have")
+                    + " ties, which each chunk could break differently");
+        }
+    }
+
+    private boolean hasTies(Select select, List<String> keys, List<String> filters) throws SQLException {
+        String groups = select.groupBy() == null
+                ? ""
+                : select.groupBy().keys().stream()
+                        .map(key -> UnchunkableClauseCheck.resolveOutputColumn(select.items(), key)
+                                .text())
+                        .collect(Collectors.joining(", ", " GROUP BY ", ""));
+        String counts = "SELECT COUNT(*) OVER (" + (keys.isEmpty() ? "" : "PARTITION BY " + String.join(", ", keys))
+                + ") AS tied FROM "
+                + select.from().stream().map(Node::text).collect(Collectors.joining(", "))
+                + " WHERE " + String.join(" AND ", filters) + groups;
+        return !Sql.queryString(planning.connection(), "SELECT 1 FROM (" + counts + ") counted WHERE tied > 1 LIMIT 1")
+                .isEmpty();
+    }
+
+    /** Returns the {@code o.customer} of {@code o.customer = orders.customer}; nothing for any other term. */
+    private List<Expression> findColumnEqualToOuterValue(Select select, Expression term) throws SQLException {
+        List<Expression> sides = term.names().stream()
+                .map(name -> term.part(name.span().start(), name.span().end()))
+                .toList();
+        List<Expression> inner = new ArrayList<>();
+        if (sides.size() == 2
+                && sql.tokenEquals(sides.get(0).span().end(), "=")
+                && term.span().tokens().size()
+                        == sides.get(0).span().tokens().size()
+                                + sides.get(1).span().tokens().size()
+                                + 1) {
+            for (Expression side : sides) {
+                if (!readsOuterQuery(select, side)) {
+                    inner.add(side);
+                }
+            }
+        }
+        return inner;
+    }
+
+    private boolean readsOuterQuery(Select select, Node part) throws SQLException {
+        for (Expression expression : part.descendants(Expression.class)) {
+            for (Name name : expression.names()) {
+                Column column = scopes.resolve(name, scopes.parentOf(expression) == null ? select : expression);
+                if (column != null && !select.span().contains(column.factor().span())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean containsUniqueKey(Select select, List<Expression> keys) throws SQLException {
+        if (select.from().size() != 1 || !(select.from().get(0) instanceof Table table)) {
+            return false;
+        }
+        Set<String> columns = new HashSet<>();
+        for (Expression key : keys) {
+            Name name = key.asName();
+            Column column = name == null ? null : scopes.resolve(name, select);
+            if (column != null && Scopes.isSame(column.factor(), table)) {
+                columns.add(column.name());
+            }
+        }
+        return UniqueKeyFinder.findAll(
+                        planning.connection(), planning.dialect(), table.name().text())
+                .stream()
+                .anyMatch(key -> columns.containsAll(Names.normalize(key)));
+    }
+
+    private RefusedException refusal(String cause) {
+        return RefusedException.ofStatement(
+                Reason.READS_OWN_WRITES,
+                cause + ", so the result would depend on the order of the rows. Sort by the key of "
+                        + effects.table().displayName()
+                        + " last, or first write the new values into a table of their own",
+                sql);
+    }
+}

@@ -24,6 +24,7 @@ import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -206,9 +207,17 @@ final class EffectsAnalyzer {
                 .map(name -> Names.normalize(name.last()))
                 .toList();
         for (Catalog.ColumnDefinition column : catalog.columns(table)) {
+            addReadsOfGeneration(column);
             if (!column.defaultValue().isEmpty() && !listed.contains(Names.normalize(column.name()))) {
                 addSnapshotReads(catalog.routines(new SqlCode(new SqlTemplate(syntax, column.defaultValue())).calls()));
             }
+        }
+    }
+
+    /** PostgreSQL does not verify that the {@code IMMUTABLE} function of a generated column reads no table. */
+    private void addReadsOfGeneration(Catalog.ColumnDefinition column) throws SQLException {
+        if (syntax.isPostgres && !column.generation().isEmpty()) {
+            addSnapshotReads(catalog.routines(new SqlCode(new SqlTemplate(syntax, column.generation())).calls()));
         }
     }
 
@@ -248,9 +257,14 @@ final class EffectsAnalyzer {
         if (table.equals(chunkedTable.id())) {
             reads.add(Read.of(table, assigned, Purpose.ORIGINAL, Rows.OF_CHUNK));
             addColumnsUsedByTriggers(TriggerEvent.UPDATE);
+            // The key of a partitioned table includes the columns that choose the partition.
+            if (table.storage().size() > 1 && !Collections.disjoint(assigned, chunkedTable.key())) {
+                writes.addMoveBetweenPartitions(table);
+            }
         }
         writes.addUpdate(table, assigned, kept, TriggerEvent.UPDATE);
         for (Catalog.ColumnDefinition column : catalog.columns(table)) {
+            addReadsOfGeneration(column);
             if (defaulted.contains(Names.normalize(column.name()))) {
                 SqlTemplate value = statement.scopes.sql.of(column.defaultValue());
                 reads.add(Read.of(table, new SqlCode(value).words(), Purpose.VALUE, Rows.OF_CHUNK));

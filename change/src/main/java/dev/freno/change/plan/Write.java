@@ -25,7 +25,9 @@ record Write(
         STATEMENT,
         FOREIGN_KEY,
         TRIGGER,
-        FUNCTION
+        FUNCTION,
+        /** A function in a default or a {@code CHECK} constraint of the changed table. */
+        DEFINITION
     }
 
     /**
@@ -58,7 +60,7 @@ record Write(
                 case STATEMENT -> "the job";
                 case FOREIGN_KEY -> "the foreign key " + name;
                 case TRIGGER -> "the trigger " + name;
-                case FUNCTION -> "the function " + name + "()";
+                case FUNCTION, DEFINITION -> "the function " + name + "()";
             };
         }
     }

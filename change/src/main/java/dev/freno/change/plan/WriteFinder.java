@@ -9,6 +9,7 @@ import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.ForeignKey;
 import dev.freno.change.sql.ForeignKey.ReferentialAction;
 import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.sql.TableId;
 import java.sql.SQLException;
@@ -122,6 +123,33 @@ final class WriteFinder {
                 addReferentialAction(key, event, columns, cause);
             }
         }
+        if (event != TriggerEvent.DELETE && syntax.isPostgres) {
+            addFunctionsOfDefinition(table, event, cause);
+        }
+        addTriggers(table, triggers, cause);
+    }
+
+    /** Adds the triggers that PostgreSQL fires when an {@code UPDATE} moves a row to another partition. */
+    void addMoveBetweenPartitions(TableId table) throws SQLException {
+        for (TriggerEvent event : List.of(TriggerEvent.DELETE, TriggerEvent.INSERT)) {
+            addTriggers(table, catalog.triggers(table.name(), event), Cause.statement(TriggerEvent.UPDATE));
+        }
+    }
+
+    private void addFunctionsOfDefinition(TableId table, TriggerEvent event, Cause cause) throws SQLException {
+        List<String> expressions = new ArrayList<>(catalog.checkConditions(table));
+        if (event == TriggerEvent.INSERT) {
+            catalog.columns(table).forEach(column -> expressions.add(column.defaultValue()));
+        }
+        for (String expression : expressions) {
+            for (Routine function : ExpressionEffects.ofCalls(catalog, new SqlTemplate(syntax, expression))
+                    .writingRoutines()) {
+                addRoutine(function, new Cause(Origin.DEFINITION, function.name(), cause.statementEvent(), List.of()));
+            }
+        }
+    }
+
+    private void addTriggers(TableId table, List<Routine> triggers, Cause cause) throws SQLException {
         for (Routine trigger : triggers) {
             firedTriggers.add(trigger);
             boolean isFirst = cause.origin() == Origin.STATEMENT;
@@ -152,7 +180,10 @@ final class WriteFinder {
                 changed.addAll(columns);
             }
         }
-        List<ColumnDefinition> columns = catalog.columns(table);
+        List<ColumnDefinition> columns = new ArrayList<>(catalog.columns(table));
+        for (String heir : catalog.hasHeirs(table) ? table.storage() : Set.<String>of()) {
+            columns.addAll(catalog.columns(catalog.resolveExisting(heir)));
+        }
         // A generated column can depend on another generated column, so repeat until nothing is added.
         for (boolean hasGrown = true; hasGrown; ) {
             hasGrown = false;

@@ -121,6 +121,11 @@ public interface Catalog {
         return List.of();
     }
 
+    /** Returns the {@code CHECK} constraints of a PostgreSQL table, and of the domains of its columns. */
+    default List<String> checkConditions(TableId table) throws SQLException {
+        return List.of();
+    }
+
     /** Whether other PostgreSQL tables inherit from a table. Unlike partitions, they can repeat its keys. */
     default boolean hasHeirs(TableId table) throws SQLException {
         return false;

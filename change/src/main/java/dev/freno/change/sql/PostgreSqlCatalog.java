@@ -250,4 +250,13 @@ final class PostgreSqlCatalog implements Catalog {
                         + " AND has_column_privilege(c.oid, attnum, 'SELECT')) LIMIT 1";
         return queries.rows(select, oidOf(table)).isEmpty();
     }
+
+    @Override
+    public List<String> checkConditions(TableId table) throws SQLException {
+        String select = PARTS + """
+                SELECT DISTINCT pg_get_expr(conbin, conrelid) FROM pg_constraint
+                WHERE contype = 'c' AND (conrelid IN (SELECT id FROM part)
+                  OR contypid IN (SELECT atttypid FROM pg_attribute WHERE attrelid IN (SELECT id FROM part)))""";
+        return queries.column(select, oidOf(table.name()));
+    }
 }

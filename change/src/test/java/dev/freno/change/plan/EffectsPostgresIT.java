@@ -350,4 +350,31 @@ class EffectsPostgresIT extends EffectsContract {
                         "SELECT o.id FROM orders o WHERE o.note = orders.note AND o.id < orders.id ORDER BY -o.id LIMIT 1"),
                 "SELECT * FROM orders ORDER BY id");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE prices ADD top INT GENERATED ALWAYS AS (highest(cents)) STORED",
+                "ALTER TABLE prices ADD CHECK (logged())",
+                "CREATE TRIGGER arrived AFTER INSERT ON prices FOR EACH ROW EXECUTE FUNCTION arrived()"
+            })
+    void functionThatTheDefinitionOfTheTableCallsCountsAsPartOfTheJob(String definition) throws SQLException {
+        execute(
+                "CREATE TABLE prices (state INT, id INT, cents INT, PRIMARY KEY (state, id)) PARTITION BY LIST (state)",
+                "CREATE TABLE all_prices PARTITION OF prices DEFAULT",
+                "CREATE FUNCTION highest(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN max(cents) FROM prices; END'",
+                "CREATE FUNCTION logged() RETURNS bool LANGUAGE sql AS 'INSERT INTO old_orders VALUES (1) RETURNING true'",
+                "CREATE FUNCTION arrived() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM logged(); RETURN NULL; END'",
+                definition);
+        assertRefused(
+                Reason.READS_OWN_WRITES,
+                "UPDATE prices SET state = 2, cents = (SELECT count(*) FROM old_orders) WHERE true");
+    }
+
+    @Test
+    void generatedColumnOfAnInheritingTableCountsAsWritten() throws SQLException {
+        execute("CREATE TABLE rush_orders (gross INT GENERATED ALWAYS AS (total * 2) STORED) INHERITS (orders)");
+        assertRefused(
+                Reason.READS_OWN_WRITES, "UPDATE orders SET total = (SELECT max(gross) FROM rush_orders) WHERE true");
+    }
 }

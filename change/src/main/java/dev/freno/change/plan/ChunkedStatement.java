@@ -214,7 +214,8 @@ final class ChunkedStatement {
             TableId child = catalog.resolve(foreignKey.child());
             if (child != null
                     && child.sharesRowsWith(table)
-                    && areEqual(factor, foreignKey.columns(), other, foreignKey.parentColumns(), allowsLookup)) {
+                    && areEqual(factor, foreignKey.columns(), other, foreignKey.parentColumns(), allowsLookup)
+                    && catalog.referencesUniqueKey(foreignKey)) {
                 Set<ForeignKey> path =
                         new HashSet<>(pathsFromChunk.getOrDefault(factor.span().start(), pathToOther));
                 path.add(foreignKey);

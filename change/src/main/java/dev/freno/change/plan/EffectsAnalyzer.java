@@ -396,7 +396,8 @@ final class EffectsAnalyzer {
         for (ChunkedStatement copy : statements) {
             for (Insert insert : copy.scopes.root.descendants(Insert.class)) {
                 if (Objects.equals(id, copy.scopes.tableOf(insert.target()))) {
-                    if (!statement.isLookedUpByChunkKey(table, copy.findColumnsReceivingKey(insert))) {
+                    List<String> receivers = copy.findColumnsReceivingKey(insert);
+                    if (!statement.isLookedUpByChunkKey(table, receivers) || !storesKeyUnchanged(id, receivers)) {
                         return Rows.ANY;
                     }
                     isLookedUp = true;
@@ -404,5 +405,28 @@ final class EffectsAnalyzer {
             }
         }
         return isLookedUp ? Rows.COPIES_OF_CHUNK : Rows.ANY;
+    }
+
+    /** Whether a copy is found by the key of its own row only. A trigger, rounding or a collation can make it equal others. */
+    private boolean storesKeyUnchanged(@Nullable TableId archive, List<String> receivers) throws SQLException {
+        if (archive == null) {
+            return false;
+        }
+        for (Routine trigger : catalog.triggers(archive.name(), TriggerEvent.INSERT)) {
+            SqlCode body = SqlCode.ofSource(syntax, trigger.source());
+            Set<String> assigned = body == null ? null : body.assignedColumnsOfRow();
+            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER
+                    && (assigned == null || !Collections.disjoint(assigned, receivers))) {
+                return false;
+            }
+        }
+        for (int i = 0; i < receivers.size(); i++) {
+            if (!catalog.equalityOf(archive, receivers.get(i))
+                    .equals(catalog.equalityOf(
+                            chunkedTable.id(), chunkedTable.key().get(i)))) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -126,6 +126,19 @@ public interface Catalog {
         return List.of();
     }
 
+    /**
+     * Describes which values a column distinguishes: {@code integer} for all whole numbers, the collation for text, and
+     * otherwise the type. The name of the column is in lower case.
+     */
+    default String equalityOf(TableId table, String column) throws SQLException {
+        return "";
+    }
+
+    /** Whether each child row has one parent. InnoDB also allows a foreign key to columns that are not unique. */
+    default boolean referencesUniqueKey(ForeignKey key) throws SQLException {
+        return true;
+    }
+
     /** Whether other PostgreSQL tables inherit from a table. Unlike partitions, they can repeat its keys. */
     default boolean hasHeirs(TableId table) throws SQLException {
         return false;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -426,5 +427,26 @@ final class MySqlCatalog implements Catalog {
                         isWideEnough.formatted("@@character_set_results")),
                 schemaOf(table.name()),
                 MySqlDialect.unqualifiedName(table.name()));
+    }
+
+    @Override
+    public String equalityOf(TableId table, String column) throws SQLException {
+        String select =
+                "SELECT CASE WHEN numeric_scale = 0 THEN 'integer' ELSE COALESCE(collation_name, column_type) END"
+                        + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ? AND LOWER(column_name) = ?";
+        return String.join(
+                ",",
+                queries.column(select, schemaOf(table.name()), MySqlDialect.unqualifiedName(table.name()), column));
+    }
+
+    @Override
+    public boolean referencesUniqueKey(ForeignKey key) throws SQLException {
+        String select = "SELECT index_name AS name, column_name AS col FROM information_schema.statistics"
+                + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0";
+        return queries.rows(select, schemaOf(key.parent()), MySqlDialect.unqualifiedName(key.parent())).stream()
+                .collect(Collectors.groupingBy(row -> row.getOrDefault("name", "")))
+                .values()
+                .stream()
+                .anyMatch(index -> key.parentColumns().containsAll(quotedColumnNames(index, "col")));
     }
 }

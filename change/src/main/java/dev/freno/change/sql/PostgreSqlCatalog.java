@@ -259,4 +259,15 @@ final class PostgreSqlCatalog implements Catalog {
                   OR contypid IN (SELECT atttypid FROM pg_attribute WHERE attrelid IN (SELECT id FROM part)))""";
         return queries.column(select, oidOf(table.name()));
     }
+
+    @Override
+    public String equalityOf(TableId table, String column) throws SQLException {
+        String select = """
+                SELECT CASE WHEN type ~ '^(smallint|integer|bigint|numeric.[0-9]+,0.)$' THEN 'integer'
+                  WHEN type ~ '^(text|character varying)' THEN
+                    (SELECT CASE WHEN collisdeterministic THEN 'text' ELSE collname::text END FROM pg_collation WHERE oid = attcollation)
+                  ELSE type END
+                FROM pg_attribute, format_type(atttypid, atttypmod) type WHERE attrelid = CAST(? AS oid) AND lower(attname) = ?""";
+        return String.join(",", queries.column(select, oidOf(table.name()), column));
+    }
 }

@@ -280,4 +280,18 @@ class EffectsIT extends EffectsContract {
                         + " WHERE a.id IS NULL",
                 "SELECT * FROM orders ORDER BY id");
     }
+
+    /** Regression: the first parent took the shared child with it, so the other parents no longer matched. */
+    @Test
+    void childOfSeveralParentsNeedsAKeyList() throws SQLException {
+        execute("CREATE INDEX by_note ON orders (note)");
+        if (!isMariaDb()) {
+            execute("SET restrict_fk_on_non_standard_key = OFF");
+        }
+        execute(
+                "CREATE TABLE labels (note VARCHAR(40), FOREIGN KEY (note) REFERENCES orders (note) ON DELETE CASCADE)");
+        assertThat(plan("DELETE FROM orders WHERE EXISTS (SELECT 1 FROM labels l WHERE l.note = orders.note)")
+                        .reasonToCollectKeysFirst())
+                .contains("labels");
+    }
 }

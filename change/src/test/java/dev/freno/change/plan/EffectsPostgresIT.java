@@ -377,4 +377,20 @@ class EffectsPostgresIT extends EffectsContract {
         assertRefused(
                 Reason.READS_OWN_WRITES, "UPDATE orders SET total = (SELECT max(gross) FROM rush_orders) WHERE true");
     }
+
+    /** Regression: a later chunk took the copy of another row for its own, and skipped the row. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE old_orders ALTER id TYPE numeric(9, -1)",
+                "CREATE FUNCTION shift() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.id := NEW.id + 30; RETURN NEW; END';"
+                        + " CREATE TRIGGER shift BEFORE INSERT ON old_orders FOR EACH ROW EXECUTE FUNCTION shift()"
+            })
+    void copyThatLooksForItsCopiesIsRefusedIfTheirKeysChange(String definition) throws SQLException {
+        String copy = "INSERT INTO old_orders SELECT * FROM orders WHERE id NOT IN (SELECT id FROM old_orders)";
+        execute("ALTER TABLE old_orders ALTER id TYPE bigint");
+        assertThat(validate(copy).jobs()).hasSize(1);
+        execute(definition);
+        assertRefused(Reason.READS_OWN_WRITES, copy);
+    }
 }

@@ -24,7 +24,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * PostgreSQL rejects an {@code INSERT … ON CONFLICT DO UPDATE} that has two new rows with the same key, but it notices
@@ -41,7 +40,7 @@ final class DuplicateUpsertCheck {
             return;
         }
         SqlStatement.Upsert upsert = insert.upsert();
-        if (upsert == null || upsert.assignments().isEmpty() || upsert.where() != null) {
+        if (upsert == null || upsert.assignments().isEmpty()) {
             return;
         }
         Dialect dialect = Dialect.of(connection);
@@ -55,11 +54,11 @@ final class DuplicateUpsertCheck {
                 .map(filled::indexOf)
                 .toList();
         int width = countColumns(connection, rows);
-        if (positions.isEmpty() || positions.stream().anyMatch(position -> position < 0 || position >= width)) {
-            return;
-        }
+        boolean isOnCopiedColumns =
+                !positions.isEmpty() && positions.stream().allMatch(position -> position >= 0 && position < width);
         QueryBody.Select select = insert.source().select();
-        if (select != null
+        if (isOnCopiedColumns
+                && select != null
                 && values.size() == width
                 && select.from().size() == 1
                 && select.from().get(0) instanceof TableSource.Table source) {
@@ -76,17 +75,63 @@ final class DuplicateUpsertCheck {
                 .isFreeOfSideEffects()) {
             return;
         }
-        String key = positions.stream().map(position -> "c" + position).collect(Collectors.joining(", "));
-        String columns = IntStream.range(0, width).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
-        String duplicate = "SELECT 1 FROM " + rows + " (" + columns + ") WHERE ROW(" + key + ") IS NOT NULL GROUP BY "
-                + key + " HAVING count(*) > 1 LIMIT 1";
+        List<String> key = upsert.conflictTarget().isEmpty()
+                ? findConflictColumns(connection, insert, upsert).stream()
+                        .map(DuplicateUpsertCheck::quote)
+                        .toList()
+                : splitElements(upsert.conflictTarget().get(0));
+        String table = insert.target().alias() == null
+                ? quote(insert.target().name().last())
+                : insert.target().alias().name().text();
+        List<String> available = filled.subList(0, Math.min(width, filled.size()));
+        boolean usesDefault = positions.stream().anyMatch(position -> position < 0 || position >= width)
+                || upsert.conflictTarget().stream()
+                        .flatMap(part -> part.names().stream())
+                        .map(Name::last)
+                        .anyMatch(readColumnsWithDefault(connection, insert.target(), available)::contains);
+        if (usesDefault) {
+            return;
+        }
+        String predicate = upsert.conflictTarget().size() > 1
+                ? upsert.conflictTarget().get(1).text()
+                : "TRUE";
+        String duplicate = "SELECT 1 FROM (SELECT * FROM " + rows + ") AS " + table + " ("
+                + available.stream().map(DuplicateUpsertCheck::quote).collect(Collectors.joining(", "))
+                + ") WHERE (" + predicate + ") AND ROW(" + String.join(", ", key) + ") IS NOT NULL GROUP BY "
+                + String.join(", ", key) + " HAVING count(*) > 1 LIMIT 1";
         if (!Sql.queryString(connection, duplicate).isEmpty()) {
             throw new RefusedException(
                     Reason.CHANGES_ROW_TWICE,
                     "the SELECT returns several rows with the same "
-                            + positions.stream().map(filled::get).collect(Collectors.joining(", "))
+                            + String.join(", ", key).replace("\"", "")
                             + ", so PostgreSQL would fail with \"ON CONFLICT DO UPDATE command cannot affect row a second time\". Select one row for each");
         }
+    }
+
+    private static String quote(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+
+    private static List<String> readColumnsWithDefault(
+            Connection connection, TableSource.Table table, List<String> filled) throws SQLException {
+        return readColumns(connection, table).stream()
+                .filter(column -> !filled.contains(column))
+                .toList();
+    }
+
+    /** Returns the columns and expressions of a conflict target, without their collations and operator classes. */
+    private static List<String> splitElements(Expression target) {
+        SqlTemplate sql = target.span().source();
+        int open = target.span().start();
+        List<String> elements = new ArrayList<>();
+        for (int i = open; i < target.span().end() - 1; i++) {
+            if (i == open || (sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == open)) {
+                int end = i + 1 + Math.max(0, 2 * sql.qualifiedNameAt(i + 1).size() - 1);
+                end = sql.tokenEquals(end, "(") ? sql.findClosingParenthesis(end) + 1 : end;
+                elements.add(sql.textOfTokenRange(i + 1, end));
+            }
+        }
+        return elements;
     }
 
     private static int countColumns(Connection connection, String rows) throws SQLException {

@@ -393,4 +393,19 @@ class EffectsPostgresIT extends EffectsContract {
         execute(definition);
         assertRefused(Reason.READS_OWN_WRITES, copy);
     }
+
+    /** Regression: the plain statement fails, but in chunks the second row overwrote the first. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(id) DO UPDATE SET total = excluded.total WHERE old_orders.total <> excluded.total",
+                "(abs(id), (id + 1)) DO UPDATE SET total = excluded.total",
+                "(id) WHERE total > 0 DO UPDATE SET total = excluded.total"
+            })
+    void upsertWithDuplicatesIsRefusedWhateverItsConflictClause(String clause) throws SQLException {
+        execute("CREATE UNIQUE INDEX ON old_orders (abs(id), (id + 1))");
+        String upsert = "INSERT INTO old_orders SELECT id %% %d, total FROM orders ON CONFLICT " + clause;
+        assertThatThrownBy(() -> validate(upsert.formatted(50))).hasMessageContaining("a second time");
+        assertThat(validate(upsert.formatted(500)).jobs()).hasSize(1);
+    }
 }

@@ -113,6 +113,17 @@ final class AdditiveUpsertCheck {
         if (!trigger.isEmpty()) {
             return "the trigger " + trigger + " would see the partial sums of each chunk";
         }
+        Catalog catalog = Catalog.of(connection, dialect);
+        for (Catalog.ColumnDefinition column : catalog.columns(catalog.resolveExisting(table))) {
+            boolean isListed = columns.stream().map(sql::unquoteIdentifier).anyMatch(column.name()::equalsIgnoreCase);
+            if (column.isSetOnUpdate()
+                    && column.generation().isEmpty()
+                    && !isListed
+                    && !column.defaultValue().matches("(?i)current_timestamp.*")) {
+                return "ON UPDATE would set " + column.name()
+                        + " in the rows that the job has inserted. Insert NOW() into that column";
+            }
+        }
         Set<String> grouped = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (int i = 0; i < select.items().size(); i++) {
             Expression value = select.items().get(i).value();
@@ -146,7 +157,8 @@ final class AdditiveUpsertCheck {
                 SqlCode body = SqlCode.ofBody(sql.syntax, trigger.source());
                 if (body == null
                         || body.assignedColumnsOfRow() == null
-                        || body.words().stream().anyMatch(columns::contains)) {
+                        || body.words().stream().anyMatch(columns::contains)
+                        || (event == Catalog.TriggerEvent.UPDATE && !onlyAssignsFixedValues(body))) {
                     return trigger.name();
                 }
             }
@@ -267,5 +279,15 @@ final class AdditiveUpsertCheck {
                     INTEGER_TYPES.contains(sqlType) ? 0 : DECIMAL_TYPES.contains(sqlType) ? decimalPlaces : -1,
                     type.isNullable(1) != ResultSetMetaData.columnNoNulls);
         }
+    }
+
+    /** An update trigger runs for each chunk of a group, so it must not count its calls, as {@code NEW.n := NEW.n + 1} does. */
+    private static boolean onlyAssignsFixedValues(SqlCode trigger) {
+        SqlTemplate body = trigger.sql();
+        return trigger.changes().isEmpty()
+                && IntStream.range(0, body.tokens.size())
+                        .filter(i -> (body.tokenEquals(i, "NEW") || body.tokenEquals(i, "OLD"))
+                                && body.tokenEquals(i + 1, "."))
+                        .allMatch(i -> body.tokenEquals(i + 3, "=") || body.tokenEquals(i + 3, ":"));
     }
 }

@@ -294,4 +294,15 @@ class EffectsIT extends EffectsContract {
                         .reasonToCollectKeysFirst())
                 .contains("labels");
     }
+
+    @Test
+    void upsertOfSumsIsRefusedIfOnUpdateWouldStampNewRows() throws SQLException {
+        execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT, changed DATETIME ON UPDATE CURRENT_TIMESTAMP)");
+        String upsert = "INSERT INTO prices (id, cents) SELECT total, COUNT(*) FROM orders GROUP BY total"
+                + " ON DUPLICATE KEY UPDATE cents = cents + VALUES(cents)";
+        assertThat(catchThrowableOfType(RefusedException.class, () -> validate(upsert)))
+                .hasMessageContaining("ON UPDATE");
+        execute("ALTER TABLE prices MODIFY changed DATETIME DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP");
+        assertThat(validate(upsert).jobs()).hasSize(1);
+    }
 }

@@ -307,6 +307,9 @@ class EffectsPostgresIT extends EffectsContract {
         execute("DROP FUNCTION touch CASCADE");
         createTriggerOnPrices("cents", "least(NEW.cents, 20)");
         assertThatThrownBy(() -> validate(upsert)).hasMessageContaining("partial sums");
+        execute("DROP FUNCTION touch CASCADE");
+        createTriggerOnPrices("changed", "OLD.changed + 1");
+        assertThatThrownBy(() -> validate(upsert)).hasMessageContaining("partial sums");
     }
 
     /** Regression: the inner view counted as no table, so the average rose with each chunk. */

@@ -52,6 +52,32 @@ final class SessionSettings {
      */
     private static final Set<String> STOP_REPLICATION = Set.of("sql_log_bin", "wsrep_on", "skip_replication");
 
+    /** The functions and keywords before a parenthesis that give a system variable the same value on each connection. */
+    private static final Set<String> CONSTANT_FUNCTIONS = Set.of(
+            "concat",
+            "concat_ws",
+            "replace",
+            "trim",
+            "lower",
+            "upper",
+            "if",
+            "ifnull",
+            "coalesce",
+            "nullif",
+            "greatest",
+            "least",
+            "pow",
+            "power",
+            "cast",
+            "convert",
+            "list_add",
+            "list_drop",
+            "select",
+            "in",
+            "and",
+            "or",
+            "div");
+
     private static final String READ_ONLY_TRANSACTION = "25006";
 
     private final List<Setting> settings;
@@ -121,11 +147,15 @@ final class SessionSettings {
         return StatementSafetyChecks.checkSessionState(setting);
     }
 
-    /** Returns whether an assignment reads a table, or a user variable that the same statement assigns. */
+    /** Returns whether an assignment may read a table, or reads a user variable that the same statement assigns. */
     private static boolean hasChangingValue(SqlTemplate setting, TokenRange item) {
         List<String> assigned = assignedUserVariables(setting);
         return IntStream.range(item.start(), item.end())
                 .anyMatch(i -> setting.tokenEquals(i, "FROM")
+                        || (setting.tokenEquals(i + 1, "(")
+                                && !setting.qualifiedNameAt(i).isEmpty()
+                                && !CONSTANT_FUNCTIONS.contains(
+                                        setting.qualifiedNameAt(i).get(0).toLowerCase(Locale.ROOT)))
                         || assigned.stream().anyMatch(UserVariables.variableAtToken(setting, i)::equalsIgnoreCase));
     }
 

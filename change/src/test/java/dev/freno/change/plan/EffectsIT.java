@@ -305,4 +305,17 @@ class EffectsIT extends EffectsContract {
         execute("ALTER TABLE prices MODIFY changed DATETIME DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP");
         assertThat(validate(upsert).jobs()).hasSize(1);
     }
+
+    /** Regression: each statement of the script called the function again, and got another value. */
+    @Test
+    void settingFromAStoredFunctionIsRefused() throws SQLException {
+        createFunction("digits", "SELECT COUNT(*) DIV 20 FROM orders");
+        String delete = "DELETE FROM orders WHERE true";
+        assertThat(catchThrowableOfType(
+                        RefusedException.class, () -> validate("SET div_precision_increment = digits()", delete)))
+                .hasMessageContaining("could get another value");
+        assertThat(validate("SET sql_mode = (SELECT REPLACE(@@sql_mode, 'ANSI', ''))", delete)
+                        .jobs())
+                .hasSize(1);
+    }
 }

@@ -212,12 +212,7 @@ final class SqlCode {
             if (sql.tokenEquals(i, "VALUE") && sql.tokenEquals(i + 1, "FOR")) {
                 return sql.textOfTokenRange(Math.max(0, i - 1), i + 2).toUpperCase(Locale.ROOT);
             }
-            boolean isAssigned = (sql.tokenEquals(i + 2, ":") && sql.tokenEquals(i + 3, "="))
-                    || sql.tokenEquals(i - 1, "INTO")
-                    || ((sql.tokenEquals(i - 1, "SET") || sql.tokenEquals(i - 1, ","))
-                            && sql.tokens.get(i).group() < 0
-                            && sql.tokenEquals(i + 2, "="));
-            if (sql.tokenEquals(i, "@") && isAssigned) {
+            if (isAssignedUserVariable(i)) {
                 return "the assignment to @" + word(i + 1);
             }
             if (sql.tokenEquals(i - 1, "@")
@@ -227,6 +222,27 @@ final class SqlCode {
             }
         }
         return "";
+    }
+
+    private boolean isAssignedUserVariable(int i) {
+        int first = i;
+        while (sql.tokenEquals(first - 1, ",") && sql.tokenEquals(first - 3, "@")) {
+            first -= 3;
+        }
+        boolean isInSet = (sql.tokenEquals(i - 1, "SET") || sql.tokenEquals(i - 1, ","))
+                && sql.tokens.get(i).group() < 0;
+        return sql.tokenEquals(i, "@")
+                && ((sql.tokenEquals(i + 2, ":") && sql.tokenEquals(i + 3, "="))
+                        || sql.tokenEquals(first - 1, "INTO")
+                        || (isInSet && sql.tokenEquals(i + 2, "=")));
+    }
+
+    /** Returns the lower-case names of the user variables that the code assigns, without the {@code @}. */
+    List<String> assignedUserVariables() {
+        return indexes()
+                .filter(this::isAssignedUserVariable)
+                .mapToObj(i -> word(i + 1))
+                .toList();
     }
 
     /** Whether the code calls {@code RAND} with a constant seed, whose series of values starts again in each statement. */

@@ -185,6 +185,7 @@ final class ScriptPlanner {
         StatementKind kind = kinds.get(index);
         SqlTemplate statement = statements.get(index);
         if (kind == StatementKind.SETTING || kind == StatementKind.COMMIT) {
+            requireVariablesKeepTheirValues(index, index + 1);
             pendingSettings.add(statement);
         } else if (kind.isSideStatement()) {
             applyPendingSettings();
@@ -297,10 +298,21 @@ final class ScriptPlanner {
                 if (kinds.get(i) == StatementKind.CHANGE) {
                     session.requireFitsSettings(script.written().get(i));
                     ServerCheck.requireValid(connection(), script, i);
+                    requireVariablesKeepTheirValues(i, i);
                 }
             } catch (RefusedException refused) {
                 throw new RefusedException(refused.reason(), script.formatRefusal(refused.explanation(), i));
             }
+        }
+    }
+
+    private void requireVariablesKeepTheirValues(int index, int firstReader) throws SQLException {
+        SqlTemplate statement = statements.get(index);
+        if (!statement.isPostgres()
+                && (kinds.get(index) == StatementKind.CHANGE
+                        || statement.toString().contains("("))) {
+            UserVariables.requireNoHiddenAssignment(
+                    connection(), statement, statements.subList(firstReader, statements.size()));
         }
     }
 

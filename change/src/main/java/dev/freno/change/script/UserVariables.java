@@ -1,5 +1,8 @@
 package dev.freno.change.script;
 
+import dev.freno.change.plan.HiddenAssignments;
+import dev.freno.change.sql.Catalog;
+import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -9,6 +12,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Handles the user variables of MySQL and MariaDB, such as {@code @cutoff}, which are local to one connection. */
@@ -84,6 +90,29 @@ final class UserVariables {
                         Reason.PROBABLE_MISTAKE,
                         variable + " is not set, so it would be NULL in each chunk. Put SET " + variable
                                 + " = … before this statement");
+            }
+        }
+    }
+
+    /**
+     * Refuses a statement whose trigger or function assigns a variable that the readers use. Each connection of the
+     * script starts with the values of the script's own assignments.
+     */
+    static void requireNoHiddenAssignment(Connection connection, SqlTemplate statement, List<SqlTemplate> readers)
+            throws SQLException {
+        if (readers.stream().noneMatch(reader -> reader.toString().contains("@"))) {
+            return;
+        }
+        Set<String> assigned = HiddenAssignments.findIn(Catalog.of(connection, Dialect.of(connection)), statement);
+        for (SqlTemplate reader : assigned.isEmpty() ? List.<SqlTemplate>of() : readers) {
+            for (int i = 0; i < reader.tokens.size(); i++) {
+                String variable = variableAtToken(reader, i);
+                if (assigned.contains(variable.replaceAll("[@`]", "").toLowerCase(Locale.ROOT))) {
+                    throw new RefusedException(
+                            Reason.UNKNOWN_EFFECTS,
+                            "a trigger or function assigns " + variable + ", but that value would not reach freno's"
+                                    + " other connections. Use another name for the script's variable");
+                }
             }
         }
     }

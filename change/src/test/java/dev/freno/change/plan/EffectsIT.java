@@ -318,4 +318,19 @@ class EffectsIT extends EffectsContract {
                         .jobs())
                 .hasSize(1);
     }
+
+    /** Regression: the last statement ran on a new connection, with the first value of the variable. */
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE FROM orders WHERE total > 50", "SET @other = counted()"})
+    void variableThatATriggerOrFunctionAssignsIsRefused(String statement) throws SQLException {
+        execute(
+                "CREATE FUNCTION counted() RETURNS INT NO SQL BEGIN SET @n = @n + 1; RETURN @n; END",
+                "CREATE TRIGGER counting BEFORE DELETE ON orders FOR EACH ROW SET @n = @n + 1");
+        String update = "UPDATE orders SET total = @%s WHERE true";
+        assertThat(catchThrowableOfType(
+                        RefusedException.class, () -> validate("SET @n = 0", statement, update.formatted("n"))))
+                .hasMessageContaining("assigns @n");
+        assertThat(validate("SET @m = 0", statement, update.formatted("m")).jobs())
+                .isNotEmpty();
+    }
 }

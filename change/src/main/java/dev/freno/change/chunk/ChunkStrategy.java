@@ -13,6 +13,7 @@ import dev.freno.change.sql.IndexAccessPlan;
 import dev.freno.change.sql.IndexCursor;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TableKey.Column;
 import dev.freno.change.sql.TransactionRunner;
@@ -76,16 +77,26 @@ public final class ChunkStrategy {
         return !plan.reasonToCollectKeysFirst().isEmpty()
                 || !key.supportsKeysetPagination()
                 || (canChangeTwice
-                        && (keyStartsWithStatusColumn(key) || hiddenTriggerMaySetKey())
+                        && (keyStartsWithStatusColumn(key) || hiddenTriggerMaySetKey(matching))
                         && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
     }
 
-    /** MySQL hides triggers from most accounts, and a trigger may set the time in a key such as {@code (id, changed)}. */
-    private boolean hiddenTriggerMaySetKey() throws SQLException {
-        return !(dialect instanceof PostgreSqlDialect)
-                && !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")
-                && key.columns().size() > 1
-                && key.columns().stream().anyMatch(column -> column.sqlType() == Types.TIMESTAMP);
+    /**
+     * MySQL hides triggers from most accounts, but its query plans give them away: an {@code UPDATE} collects its rows in
+     * a temporary table if a {@code BEFORE} trigger uses {@code NEW} with a column of the primary key.
+     */
+    private boolean hiddenTriggerMaySetKey(ChangeWithWhereClause matching) throws SQLException {
+        if (dialect instanceof PostgreSqlDialect
+                || matching.deletesRows()
+                || connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")) {
+            return false;
+        }
+        String explain = "EXPLAIN FORMAT=TRADITIONAL UPDATE " + key.table() + " SET `"
+                + matching.assignedColumns().iterator().next() + "` = NULL";
+        return (key.columns().size() > 1
+                        && key.columns().stream().anyMatch(column -> column.sqlType() == Types.TIMESTAMP))
+                || Sql.queryRows(connection, explain).stream()
+                        .anyMatch(step -> step.getOrDefault("extra", "").contains("Using temporary"));
     }
 
     /**

@@ -134,11 +134,12 @@ class EffectsIT extends EffectsContract {
     }
 
     /** MariaDB shows such a trigger without its source, and MySQL does not show it at all. */
-    @Test
-    void rowWhoseKeyAHiddenTriggerChangesIsUpdatedOnce() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(strings = {"DATETIME", "BIGINT"})
+    void rowWhoseKeyAHiddenTriggerChangesIsUpdatedOnce(String type) throws SQLException {
         execute(
-                "CREATE TABLE prices (id INT, changed DATETIME, cents INT, PRIMARY KEY (id, changed))",
-                "INSERT INTO prices SELECT id, '2020-01-01', 5 FROM orders",
+                "CREATE TABLE prices (id INT, changed " + type + ", cents INT, PRIMARY KEY (id, changed))",
+                "INSERT INTO prices SELECT id, 20200101, 5 FROM orders",
                 "CREATE USER IF NOT EXISTS pricing IDENTIFIED BY 'secret'",
                 "GRANT SELECT, UPDATE ON shop.* TO pricing");
         createTriggerOnPrices("changed", "NOW()");

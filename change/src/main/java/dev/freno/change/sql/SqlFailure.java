@@ -37,6 +37,9 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** MySQL's error code for {@code EXPLAIN} of a query on a view without the {@code SHOW VIEW} privilege. */
     public static final int NO_EXPLAIN_IN_MYSQL = 1345;
 
+    /** MySQL's error code for a trigger or function that changes a table which the calling statement uses. */
+    private static final int TABLE_IN_USE_BY_CALLER_IN_MYSQL = 1442;
+
     /** MySQL's error codes for an exceeded connection limit, which is transient but has a syntax error's SQLSTATE. */
     private static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1203, 1226);
 
@@ -75,6 +78,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
         boolean isPermanent = PERMANENT_STATES.stream().anyMatch(state::startsWith)
                 || FULL_IN_MYSQL.contains(code)
                 || code == NO_EXPLAIN_IN_MYSQL
+                || code == TABLE_IN_USE_BY_CALLER_IN_MYSQL
                 || (cause instanceof SQLNonTransientException
                         && !(cause instanceof SQLNonTransientConnectionException));
         return isPermanent && !CONNECTION_LIMIT_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;

@@ -10,6 +10,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.Routine.Behavior;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.StandaloneServer;
 import java.sql.Connection;
@@ -333,5 +334,12 @@ class EffectsIT extends EffectsContract {
                 .hasMessageContaining("assigns @n");
         assertThat(validate("SET @m = 0", statement, update.formatted("m")).jobs())
                 .isNotEmpty();
+    }
+
+    @Test
+    void triggerThatChangesATableOfItsStatementIsAPermanentError() throws SQLException {
+        execute("CREATE TRIGGER circular AFTER UPDATE ON orders FOR EACH ROW DELETE FROM orders");
+        SQLException failure = catchThrowableOfType(SQLException.class, () -> execute("UPDATE orders SET total = 0"));
+        assertThat(SqlFailure.of(failure).kind()).isEqualTo(SqlFailure.Kind.FINAL);
     }
 }

@@ -179,7 +179,13 @@ public final class ExpressionEffects {
             if (!body.changes().isEmpty()) {
                 writingRoutines.add(routine);
             }
+            boolean wasRandom = isRandom;
+            isRandom = false;
             addBody(body, routine.schema(), false);
+            // The plain statement would draw one value for all rows, and each chunk another.
+            noteOrderDependentCall(
+                    isRandom && routine.isImmutable() ? "the random but IMMUTABLE " + routine.name() + "()" : "");
+            isRandom |= wasRandom;
         } else if (!isUnderstoodWithoutSource(behavior)) {
             unknowns.add(new Unknown("calls " + routine.name() + "(), which can read any table", null));
         }

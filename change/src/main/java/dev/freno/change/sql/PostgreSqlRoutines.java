@@ -177,7 +177,8 @@ final class PostgreSqlRoutines {
                     "t".equals(row.get("is_before_row")) ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
                     source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
                     source.isEmpty() ? null : source,
-                    !"v".equals(row.get("provolatile"))));
+                    !"v".equals(row.get("provolatile")),
+                    "i".equals(row.get("provolatile"))));
         }
         for (Map<String, String> row : queries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(
@@ -199,7 +200,8 @@ final class PostgreSqlRoutines {
                 isAggregate ? Routine.Kind.AGGREGATE : Routine.Kind.FUNCTION,
                 source.isEmpty() ? behaviorByDeclaration(row) : Behavior.AS_IN_SOURCE,
                 source.isEmpty() ? null : source,
-                !"v".equals(row.get("provolatile")));
+                !"v".equals(row.get("provolatile")),
+                "i".equals(row.get("provolatile")));
     }
 
     private static Behavior behaviorByDeclaration(Map<String, String> row) {

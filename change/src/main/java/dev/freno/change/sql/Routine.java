@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param source the body if the behavior is {@link Behavior#AS_IN_SOURCE}; otherwise null
  * @param readsSnapshot whether the routine sees the tables as they were when the statement began, as a {@code STABLE}
  *     function of PostgreSQL does
+ * @param isImmutable whether PostgreSQL may call the function only once, when it plans the statement
  */
 public record Routine(
         String name,
@@ -18,10 +19,11 @@ public record Routine(
         Kind kind,
         Behavior behavior,
         @Nullable String source,
-        boolean readsSnapshot) {
+        boolean readsSnapshot,
+        boolean isImmutable) {
     /** Describes a routine that sees the changes of the statement which calls it. */
     public Routine(String name, String schema, Kind kind, Behavior behavior, @Nullable String source) {
-        this(name, schema, kind, behavior, source, false);
+        this(name, schema, kind, behavior, source, false, false);
     }
 
     /** How a routine is called. */

@@ -125,6 +125,7 @@ class EffectsPostgresIT extends EffectsContract {
                 "UPDATE orders SET note = txid_current() WHERE true",
                 "UPDATE orders SET note = (SELECT gen_random_uuid()) WHERE true",
                 "UPDATE orders SET total = counted() WHERE true",
+                "UPDATE orders SET total = drawn() WHERE true",
                 "DELETE FROM orders WHERE counted() < 50",
                 "INSERT INTO old_orders SELECT nextval('numbers'), total, note FROM orders",
                 "INSERT INTO old_orders (id) SELECT largest(id) FROM orders",
@@ -134,6 +135,7 @@ class EffectsPostgresIT extends EffectsContract {
         execute(
                 "CREATE SEQUENCE numbers",
                 "CREATE TABLE counter AS SELECT 0 AS n",
+                "CREATE FUNCTION drawn() RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT (random() * 99)::int'",
                 "CREATE FUNCTION counted() RETURNS int LANGUAGE sql AS 'UPDATE counter SET n = n + 1 RETURNING n'",
                 "CREATE AGGREGATE largest (int) (SFUNC = int4larger, STYPE = int)");
         assertRefused(

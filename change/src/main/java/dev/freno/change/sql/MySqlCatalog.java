@@ -414,19 +414,17 @@ final class MySqlCatalog implements Catalog {
 
     @Override
     public List<String> inexactlyTransferredColumns(TableId table) throws SQLException {
-        String select = """
-                SELECT column_name FROM information_schema.columns
-                WHERE table_schema = ? AND table_name = ? AND character_set_name IS NOT NULL
-                  AND (LENGTH('') IS NULL OR NOT (%s AND %s AND (@@character_set_results IS NULL OR %s)))""";
-        String isWideEnough = "(%1$s = 'utf8mb4' OR (%1$s IN ('utf8', 'utf8mb3')"
+        String select = "SELECT column_name FROM information_schema.columns"
+                + " WHERE table_schema = ? AND table_name = ? AND character_set_name IS NOT NULL AND (LENGTH('') IS NULL OR NOT ("
+                + coversCharacterSet("@@character_set_client") + " AND "
+                + coversCharacterSet("@@character_set_connection")
+                + " AND (@@character_set_results IS NULL OR " + coversCharacterSet("@@character_set_results") + ")))";
+        return queries.column(select, schemaOf(table.name()), MySqlDialect.unqualifiedName(table.name()));
+    }
+
+    private static String coversCharacterSet(String variable) {
+        return "(" + variable + " = 'utf8mb4' OR (" + variable + " IN ('utf8', 'utf8mb3')"
                 + " AND character_set_name IN ('utf8', 'utf8mb3', 'latin1', 'ascii')))";
-        return queries.column(
-                select.formatted(
-                        isWideEnough.formatted("@@character_set_client"),
-                        isWideEnough.formatted("@@character_set_connection"),
-                        isWideEnough.formatted("@@character_set_results")),
-                schemaOf(table.name()),
-                MySqlDialect.unqualifiedName(table.name()));
     }
 
     @Override

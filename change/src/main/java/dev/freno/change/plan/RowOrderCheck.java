@@ -18,6 +18,7 @@ import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
+import dev.freno.change.syntax.With;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -102,7 +103,9 @@ final class RowOrderCheck {
     }
 
     private boolean readsOwnTable(Select select) throws SQLException {
-        for (Node source : select.from()) {
+        List<Node> sources = new ArrayList<>(select.from());
+        sources.addAll(findOuterWithClauses(select));
+        for (Node source : sources) {
             for (Table table : source.descendants(Table.class)) {
                 TableId id = scopes.tableOf(table);
                 if (id != null && id.sharesRowsWith(effects.table())) {
@@ -111,6 +114,18 @@ final class RowOrderCheck {
             }
         }
         return false;
+    }
+
+    /** Returns the {@code WITH} clauses outside of a query that define what the query reads. */
+    private List<With> findOuterWithClauses(Select select) {
+        List<TableSource.CteReference> uses = select.descendants(TableSource.CteReference.class);
+        return scopes.root.descendants(With.class).stream()
+                .filter(with -> !select.span().contains(with.span()))
+                .filter(with -> with.queries().stream()
+                        .anyMatch(query -> uses.stream()
+                                .anyMatch(
+                                        use -> use.definition() == query.span().start())))
+                .toList();
     }
 
     private void checkWindows(Select select) throws SQLException {
@@ -195,6 +210,13 @@ final class RowOrderCheck {
 
     /** A {@code ctid} may identify a row, but {@code min(ctid)} finds another row once the first has been updated. */
     private void refuseOrderOfCtid(Select select) {
+        Set<String> names = new HashSet<>(Set.of("ctid"));
+        for (SelectItem item : scopes.root.descendants(SelectItem.class)) {
+            Name value = item.value().asName();
+            if (value != null && value.last().equals("ctid")) {
+                names.add(item.alias());
+            }
+        }
         Node query = scopes.enclosing(select, Query.class);
         for (Expression expression : (query == null ? select : query).descendants(Expression.class)) {
             for (Name name : expression.names()) {
@@ -203,7 +225,7 @@ final class RowOrderCheck {
                         || (sql.tokenEquals(name.span().start() - 1, "=")
                                 && !sql.tokenEquals(name.span().start() - 2, "<")
                                 && !sql.tokenEquals(name.span().start() - 2, ">"));
-                if (name.last().equals("ctid") && !isSelected && !isEquated) {
+                if (names.contains(name.last()) && !isSelected && !isEquated) {
                     throw refusal("an update changes the ctid of its row");
                 }
             }
@@ -231,11 +253,13 @@ final class RowOrderCheck {
         if (containsUniqueKey(select, keys)) {
             return;
         }
-        boolean canSearch = !select.span().containsChunkPlaceholder();
+        List<With> clauses = findOuterWithClauses(select);
+        boolean canSearch = clauses.size() <= 1
+                && clauses.stream()
+                        .allMatch(with -> with.queries().stream()
+                                .allMatch(query -> query.body() instanceof Query && !scopes.readsChunk(query)));
         for (Node source : select.from()) {
-            canSearch &= !readsOuterQuery(select, source)
-                    && source.descendants(TableSource.CteReference.class).stream()
-                            .allMatch(use -> select.span().contains(use.definition()));
+            canSearch &= !readsOuterQuery(select, source);
         }
         if (!canSearch || hasTies(select, values, filters)) {
             throw refusal("the order for " + clause + (canSearch ? " has" : " can have")
@@ -250,10 +274,14 @@ final class RowOrderCheck {
                         .map(key -> UnchunkableClauseCheck.resolveOutputColumn(select.items(), key)
                                 .text())
                         .collect(Collectors.joining(", ", " GROUP BY ", ""));
-        String counts = "SELECT COUNT(*) OVER (" + (keys.isEmpty() ? "" : "PARTITION BY " + String.join(", ", keys))
-                + ") AS tied FROM "
-                + select.from().stream().map(Node::text).collect(Collectors.joining(", "))
-                + " WHERE " + String.join(" AND ", filters) + groups;
+        String with = findOuterWithClauses(select).stream()
+                .map(clause -> clause.text() + " ")
+                .collect(Collectors.joining());
+        String counts =
+                with + "SELECT COUNT(*) OVER (" + (keys.isEmpty() ? "" : "PARTITION BY " + String.join(", ", keys))
+                        + ") AS tied FROM "
+                        + select.from().stream().map(Node::text).collect(Collectors.joining(", "))
+                        + " WHERE " + String.join(" AND ", filters) + groups;
         return !Sql.queryString(planning.connection(), "SELECT 1 FROM (" + counts + ") counted WHERE tied > 1 LIMIT 1")
                 .isEmpty();
     }

@@ -139,6 +139,14 @@ final class EffectsCheck {
                             + " when some are deleted, and these would not be copied as they are now. First copy all rows"
                             + " in a job of its own, with INSERT … SELECT, and then delete them");
         }
+        if (read.purpose() == Purpose.ORIGINAL) {
+            // A table of keys or new values would not help, because the trigger would still run in each chunk.
+            return new RefusedException(
+                    Reason.NEEDS_ALL_ROWS,
+                    write.cause().describe() + " can change rows of " + table.displayName() + " before their own chunk"
+                            + " assigns them or passes them to a trigger, so the result would depend on the order of the"
+                            + " rows. Run the statement with " + (effects.isPostgres() ? "psql" : "mysql"));
+        }
         if (write.isDirect() && write.cause().statementEvent() == TriggerEvent.INSERT) {
             return new RefusedException(
                     Reason.READS_OWN_WRITES,
@@ -256,7 +264,7 @@ final class EffectsCheck {
                         && effects.writes().stream()
                                 .anyMatch(write -> write.isDirect() && effects.changesColumnOf(read, write))) {
                     throw new RefusedException(
-                            Reason.READS_OWN_WRITES,
+                            Reason.UNKNOWN_EFFECTS,
                             function.name() + "() reads " + found.table().displayName()
                                     + ", and sees the rows that the plain"
                                     + " statement has changed so far, so the result would depend on the order of the rows."

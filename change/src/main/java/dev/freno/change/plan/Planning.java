@@ -36,7 +36,7 @@ record Planning(Connection connection, Dialect dialect, Catalog catalog, TableKe
                             .toList();
             if (Names.normalize(selecting).contains(Names.normalize(column))) {
                 throw new RefusedException(
-                        RefusedException.Reason.NO_USABLE_KEY,
+                        RefusedException.Reason.UNSUPPORTED_SYNTAX,
                         "freno selects the rows of a chunk by the text in " + column + ", but this session can alter"
                                 + " text on its way to the server. Use SET NAMES utf8mb4, and an sql_mode without"
                                 + " EMPTY_STRING_IS_NULL");

@@ -259,10 +259,10 @@ class EffectsAnalyzerTest {
                 "IF TG_OP = 'UPDATE' THEN EXECUTE 'INSERT INTO ' || log || ' VALUES (1)'; END IF # accepted",
                 "EXECUTE 'UPDATE shops SET quota = 0' # accepted",
                 "EXECUTE 'INSERT INTO orders VALUES (1)' # READS_OWN_WRITES",
-                "EXECUTE 'UPDATE orders SET total = 0' # READS_OWN_WRITES",
-                "EXECUTE format('UPDATE %I SET total = 0', TG_TABLE_NAME) # READS_OWN_WRITES",
-                "EXECUTE 'DELETE FROM ' || TG_TABLE_NAME # READS_OWN_WRITES",
-                "EXECUTE TG_ARGV[0] # READS_OWN_WRITES",
+                "EXECUTE 'UPDATE orders SET total = 0' # NEEDS_ALL_ROWS",
+                "EXECUTE format('UPDATE %I SET total = 0', TG_TABLE_NAME) # NEEDS_ALL_ROWS",
+                "EXECUTE 'DELETE FROM ' || TG_TABLE_NAME # NEEDS_ALL_ROWS",
+                "EXECUTE TG_ARGV[0] # NEEDS_ALL_ROWS",
                 "EXECUTE 'SELECT 1'; UPDATE orders SET total = 0 # READS_OWN_WRITES",
             })
     void triggerWithDynamicSqlIsHarmlessOnlyIfItLeavesTheRowsOfLaterChunksAlone(String body, String expected)
@@ -286,13 +286,13 @@ class EffectsAnalyzerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.customer | READS_OWN_WRITES",
-                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.id OR total = 1 | READS_OWN_WRITES",
-                "UPDATE | DELETE FROM orders WHERE id = NEW.id + 1 | READS_OWN_WRITES",
+                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.customer | NEEDS_ALL_ROWS",
+                "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.id OR total = 1 | NEEDS_ALL_ROWS",
+                "UPDATE | DELETE FROM orders WHERE id = NEW.id + 1 | NEEDS_ALL_ROWS",
                 "UPDATE | UPDATE orders SET closed = 1 WHERE id = NEW.customer | accepted",
                 "UPDATE | UPDATE orders o SET state = 1 WHERE o.id = NEW.id | accepted",
                 "UPDATE | DELETE FROM orders WHERE id = NEW.id AND total = 0 | accepted",
-                "DELETE | UPDATE orders SET total = OLD.total WHERE customer = OLD.id | READS_OWN_WRITES",
+                "DELETE | UPDATE orders SET total = OLD.total WHERE customer = OLD.id | NEEDS_ALL_ROWS",
                 "DELETE | UPDATE orders SET total = total - 1 WHERE id = OLD.customer | accepted",
                 "DELETE | DELETE FROM orders WHERE customer = OLD.id | accepted",
             })

@@ -39,7 +39,7 @@ abstract class EffectsContract {
             "would depend on the order|into which it inserts|which the copy changes",
             Reason.CHANGES_ROW_TWICE,
             "changed twice|copy the new rows",
-            Reason.NO_USABLE_KEY,
+            Reason.UNSUPPORTED_SYNTAX,
             "can alter text",
             Reason.NOT_LIMITED_TO_CHUNK,
             "once for each chunk",

@@ -267,7 +267,8 @@ class EffectsIT extends EffectsContract {
             settings.add("SET sql_mode = 'EMPTY_STRING_IS_NULL'");
         }
         for (String setting : settings) {
-            assertRefused(Reason.NO_USABLE_KEY, setting, "DELETE FROM tags WHERE true");
+            assertThat(assertRefused(Reason.UNSUPPORTED_SYNTAX, setting, "DELETE FROM tags WHERE true"))
+                    .hasMessageNotContaining("Step 1");
             assertThat(validate(setting, "DELETE FROM orders WHERE true").jobs())
                     .hasSize(1);
         }

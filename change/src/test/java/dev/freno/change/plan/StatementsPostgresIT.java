@@ -2,6 +2,7 @@ package dev.freno.change.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -198,9 +199,12 @@ class StatementsPostgresIT extends StatementsContract {
                 "CREATE FUNCTION spread() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE totals SET total = 2; RETURN NULL; END'");
         execute(
                 "CREATE TRIGGER spread AFTER UPDATE ON totals FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION spread()");
-        assertThat(planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
+        execute("ALTER TABLE totals ADD seen INT; DROP TRIGGER touch ON totals");
+        assertThat(planOf(null, "UPDATE totals SET seen = 1 WHERE total = 2 AND {chunk}")
                         .reasonToCollectKeysFirst())
                 .contains("the trigger spread");
-        execute("DROP TRIGGER spread ON totals");
+        assertThatThrownBy(() -> planOf(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}"))
+                .hasMessageContaining("the trigger spread can change rows");
+        execute("DROP TRIGGER spread ON totals; ALTER TABLE totals DROP seen");
     }
 }

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * <p>The condition of a delete, update or move needs no such check, because a key list evaluates it once.
  */
 final class RowOrderCheck {
-    /** The window functions that return the same value for tied rows, unless their frame counts {@code ROWS}. */
+    /** The aggregates and window functions that ignore the order of tied rows, unless their frame counts {@code ROWS}. */
     private static final Set<String> SAME_FOR_TIED_ROWS = Set.of(
             "rank",
             "dense_rank",
@@ -59,7 +59,12 @@ final class RowOrderCheck {
             "var_samp",
             "median",
             "percentile_cont",
-            "percentile_disc");
+            "percentile_disc",
+            "corr",
+            "covar_pop",
+            "covar_samp",
+            "range_agg",
+            "range_intersect_agg");
 
     private static final Set<String> FRAMES = Set.of("ROWS", "RANGE", "GROUPS");
     private static final Set<String> AFTER_SORT_KEY = Set.of("ASC", "DESC", "NULLS", "USING");
@@ -91,6 +96,7 @@ final class RowOrderCheck {
                 if (movesRows) {
                     checkPickedRows(select);
                     refuseOrderOfCtid(select);
+                    refuseUnsortedLists(select);
                 }
             }
         }
@@ -205,6 +211,29 @@ final class RowOrderCheck {
         if (!select.items().stream()
                 .allMatch(item -> sorted.contains(item.value().text()))) {
             refuseTies(select, keys, query.limit() == null ? "DISTINCT ON" : "LIMIT");
+        }
+    }
+
+    /** Without an {@code ORDER BY}, an aggregate such as {@code array_agg} lists the rows in the order of their storage. */
+    private void refuseUnsortedLists(Select select) throws SQLException {
+        for (SelectItem item : select.items()) {
+            for (Call call : item.value().calls()) {
+                Span arguments = call.arguments();
+                boolean isSorted = sql.tokenEquals(arguments.start(), "DISTINCT")
+                        || sql.findKeyword(arguments.start(), arguments.start() - 1, Set.of("ORDER")) < arguments.end()
+                        || sql.tokenEquals(call.span().end(), "WITHIN");
+                if (call.window() == null
+                        && !isSorted
+                        && !SAME_FOR_TIED_ROWS.contains(
+                                Names.normalize(call.name().last()))
+                        && Equalities.isAggregate(
+                                planning.catalog(),
+                                call.name().qualifier(),
+                                call.name().last())) {
+                    throw refusal(
+                            call.name().text() + "() has no ORDER BY, and an update stores its rows in another order");
+                }
+            }
         }
     }
 

@@ -346,11 +346,13 @@ class EffectsPostgresIT extends EffectsContract {
         for (String first : List.of(
                 "SELECT o.id FROM orders o WHERE o.note = orders.note LIMIT 1",
                 "SELECT DISTINCT ON (note) id FROM orders",
+                "SELECT (array_agg(id))[1] FROM orders",
                 "WITH o (n) AS (SELECT id FROM orders) SELECT n FROM o ORDER BY n / 9 LIMIT 1",
                 "SELECT length(min(place)::text) FROM (SELECT ctid AS place FROM orders) o",
                 "SELECT id FROM orders WHERE ctid = (SELECT min(ctid) FROM orders)")) {
             assertRefused(Reason.READS_OWN_WRITES, update.formatted(first));
         }
+        validate(update.formatted("SELECT (array_agg(id ORDER BY id))[1] FROM orders"));
         validate(update.formatted("SELECT length(o.note) FROM orders o ORDER BY 1 LIMIT 1"));
         assertSameAsPlain(
                 update.formatted(

@@ -69,7 +69,7 @@ final class ResumeCheck {
                         : checkpoint;
             }
             case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
-            default -> problem = findResumeProblem(connection, dialect, plan, detector, store, checkpoint);
+            default -> problem = findResumeProblem(connection, dialect, plan, detector, store, saved, checkpoint);
         }
         if (problem.isEmpty()) {
             // A DELETE whose condition reads data that the job changes must list the matching keys first. Release 1.1
@@ -86,12 +86,17 @@ final class ResumeCheck {
                     + problem + ".");
             return null;
         }
+        throw cannotResume(plan, saved, problem);
+    }
+
+    private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {
+        Checkpoint checkpoint = saved.checkpoint();
         String at = checkpoint.position().doneTo();
         String rest = at == null || checkpoint.list() != null
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
                         + ") is above (" + RowKey.decode(at) + ")";
-        throw new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
+        return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
     }
 
@@ -118,6 +123,7 @@ final class ResumeCheck {
             ChangePlan plan,
             @Nullable TableReloadDetector detector,
             CheckpointStore store,
+            SavedCheckpoint saved,
             Checkpoint checkpoint)
             throws SQLException {
         String table = plan.key().table().replace("`", "");
@@ -143,9 +149,18 @@ final class ResumeCheck {
             return "most of the rows that it had listed are gone from " + table
                     + ", which seems to have been emptied and loaded again";
         }
-        return detector.isReloaded(connection, checkpoint.sample())
-                ? "its changes are no longer in " + table + ", which seems to have been emptied and loaded again"
-                : "";
+        return switch (detector.examineSample(connection, checkpoint.sample())) {
+            case SAME_TABLE -> "";
+            case RELOADED ->
+                "its changes are no longer in " + table + ", which seems to have been emptied and loaded again";
+            // Resuming would skip the first rows of a new load, and starting again would overwrite newer values.
+            case UNCLEAR ->
+                throw cannotResume(
+                        plan,
+                        saved,
+                        "its changes are no longer in " + table
+                                + ", which was either emptied and loaded again, or updated by others");
+        };
     }
 
     /**

@@ -318,6 +318,20 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
     }
 
     @Test
+    void stoppedUpdateDoesNotResumeAfterALoadWithOtherValues() throws SQLException {
+        createCounters();
+        executeSql("ALTER TABLE counters ADD note VARCHAR(9)");
+        runOneChunk(createJob(INCREMENT));
+        executeSql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7, 'new' FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(INCREMENT)))
+                .withMessageContaining("emptied and loaded again");
+
+        assertThat(countRows("counters WHERE n = 7")).isEqualTo(1_000);
+    }
+
+    @Test
     void resumedUpdateKeepsTheNewerValuesOfTheApplication() throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", "n = 5", "true");

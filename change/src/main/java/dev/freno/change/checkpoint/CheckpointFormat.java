@@ -76,7 +76,9 @@ final class CheckpointFormat {
         values.put(
                 "sample",
                 encodeRows(checkpoint.sample().rows().stream()
-                        .map(row -> List.of(row.key(), row.before(), row.after()))
+                        .map(row -> row.rest().isEmpty()
+                                ? List.of(row.key(), row.before(), row.after())
+                                : List.of(row.key(), row.before(), row.after(), row.rest()))
                         .toList()));
         KeyListMetadata list = checkpoint.list();
         if (list != null) {
@@ -116,7 +118,7 @@ final class CheckpointFormat {
                         count.get(0), TableRowCount.Action.valueOf(count.get(1)), Long.parseLong(count.get(2))))
                 .toList();
         List<TableSample.Row> sample = decodeRows(values.getOrDefault("sample", "")).stream()
-                .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2)))
+                .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2), one.size() > 3 ? one.get(3) : ""))
                 .toList();
         String checksum = values.getOrDefault("checksum", "");
         KeyListMetadata list = !values.containsKey("list")

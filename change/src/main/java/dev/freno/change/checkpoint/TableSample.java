@@ -18,6 +18,11 @@ public record TableSample(String identity, List<Row> rows) {
      * @param key the row's encoded key
      * @param before a hash of the columns that the job assigns, before the change
      * @param after the hash of the same columns after the change
+     * @param rest a hash of the columns that an update does not assign; empty for other jobs, and before release 1.4.0
      */
-    public record Row(String key, String before, String after) {}
+    public record Row(String key, String before, String after, String rest) {
+        public Row(String key, String before, String after) {
+            this(key, before, after, "");
+        }
+    }
 }

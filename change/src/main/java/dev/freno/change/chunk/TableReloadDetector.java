@@ -3,6 +3,7 @@ package dev.freno.change.chunk;
 import dev.freno.change.checkpoint.TableSample;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RowKey;
@@ -13,10 +14,15 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that a table was truncated and reloaded while its job was stopped. Resuming from the checkpoint would then
@@ -49,11 +55,35 @@ public final class TableReloadDetector {
 
     private static final int WITNESSES = 2;
 
+    /** The types that each server can hash cheaply, unlike a geometry or a large binary object. */
+    private static final Set<Integer> HASHED_TYPES = Set.of(
+            Types.TINYINT,
+            Types.SMALLINT,
+            Types.INTEGER,
+            Types.BIGINT,
+            Types.DECIMAL,
+            Types.NUMERIC,
+            Types.CHAR,
+            Types.VARCHAR,
+            Types.DATE,
+            Types.TIMESTAMP);
+
     private static final ChunkRows ALL_ROWS = new ChunkRows.ByCondition(alias -> Condition.TRUE, 0);
 
     private final Dialect dialect;
     private final ChangePlan plan;
     private final String hash;
+
+    /** The lower-case names of the columns that change with an update; null if the other columns are not hashed. */
+    private final @Nullable Set<String> updatedColumns;
+
+    /** What the sampled rows of a stopped job show. */
+    public enum Finding {
+        SAME_TABLE,
+        RELOADED,
+        /** The rows have other values throughout, either from a load or from the application's updates. */
+        UNCLEAR
+    }
 
     public TableReloadDetector(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         this.dialect = dialect;
@@ -69,6 +99,55 @@ public final class TableReloadDetector {
                         "SELECT " + String.join(", ", columns) + " FROM "
                                 + plan.key().table() + " LIMIT 0");
         this.hash = dialect.hashExpression(isReadable ? columns : plan.key().columnNames());
+        boolean hashesRest = !plan.isDelete()
+                && !samplesUnchangedRows()
+                && Sql.isStatementAllowed(
+                        connection, "SELECT * FROM " + plan.key().table() + " LIMIT 0");
+        this.updatedColumns = hashesRest ? findUpdatedColumns(connection, columns) : null;
+    }
+
+    private Set<String> findUpdatedColumns(Connection connection, List<String> assigned) throws SQLException {
+        Set<String> names = new HashSet<>();
+        assigned.forEach(column -> names.add(normalize(column)));
+        Catalog catalog = Catalog.of(connection, dialect);
+        for (Catalog.ColumnDefinition column :
+                catalog.columns(catalog.resolveExisting(plan.key().table()))) {
+            if (column.isSetOnUpdate() || !column.generation().isEmpty()) {
+                names.add(normalize(column.name()));
+            }
+        }
+        return names;
+    }
+
+    private static String normalize(String column) {
+        return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Hashes the columns that an update leaves alone. The columns are listed each time, because a migration can drop one
+     * while the job runs.
+     */
+    private Map<RowKey, String> readHashesOfOtherColumns(Connection connection, List<TableSample.Row> rows)
+            throws SQLException {
+        Set<String> updated = updatedColumns;
+        if (updated == null || rows.isEmpty()) {
+            return Map.of();
+        }
+        List<String> columns = new ArrayList<>(plan.key().columnNames());
+        Sql.readColumnTypes(connection, plan.key().table()).forEach((name, type) -> {
+            if (HASHED_TYPES.contains(type.sqlType()) && !updated.contains(normalize(name))) {
+                columns.add(name);
+            }
+        });
+        List<RowKey> keys = rows.stream().map(row -> RowKey.decode(row.key())).toList();
+        return readHashes(
+                connection,
+                dialect.hashExpression(columns),
+                plan.key().table(),
+                "",
+                "TRUE",
+                new ChunkRows.ByKeys(keys),
+                keys.size());
     }
 
     /**
@@ -131,8 +210,13 @@ public final class TableReloadDetector {
         });
 
         List<TableSample.Row> rows = new ArrayList<>(sample.rows());
-        (samplesUnchangedRows() ? unchanged : changed)
-                .stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
+        List<TableSample.Row> added = (samplesUnchangedRows() ? unchanged : changed)
+                .stream().limit(ROWS_PER_CHUNK).toList();
+        Map<RowKey, String> rest = readHashesOfOtherColumns(connection, added);
+        for (TableSample.Row row : added) {
+            rows.add(new TableSample.Row(
+                    row.key(), row.before(), row.after(), rest.getOrDefault(RowKey.decode(row.key()), "")));
+        }
         while (rows.size() > SAMPLE_SIZE) {
             rows.remove(ROWS_PER_CHUNK);
         }
@@ -147,30 +231,38 @@ public final class TableReloadDetector {
         return !plan.isDelete() && !plan.tables().contains(plan.key().table());
     }
 
-    /** Returns whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
-    public boolean isReloaded(Connection connection, TableSample sample) throws SQLException {
+    /** Examines whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
+    public Finding examineSample(Connection connection, TableSample sample) throws SQLException {
         if (hasSameRelfilenode(connection, sample)) {
-            return false;
+            return Finding.SAME_TABLE;
         }
         List<TableSample.Row> changed =
                 sample.rows().stream().filter(row -> !isWitness(row)).toList();
         Map<RowKey, String> now = readRowHashes(
                 connection,
                 changed.stream().map(row -> RowKey.decode(row.key())).toList());
+        Map<RowKey, String> rest = readHashesOfOtherColumns(connection, changed);
         int intact = 0;
         int reverted = 0;
-        int updatedAgain = 0;
+        int replaced = 0;
         for (TableSample.Row row : changed) {
-            String value = now.getOrDefault(RowKey.decode(row.key()), DELETED);
-            intact += row.after().equals(value) ? 1 : 0;
-            reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
-            updatedAgain += List.of(row.before(), row.after(), DELETED).contains(value) ? 0 : 1;
+            RowKey key = RowKey.decode(row.key());
+            String value = now.getOrDefault(key, DELETED);
+            if (row.after().equals(value)) {
+                intact++;
+            } else if (row.before().equals(value)) {
+                reverted++;
+            } else if (!value.equals(DELETED) && !samplesUnchangedRows()) {
+                // A third value in a row that is otherwise the same is the application's normal work.
+                boolean isSameRow = row.rest().equals(rest.get(key));
+                intact += isSameRow ? 1 : 0;
+                replaced += isSameRow ? 0 : 1;
+            }
         }
-        // A third value in an updated column is the application's normal work, and so is no sign of a reload. A job
-        // that
-        // started again because of such values would overwrite them.
-        int withoutSignOfReload = intact + (samplesUnchangedRows() ? 0 : updatedAgain);
-        return !changed.isEmpty() && (withoutSignOfReload == 0 || reverted > withoutSignOfReload);
+        if (changed.isEmpty() || (intact > 0 && reverted <= intact)) {
+            return Finding.SAME_TABLE;
+        }
+        return replaced > reverted ? Finding.UNCLEAR : Finding.RELOADED;
     }
 
     /**
@@ -219,10 +311,22 @@ public final class TableReloadDetector {
     private Map<RowKey, String> readRowHashes(
             Connection connection, String from, String alias, String where, ChunkRows rows, int limit)
             throws SQLException {
+        return readHashes(connection, hash, from, alias, where, rows, limit);
+    }
+
+    private Map<RowKey, String> readHashes(
+            Connection connection,
+            String expression,
+            String from,
+            String alias,
+            String where,
+            ChunkRows rows,
+            int limit)
+            throws SQLException {
         TableKey key = plan.key().of(alias);
         Condition condition = key.chunkCondition(rows);
-        String select = "SELECT " + key.selectList() + ", " + hash + " FROM " + from + " WHERE (" + where + ") AND "
-                + condition.sql() + " LIMIT " + limit;
+        String select = "SELECT " + key.selectList() + ", " + expression + " FROM " + from + " WHERE (" + where
+                + ") AND " + condition.sql() + " LIMIT " + limit;
         Map<RowKey, String> hashes = new LinkedHashMap<>();
         try (PreparedStatement statement =
                         Sql.prepare(connection, select, condition.values().toArray());

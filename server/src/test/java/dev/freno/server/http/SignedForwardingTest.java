@@ -200,7 +200,7 @@ class SignedForwardingTest {
 
     /** Regression: a client could bypass the login for commands by merely claiming to be a node. */
     @Test
-    void onlyASignedFreshForwardedCommandBypassesTheLeadersLogin() throws Exception {
+    void forwardedCommandBypassesTheLeadersLoginOnlyIfSignedAndNotReplayed() throws Exception {
         leader.access.applySettings(AccessSettings.withAnonymousLevel(AccessLevel.ASK));
         assertThat(follower.get("/throttle-app/a").status()).isEqualTo(200);
         assertThat(leader.get("/throttled-apps").status()).isEqualTo(401);

@@ -314,7 +314,7 @@ class MemcacheWriterTest {
     }
 
     @Test
-    void windowForRepeatedDeletesStartsAfterASlowConnectCompletes() {
+    void cacheEntryIsStillDeletedRepeatedlyAfterASlowConnect() {
         long late = 2 * MemcacheWriter.STALE_WRITE_WINDOW.toMillis();
         server.onConnect(() -> now = timeAtMillis(late));
         tick(0);

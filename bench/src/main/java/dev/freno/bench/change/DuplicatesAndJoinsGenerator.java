@@ -64,6 +64,9 @@ final class DuplicatesAndJoinsGenerator {
             delete from users where id not in (select id from logins where score < ~ union all select usr from logins where score > ~)
             delete from users where id in (select usr from logins where score > ~ intersect (select usr from logins order by id limit 9))
             delete from users where id in (select usr from logins except all select score % 9 from logins)
+            delete from users where id not in (select distinct usr from logins where score > ~)
+            delete from logins where usr not in (select usr from logins where score > ~ group by usr having count(*) > 1)
+            delete from users u using (select usr from logins where score > ~ except select level from users where id < ?) s where s.usr = u.id
             delete from logins l using logins other where other.mail = l.mail and other.id < l.id
             delete from logins l using (select mail, min(id) as id from logins group by mail having count(*) > 1) kept where kept.mail = l.mail and kept.id <> l.id
             delete from logins l using (select usr, avg(score) as mean from logins group by usr) usual where usual.usr = l.usr and l.score < usual.mean

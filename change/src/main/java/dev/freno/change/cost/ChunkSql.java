@@ -117,6 +117,11 @@ public final class ChunkSql {
             throws SQLException {
         SqlTemplate select = selectFromChunk(condition, matching);
         List<TableLimit> limits = findLimits(tables, select);
+        if (limits.isEmpty() && tables.isPostgres && !matching.analysis().isNondeterministic()) {
+            // NOT IN depends on each NULL of its subquery. As NOT EXISTS, it has a separate test for NULL.
+            select = selectFromChunk(condition.of(NotInRewriter.rewriteCondition(condition)), matching);
+            limits = findLimits(tables, select);
+        }
         if (limits.isEmpty()) {
             return null;
         }

@@ -50,12 +50,16 @@ final class Scope {
     /** An equality that each row of {@code to}'s table must satisfy to have any effect on the query's result. */
     record Link(Reference from, Reference to) {}
 
+    /** One {@code SELECT} of a subquery: its only one, or an operand of its set operation. */
+    record Branch(Query query, Scope scope) {}
+
     final TableDefinitions tables;
     final RowSelection query;
     final List<Factor> factors;
     private final @Nullable Scope outer;
     private final boolean hidesNames;
     private final IdentityHashMap<Query, @Nullable Scope> inner = new IdentityHashMap<>();
+    private final IdentityHashMap<Query, List<Branch>> operands = new IdentityHashMap<>();
     private @Nullable List<Output> outputs;
 
     Scope(TableDefinitions tables, RowSelection query, @Nullable Scope outer) {
@@ -86,6 +90,38 @@ final class Scope {
         return inner.computeIfAbsent(
                 subquery,
                 unused -> subquery.body() instanceof Select select ? new Scope(tables, select, visible) : null);
+    }
+
+    /** Returns the branches of a subquery in one of this query's expressions; none unless each is a {@code SELECT}. */
+    List<Branch> branchesOf(Query subquery) {
+        return findBranches(subquery, this);
+    }
+
+    /** Returns the branches of one of this query's derived tables; none unless each is a {@code SELECT}. */
+    List<Branch> branchesOf(Derived derived) {
+        return derived.isLateral() ? List.of() : findBranches(derived.query(), outer);
+    }
+
+    private List<Branch> findBranches(Query subquery, @Nullable Scope visible) {
+        if (subquery.body() instanceof QueryBody.SetOperation operation && subquery.limit() == null) {
+            return operands.computeIfAbsent(subquery, unused -> findOperands(operation, visible));
+        }
+        Scope only = innerScope(subquery, visible);
+        return only == null ? List.of() : List.of(new Branch(subquery, only));
+    }
+
+    private List<Branch> findOperands(QueryBody.SetOperation operation, @Nullable Scope visible) {
+        List<Branch> branches = new ArrayList<>();
+        for (QueryBody body : operation.operands()) {
+            Query operand =
+                    body instanceof Query written ? written : new Query(body.span(), null, body, null, null, null);
+            Scope scope = innerScope(operand, visible);
+            if (scope == null) {
+                return List.of();
+            }
+            branches.add(new Branch(operand, scope));
+        }
+        return branches;
     }
 
     /** Returns the definition of a table whose columns have their own names; null for any other item. */
@@ -138,8 +174,9 @@ final class Scope {
     private List<@Nullable String> labelsOf(Factor factor, boolean withSystemColumns) throws SQLException {
         List<@Nullable String> labels = new ArrayList<>();
         Definition table = definitionOf(factor);
-        Scope derived = factor instanceof Derived subquery ? ofDerived(subquery) : null;
-        List<Output> outputs = derived == null ? List.of() : derived.outputs();
+        List<Branch> branches = factor instanceof Derived derived ? branchesOf(derived) : List.of();
+        List<Output> outputs =
+                branches.isEmpty() ? List.of() : branches.get(0).scope().outputs();
         List<Name> aliases = columnAliases(factor);
         for (int i = 0; i < outputs.size(); i++) {
             labels.add(
@@ -231,9 +268,10 @@ final class Scope {
         Factor factor = reference.factor();
         boolean isOuterJoined = scope.query.isOnNullableSide(factor);
         if (factor instanceof Derived derived) {
-            Scope rows = derived.query().limit() == null ? scope.ofDerived(derived) : null;
             int position = scope.positionOf(factor, reference.column());
-            Origin origin = rows == null || position < 0 ? null : rows.originOfOutput(position);
+            Origin origin = derived.query().limit() != null || position < 0
+                    ? null
+                    : originOfOutput(scope.branchesOf(derived), position);
             return origin == null
                     ? null
                     : new Origin(
@@ -244,6 +282,19 @@ final class Scope {
         return table == null || column == null
                 ? null
                 : new Origin((Table) factor, table, column, column.isNullable() || isOuterJoined);
+    }
+
+    /** Returns the origin of a subquery's column; null unless the column has the same type in all branches. */
+    static @Nullable Origin originOfOutput(List<Branch> branches, int position) throws SQLException {
+        Origin common = null;
+        for (Branch branch : branches) {
+            Origin origin = branch.scope().originOfOutput(position);
+            if (origin == null || (common != null && !common.column().comparesLike(origin.column()))) {
+                return null;
+            }
+            common = common == null || origin.isNullable() ? origin : common;
+        }
+        return common;
     }
 
     @Nullable Origin originOfOutput(int position) throws SQLException {

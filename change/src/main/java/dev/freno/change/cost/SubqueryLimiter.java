@@ -1,5 +1,6 @@
 package dev.freno.change.cost;
 
+import dev.freno.change.cost.Scope.Branch;
 import dev.freno.change.cost.Scope.Link;
 import dev.freno.change.cost.Scope.Origin;
 import dev.freno.change.cost.Scope.Output;
@@ -8,16 +9,13 @@ import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
-import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.QueryBody.Select;
-import dev.freno.change.syntax.QueryBody.SetOperation;
 import dev.freno.change.syntax.TableSource.Derived;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -112,46 +110,15 @@ final class SubqueryLimiter {
         }
         List<Membership> tests = Membership.findAll(scope.query.where());
         for (Query subquery : scope.subqueries()) {
-            Scope inner = scope.ofSubquery(subquery);
+            List<Branch> branches = scope.branchesOf(subquery);
             Membership test = tests.stream()
                     .filter(found -> found.subquery().span().equals(subquery.span()))
                     .findFirst()
                     .orElse(null);
-            if (inner != null) {
-                Map<Integer, Column> outputs = test == null ? Map.of() : findBoundOutputs(scope, test, inner);
-                enter(subquery, inner, outputs, test != null && test.isAlternative() && scope.tables.isPostgres);
-            } else if (test != null && scope.tables.isPostgres) {
-                enterSetOperation(scope, test);
-            }
-        }
-    }
-
-    /**
-     * Enters each operand of {@code UNION}, {@code INTERSECT} or {@code EXCEPT}. Whether a value is in the result depends
-     * only on the operands' rows with that value, provided that the column has the same type in all operands.
-     */
-    private void enterSetOperation(Scope scope, Membership test) throws SQLException {
-        if (!(test.subquery().body() instanceof SetOperation operation)
-                || test.subquery().limit() != null) {
-            return;
-        }
-        Map<Query, Scope> operands = new LinkedHashMap<>();
-        Map<Integer, Column> outputs = new TreeMap<>();
-        for (QueryBody body : operation.operands()) {
-            Query operand = body instanceof Query query ? query : new Query(body.span(), null, body, null, null, null);
-            Scope inner = scope.ofSubquery(operand);
-            if (inner == null) {
-                return;
-            }
-            Map<Integer, Column> boundOutputs = findBoundOutputs(scope, test, inner);
-            if (operands.isEmpty()) {
-                outputs.putAll(boundOutputs);
-            }
-            outputs.keySet().retainAll(boundOutputs.keySet());
-            operands.put(operand, inner);
-        }
-        for (Map.Entry<Query, Scope> operand : operands.entrySet()) {
-            enter(operand.getKey(), operand.getValue(), outputs, true);
+            enterBranches(
+                    branches,
+                    test == null ? Map.of() : findBoundOutputs(scope, test, branches),
+                    test != null && test.isAlternative() && scope.tables.isPostgres);
         }
     }
 
@@ -195,12 +162,13 @@ final class SubqueryLimiter {
                                         column.equals(bindings.get(new Reference(scope, factor, column.name())))));
     }
 
-    private Map<Integer, Column> findBoundOutputs(Scope scope, Membership test, Scope inner) throws SQLException {
+    private Map<Integer, Column> findBoundOutputs(Scope scope, Membership test, List<Branch> branches)
+            throws SQLException {
         Map<Integer, Column> outputs = new TreeMap<>();
         for (int i = 0; i < test.columns().size(); i++) {
             Reference tested = scope.resolve(test.columns().get(i));
             Origin left = Scope.originOf(tested);
-            Origin right = inner.originOfOutput(i);
+            Origin right = Scope.originOfOutput(branches, i);
             if (test.isNegated() && (left == null || left.isNullable() || right == null || right.isNullable())) {
                 // Two rows are unequal if one pair of their values is, whatever NULLs the other pairs have.
                 continue;
@@ -220,9 +188,20 @@ final class SubqueryLimiter {
                 outputs.put(scope.positionOf(derived, binding.getKey().column()), binding.getValue());
             }
         }
-        Scope inner = scope.ofDerived(derived);
-        if (inner != null) {
-            enter(derived.query(), inner, outputs, isReadCompletely);
+        enterBranches(scope.branchesOf(derived), outputs, isReadCompletely);
+    }
+
+    /**
+     * Enters each branch of a subquery. Whether a value is in the result of {@code UNION}, {@code INTERSECT} or
+     * {@code EXCEPT} depends only on the operands' rows with that value. MySQL and MariaDB look these up by themselves.
+     */
+    private void enterBranches(List<Branch> branches, Map<Integer, Column> outputs, boolean isReadCompletely)
+            throws SQLException {
+        boolean isSetOperation = branches.size() > 1;
+        for (Branch branch : branches) {
+            if (!isSetOperation || branch.scope().tables.isPostgres) {
+                enter(branch.query(), branch.scope(), outputs, isReadCompletely || isSetOperation);
+            }
         }
     }
 

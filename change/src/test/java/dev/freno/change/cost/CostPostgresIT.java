@@ -76,6 +76,9 @@ class CostPostgresIT extends CostContract {
                 "DELETE FROM visits WHERE id IN (SELECT id FROM visits EXCEPT SELECT min(id) FROM visits GROUP BY url)",
                 "DELETE FROM replies WHERE id NOT IN (SELECT reply FROM links WHERE reply IS NOT NULL AND id % 2 = 0"
                         + " UNION SELECT id FROM visits WHERE team < 9)",
+                "DELETE FROM replies WHERE id NOT IN (SELECT DISTINCT reply FROM links WHERE id % 2 = 1)",
+                "DELETE FROM replies WHERE id NOT IN (SELECT reply FROM links WHERE id % 2 = 1"
+                        + " UNION SELECT id FROM visits WHERE team < 9)",
                 "UPDATE links l SET kind = r.kind FROM replies r WHERE r.id = l.reply",
             })
     void joinReadsAboutAsMuchAsThePlainStatement(String sql) throws SQLException {

@@ -61,6 +61,8 @@ final class GeneratedConditions {
                 "SELECT " + column + " AS k, ROW_NUMBER() " + window + " AS n" + from,
                 "SELECT " + column + " AS k, COUNT(*) " + window + " + RANK() OVER (" + oneOf("", "PARTITION BY a ")
                         + "ORDER BY id DESC) % 2 AS n" + from,
+                "SELECT " + column + " AS k, c AS n" + from + oneOf(" UNION", " UNION ALL", " EXCEPT", " INTERSECT")
+                        + " SELECT " + column + ", " + oneOf("c", "b") + " FROM mixed WHERE id % 3 > 0",
                 "SELECT DISTINCT " + column + " AS k, c AS n" + from,
                 "SELECT MAX(" + column + ") AS k, COUNT(*) % 3 AS n" + from,
                 "SELECT MIN(x." + column + ") AS k, COUNT(y.id) AS n FROM mixed x " + oneOf("", "LEFT ", "RIGHT ")

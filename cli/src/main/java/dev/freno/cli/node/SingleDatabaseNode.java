@@ -125,10 +125,14 @@ public record SingleDatabaseNode(
                                         ? " To go on without that server: freno skip-host " + problem.host()
                                         : ""))
                 .toList();
+        // Only a successful probe lists the standbys of PostgreSQL, and the first one often times out on a busy
+        // machine.
+        boolean awaitsStandbys =
+                store.storeKey().type().equals("postgresql") && names.isEmpty() && !isComplete && warnings.isEmpty();
         return new WatchStatus(
                 store.describeReplicas(names, isComplete),
                 warnings,
-                values.stream().noneMatch(MetricAggregate.NotCollected.class::isInstance));
+                !awaitsStandbys && values.stream().noneMatch(MetricAggregate.NotCollected.class::isInstance));
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -298,6 +299,22 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
                 node.awaitAllowed();
             }
             assertThat(nodes.getFirst().send("GET", "/skipped-hosts").strip()).isEqualTo("{}");
+
+            // A command that a node has missed does not apply to a replica that has connected again since.
+            nodes.getLast().close();
+            eventually(
+                    "a leader that accepts the command",
+                    () -> nodes.getFirst()
+                            .send("POST", "/forget-host/" + second.address())
+                            .startsWith("{\"StatusCode\":200"));
+            second.execute("stop replica");
+            awaitUnlisted(second, first);
+            nodes.getLast().restart();
+            eventually(
+                    "the applied command in the files of the nodes",
+                    () -> isInFileOfEveryNode(second.address() + "@/forgotten"));
+            nodes.getLast().restart();
+            nodes.getLast().awaitHost(second.address());
         } finally {
             nodes.forEach(SeededNode::close);
         }
@@ -371,6 +388,17 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             node.run("forget-host", address);
             node.awaitAllowed();
         }
+    }
+
+    private boolean isInFileOfEveryNode(String text) throws IOException {
+        for (File node : directory.toFile().listFiles()) {
+            for (File file : new File(node, "state/known-servers").listFiles((_, name) -> name.endsWith(".json"))) {
+                if (!Files.readString(file.toPath()).contains(text)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private SeededNode startMember(String member, List<String> members) throws IOException {

@@ -51,6 +51,12 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                 ? "If the server should be a replica, start its replication. Until then, leave it out with `freno"
                         + " skip-host`. If it has been promoted, skip the former primary instead."
                 : controls.isFromFlags() ? RemediesForFlags.adapt(remedy, problem, failure) : remedy;
+        if (problem == KnownProblem.STANDBY_MISSING && controls.remembersServers()) {
+            adapted += controls.isFromFlags()
+                    ? " If it replicates from another standby now, name all standbys with `--replica`."
+                    : " If another store has a standby of the same name, write `HOST@STORE`. If it replicates from"
+                            + " another standby now, name all standbys in `ReplicationSettings.Replicas`.";
+        }
         boolean advisesForgetting = mayBeRetired
                 && host != null
                 && controls.canForgetHost(host)

@@ -6,11 +6,14 @@ import dev.freno.server.net.AtomicFiles;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.sources.KnownStandbys;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +104,32 @@ public final class KnownClusterFile {
         } catch (IOException damaged) {
             // Each node reports its own damaged file, and refuses checks.
             LOG.debug("no servers adopted", damaged);
+        }
+    }
+
+    /**
+     * If the store has no file yet, adopts the newest file of the directory that has the same seeds. A store that was
+     * renamed thus still knows the replicas that are disconnected.
+     */
+    synchronized void adoptFileOfFormerName(List<InstanceKey> seeds) {
+        File[] siblings = file == null || current != null || Files.exists(file)
+                ? null
+                : file.resolveSibling(".").toFile().listFiles((_, name) -> name.endsWith(".json"));
+        if (siblings == null) {
+            return;
+        }
+        Arrays.sort(siblings, Comparator.comparingLong(File::lastModified).reversed());
+        for (File sibling : siblings) {
+            try {
+                KnownCluster other = decode(Files.readAllBytes(sibling.toPath()));
+                if (Set.copyOf(other.seeds()).equals(Set.copyOf(seeds))) {
+                    var _ = write(other);
+                    return;
+                }
+            } catch (IOException | IllegalArgumentException damaged) {
+                // Each store reports its own damaged file.
+                LOG.debug("no servers adopted", damaged);
+            }
         }
     }
 

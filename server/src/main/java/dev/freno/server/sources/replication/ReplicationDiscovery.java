@@ -40,6 +40,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     private final KnownClusterFile file;
     private final Supplier<Rules> rules;
     private final TimeSource moments;
+    private final long createdMillis;
     private final ServerPoller<MySqlReport> mySql;
     private final ServerPoller<PostgresReport> postgres;
     private final AtomicReference<KnownStandbys> standbys = new AtomicReference<>(KnownStandbys.NONE);
@@ -62,6 +63,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         this.file = file;
         this.rules = rules;
         this.moments = moments;
+        this.createdMillis = moments.now().epochMillis();
         this.mySql = new ServerPoller<>(login, MySqlReportReader::read, moments);
         this.postgres = new ServerPoller<>(login, PostgresReport::read, moments);
     }
@@ -73,6 +75,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         }
         try {
             if (cluster == null) {
+                file.adoptFileOfFormerName(settings.seeds());
                 cluster = file.read();
                 standbys.set(cluster.standbys());
             }
@@ -132,12 +135,26 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             if (command.isActiveAt(nowMillis) && applied.add(command.expiry().epochMillis() + " " + command.host())) {
                 Predicate<InstanceKey> isNamed =
                         host -> command.forgetsHost(host, store.key().name());
-                round.servers().forget(isNamed);
+                boolean wasMissed = command.origin().atMillis() < createdMillis;
+                round.servers().forget(isNamed.and(host -> !(wasMissed && isReplicaOfKnownServer(host, round))));
                 standbys.updateAndGet(known -> known.withNames(
                         known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet())));
             }
         }
         return applied;
+    }
+
+    /**
+     * Returns whether a running MySQL or MariaDB server has a channel to a known server. A node that was down during
+     * {@code forget-host} keeps such a server, because it may have connected again after the command.
+     */
+    private boolean isReplicaOfKnownServer(InstanceKey host, DiscoveryRound round) {
+        if (!store.key().type().equals("mysql")) {
+            return false;
+        }
+        mySql.poll(List.of(host));
+        MySqlReport report = mySql.reportOf(host);
+        return report != null && report.sources().stream().anyMatch(round.servers()::hasAddress);
     }
 
     private DiscoveredHosts toDiscoveredHosts(

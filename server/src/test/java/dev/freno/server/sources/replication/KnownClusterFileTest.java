@@ -58,6 +58,17 @@ class KnownClusterFileTest {
     }
 
     @Test
+    void renamedStoreAdoptsTheFileThatHasItsSeeds() throws IOException {
+        Files.writeString(directory.resolve(NAME), VERSION_1);
+        KnownClusterFile renamed = new KnownClusterFile(directory, new StoreKey("mysql", "orders"));
+        renamed.adoptFileOfFormerName(CLUSTER.seeds());
+        assertThat(renamed.read()).isEqualTo(CLUSTER);
+        KnownClusterFile unrelated = new KnownClusterFile(directory, new StoreKey("mysql", "billing"));
+        unrelated.adoptFileOfFormerName(List.of(new InstanceKey("billing", 3306)));
+        assertThat(unrelated.read()).isEqualTo(KnownCluster.NONE);
+    }
+
+    @Test
     void newerFileFormatIsRejectedNamingTheFile() throws IOException {
         Files.writeString(directory.resolve(NAME), VERSION_1.replace("\"Version\":1", "\"Version\":2"));
         assertThatThrownBy(new KnownClusterFile(directory, STORE)::read)

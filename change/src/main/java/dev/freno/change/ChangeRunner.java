@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class ChangeRunner implements AutoCloseable {
-    /** Supplies the jobs to run, in order: one for a single statement, or one for each chunked statement of a script. */
+    /** Supplies the jobs to run, in order: one for a single statement, or several for a script. */
     public interface Jobs {
         boolean hasNext();
 

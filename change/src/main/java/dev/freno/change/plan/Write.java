@@ -20,7 +20,7 @@ record Write(
         @Nullable Set<String> columns,
         Cause cause) {
 
-    /** What changes the table: the job's statement itself, or a foreign key action, trigger or function that it sets off. */
+    /** What changes the table: the job's statement, or a foreign key action, trigger or function that it runs. */
     enum Origin {
         STATEMENT,
         FOREIGN_KEY,

@@ -38,7 +38,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("freno-discovery-", 0).factory());
 
-    /** The result of one poll of a database server: its identity, and the replication sources and replicas that it lists. */
+    /** The result of polling a database server: its identity, its replication sources and its replicas. */
     interface Report {
         ServerIdentity identity();
 

@@ -7,6 +7,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.net.JsonFields;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -24,11 +25,24 @@ class NodeCommandsIT {
 
     /**
      * Repeats a command that sends a check until the node has answered. On a busy machine, a check can exceed its
-     * timeout of two seconds, and the command then exits with code 3.
+     * timeout of two seconds, and the command then exits with code 3. A command that exits with 3 sooner has not waited
+     * for the node, and is not repeated.
      */
     private static ExitCodeAndOutput runUntilAnswered(Callable<ExitCodeAndOutput> command) {
-        return Eventually.eventually(
-                "an answer of the node", Eventually.DEFAULT_TIMEOUT, command, outcome -> outcome.exitCode() != 3);
+        record Attempt(ExitCodeAndOutput outcome, Duration duration) {}
+        Callable<Attempt> timedCommand = () -> {
+            long beganNanos = System.nanoTime();
+            ExitCodeAndOutput outcome = command.call();
+            return new Attempt(outcome, Duration.ofNanos(System.nanoTime() - beganNanos));
+        };
+        Attempt last = Eventually.eventually(
+                "an answer of the node",
+                Eventually.DEFAULT_TIMEOUT,
+                timedCommand,
+                attempt ->
+                        attempt.outcome().exitCode() != 3 || attempt.duration().toSeconds() < 1);
+        assertThat(last.outcome().exitCode()).as("%s", last).isNotEqualTo(3);
+        return last.outcome();
     }
 
     private int checkMain2(String app) {

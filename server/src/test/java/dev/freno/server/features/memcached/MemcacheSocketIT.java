@@ -74,7 +74,12 @@ class MemcacheSocketIT {
 
     @Test
     void connectsToMemcachedByHostName() {
-        connectAndRemoveUntilInTime(new InstanceKey("localhost", memcached.port()), 0);
+        executeUntilInTime(new InstanceKey("localhost", memcached.port()), 0, REMOVAL);
+    }
+
+    @Test
+    void largestBatchSucceedsWithTheSocketOptionsOfANode() {
+        executeUntilInTime(server, 0, largest("1700000000000:1.000000"));
     }
 
     @Test
@@ -109,9 +114,24 @@ class MemcacheSocketIT {
         return new MemcacheSocket(socket);
     }
 
-    /** Connects and deletes a key, and repeats both if memcached exceeds the timeout of 500 ms. */
-    private void connectAndRemoveUntilInTime(InstanceKey address, int attempt) {
-        Eventually.eventually(SOON, () -> connectAndRemove(address, attempt));
+    /**
+     * Connects as a node does and executes a batch. Repeats both if memcached exceeds the timeout of 500 ms, but fails
+     * the test after an error that comes too early to be that timeout.
+     */
+    private void executeUntilInTime(InstanceKey address, int attempt, List<MemcacheCommand> batch) {
+        List<IOException> earlyErrors = new ArrayList<>();
+        Eventually.eventually(SOON, () -> {
+            long beganNanos = System.nanoTime();
+            try (MemcacheSocket connection = connector.connect(address, attempt)) {
+                connection.executeBatch(batch);
+            } catch (IOException e) {
+                if (System.nanoTime() - beganNanos >= MemcacheSocket.TIMEOUT.toNanos() / 2) {
+                    throw e;
+                }
+                earlyErrors.add(e);
+            }
+        });
+        assertThat(earlyErrors).isEmpty();
     }
 
     private static List<MemcacheCommand> largest(@Nullable String value) {
@@ -122,7 +142,7 @@ class MemcacheSocketIT {
 
     private void connectAndClose(int times) {
         for (int i = 0; i < times; i++) {
-            connectAndRemoveUntilInTime(server, i);
+            executeUntilInTime(server, i, REMOVAL);
         }
     }
 

@@ -39,6 +39,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Throttle jobs", "docs/delete-loop.md", "A delete loop"),
             new ManualPage("Throttle jobs", "docs/queues.md", "Queues"),
             new ManualPage("Throttle jobs", "docs/java.md", "Java"),
+            new ManualPage("Throttle jobs", "docs/jdbc.md", "Chunks with JDBC"),
             new ManualPage("Throttle jobs", "docs/spring.md", "Spring"),
             new ManualPage("Throttle jobs", "docs/tools.md", "gh-ost and other tools"),
             new ManualPage("Run the service", "docs/service.md", "Keep it running"),

@@ -408,7 +408,9 @@ public final class ChangeJob implements AutoCloseable {
      */
     public DryRunResult dryRun() throws SQLException {
         try {
-            return new DryRun(transactions, connectAndPlan().plan()).run();
+            ChangePlan plan = connectAndPlan().plan();
+            CheckpointSetup checkpoint = CheckpointSetup.forDryRun(transactions, plan, options);
+            return new DryRun(transactions, plan).run(checkpoint.refusalIfStillMatching());
         } finally {
             close();
         }

@@ -74,6 +74,23 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
         return new CheckpointSetup(store, scoped, RestartBehavior.RESUMES, "");
     }
 
+    /**
+     * Decides like {@link #open} whether the job may run with or without a checkpoint, but creates no table.
+     *
+     * @throws RefusedException if the job needs a checkpoint, and the account cannot save one
+     */
+    static CheckpointSetup forDryRun(TransactionRunner transactions, ChangePlan plan, ChangeJob.Options options)
+            throws SQLException {
+        if (options.typedNanos() == null || plan.repeatSafety().processesNoRowTwice()) {
+            return inMemory(plan);
+        }
+        transactions.begin(TransactionPurpose.CHANGE, false);
+        String problem = JobsTable.findAccessProblemInTransaction(
+                transactions.connection(), transactions.dialect(), plan.key().table());
+        transactions.rollback();
+        return problem.isEmpty() ? inMemory(plan) : withoutCheckpoint(plan, problem, notice -> {});
+    }
+
     private static CheckpointSetup inMemory(ChangePlan plan) {
         return new CheckpointSetup(
                 new InMemoryCheckpointStore(),
@@ -88,15 +105,13 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
      * @param problem the reason why {@code freno_jobs} is unusable in the first line, and the remedy in further lines
      */
     private static CheckpointSetup withoutCheckpoint(ChangePlan plan, String problem, Consumer<String> notices) {
-        String[] lines = problem.split("\n", 2);
-        String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
-                + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
+        String refusal = "this job needs a checkpoint, so that it changes no row twice after a stop. But " + problem;
         boolean isSafe = plan.repeatSafety().processesNoRowTwice();
         if (!isSafe && plan.repeatSafety().guardCondition().isEmpty()) {
             throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusal);
         }
-        notices.accept(
-                lines[0] + ", so the position is not saved. If the job stops, it starts again from the first row");
+        notices.accept("No checkpoint is saved, because " + problem.split("\n", 2)[0]
+                + ". After a stop, this job starts again from the first row, which is harmless");
         return isSafe
                 ? inMemory(plan)
                 : new CheckpointSetup(new InMemoryCheckpointStore(), "", RestartBehavior.REPEATS_SAFELY, refusal);

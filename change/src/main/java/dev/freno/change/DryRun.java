@@ -70,9 +70,10 @@ final class DryRun {
      * Tries chunks at the start of the table. If those chunks change no row, also tries chunks from the middle of an
      * integer key's range.
      *
+     * @param refusalIfStillMatching see {@link CheckpointSetup}
      * @throws RefusedException if the storage engine of a changed table cannot roll back
      */
-    ChangeJob.DryRunResult run() throws SQLException {
+    ChangeJob.DryRunResult run(String refusalIfStillMatching) throws SQLException {
         Connection connection = transactions.connection();
         for (String table : plan.tables()) {
             String engine = dialect.findNonTransactionalEngine(connection, table);
@@ -91,7 +92,7 @@ final class DryRun {
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         boolean hasList = strategy.mustCollectKeysFirst();
         Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
-        ChunkWriter writer = strategy.writer(hasList, "");
+        ChunkWriter writer = strategy.writer(hasList, refusalIfStillMatching);
         JobPosition first = chunker.startPosition();
         if (!first.finished()) {
             boolean isAlongKey = chunker instanceof KeysetChunker;

@@ -141,12 +141,22 @@ class ChangePostgresIT {
         try (FrenoProcess job = change(directory, "--ignore-replicas", "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
             assertThat(job.out())
-                    .contains(
-                            "publication everything would stop at a new table freno_jobs, so the position is not saved");
+                    .contains("No checkpoint is saved", "publication everything would stop at a new table freno_jobs");
         } finally {
             lab.primary().execute("drop publication everything");
         }
         assertThat(count("old")).isZero();
+    }
+
+    @Test
+    void dryRunIsRefusedIfTheRealRunCouldNotSaveItsCheckpoint(@TempDir Path directory) {
+        lab.primary().execute("create publication everything for all tables");
+        try (FrenoProcess job = change(directory, "--dry-run", "UPDATE t SET times = times + 1 WHERE old")) {
+            assertThat(job.awaitExit()).isEqualTo(1);
+            assertThat(job.err()).contains("needs a checkpoint", "CREATE TABLE IF NOT EXISTS freno_jobs");
+        } finally {
+            lab.primary().execute("drop publication everything");
+        }
     }
 
     /** Regression: any permission error restarted the job at the first row, so that earlier rows were changed twice. */
@@ -162,7 +172,7 @@ class ChangePostgresIT {
             assertThat(job.err()).contains("permission denied for schema audit");
             assertThat(job.out())
                     .contains("the same command continues from here")
-                    .doesNotContain("not saved");
+                    .doesNotContain("No checkpoint");
         }
         assertThat(count("times = 1")).isPositive();
         assertThat(count("times > 1")).isZero();

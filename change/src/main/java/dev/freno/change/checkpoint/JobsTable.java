@@ -91,6 +91,17 @@ public final class JobsTable {
             throws SQLException {
         connection.setAutoCommit(false);
         try {
+            return findAccessProblemInTransaction(connection, dialect, jobTable);
+        } finally {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+
+    /** Like {@link #findAccessProblem}, within a transaction that the caller must roll back. */
+    public static String findAccessProblemInTransaction(Connection connection, Dialect dialect, String jobTable)
+            throws SQLException {
+        try {
             ensureUsable(connection, dialect, jobTable, true);
             return "";
         } catch (SQLNonTransientException refused) {
@@ -98,9 +109,6 @@ public final class JobsTable {
                 throw refused;
             }
             return String.valueOf(refused.getMessage());
-        } finally {
-            connection.rollback();
-            connection.setAutoCommit(true);
         }
     }
 
@@ -139,7 +147,7 @@ public final class JobsTable {
             }
             throw new SQLNonTransientException(
                     "the account may not " + (exists ? "write to" : "create") + " the table " + NAME
-                            + "\nAn administrator can allow that with:\n" + (exists ? "" : create + ";\n") + grant,
+                            + "\nAs an administrator, run:\n" + (exists ? "" : create + ";\n") + grant,
                     state,
                     refused);
         }

@@ -102,7 +102,9 @@ public final class ChangeCommand extends FrenoCommand {
                     "Change one chunk and roll it back; show some of the rows, and estimate the time if possible.")
     private boolean dryRun;
 
-    @Option(names = "--quiet", description = "Print nothing unless the job fails or is interrupted, as cron needs it.")
+    @Option(
+            names = "--quiet",
+            description = "Print only errors, interruptions and warnings about the login, as cron needs it.")
     private boolean quiet;
 
     @Option(names = "--json", description = "End with the result as JSON, and print all other lines to standard error.")

@@ -30,8 +30,9 @@ final class UnchangedRowsMessage {
             return problem + "a trigger or a policy protects " + them + ", or other sessions have changed what the"
                     + " condition reads. Look at the table before you run the job again";
         }
-        problem += "other sessions have changed what the condition reads, so freno cannot tell whether the condition"
-                + " still holds for " + them + ". ";
+        problem +=
+                "other sessions may have changed what the condition reads, so freno cannot tell whether the condition"
+                        + " still holds for " + them + ". ";
         try {
             List<String> work = statement.length() <= LONGEST_PRINTED
                     ? List.of(statement)

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ record HelperTable(String name, List<String> create, String change, String cavea
         if (parsed.with() != null) {
             return ofSeveralChanges(connection, dialect, SqlParser.parse(statement));
         }
-        String name = findUnusedName(connection, dialect, List.of());
+        String name = findUnusedName(connection, dialect, "freno_rows", List.of());
         HelperTable helper = parsed instanceof SqlStatement.Update update
                 ? ofUpdate(connection, dialect, update, name, "")
                 : parsed instanceof SqlStatement.Delete delete && statement.isPostgres()
@@ -50,12 +51,11 @@ record HelperTable(String name, List<String> create, String change, String cavea
         return helper == null ? List.of() : List.of(helper);
     }
 
-    private static String findUnusedName(Connection connection, Dialect dialect, List<HelperTable> others)
+    private static String findUnusedName(Connection connection, Dialect dialect, String stem, List<String> taken)
             throws SQLException {
-        List<String> taken = others.stream().map(HelperTable::name).toList();
-        String name = "freno_rows";
+        String name = stem;
         for (int i = 2; taken.contains(name) || dialect.hasTable(connection, name); i++) {
-            name = "freno_rows_" + i;
+            name = stem + "_" + i;
         }
         return name;
     }
@@ -73,6 +73,8 @@ record HelperTable(String name, List<String> create, String change, String cavea
         }
         List<SqlStatement> changes = new ArrayList<>();
         List<String> queries = new ArrayList<>();
+        List<String> results = new ArrayList<>();
+        List<String> storeResults = new ArrayList<>();
         for (With.Cte cte : with.queries()) {
             // A later query that is named like a table would hide that table from an earlier change.
             boolean isUsed = statement.descendants(TableSource.Factor.class).stream()
@@ -83,17 +85,32 @@ record HelperTable(String name, List<String> create, String change, String cavea
                 return List.of();
             }
             if (cte.body() instanceof Query) {
-                queries.add(cte.text());
+                // The parts must share one result: a second evaluation could break the ties of row_number()
+                // differently.
+                String result = findUnusedName(connection, dialect, "freno_query", results);
+                results.add(result);
+                String clause = toWithClause(
+                        Stream.concat(queries.stream(), Stream.of(cte.text())).toList());
+                storeResults.add("CREATE TABLE " + result + " AS " + clause + "TABLE "
+                        + cte.name().text());
+                queries.add(cte.span()
+                                .source()
+                                .textOfTokenRange(
+                                        cte.span().start(), cte.body().span().start()) + "TABLE " + result + ")");
             } else {
                 changes.add(cte.body());
             }
         }
         changes.add(statement);
         changes.sort(Comparator.comparing(change -> change instanceof SqlStatement.Delete));
-        String prefix = queries.isEmpty() ? "" : "WITH " + String.join(", ", queries) + " ";
+        String prefix = toWithClause(queries);
         List<HelperTable> helpers = new ArrayList<>();
         for (SqlStatement change : changes) {
-            String name = findUnusedName(connection, dialect, helpers);
+            String name = findUnusedName(
+                    connection,
+                    dialect,
+                    "freno_rows",
+                    helpers.stream().map(HelperTable::name).toList());
             HelperTable helper = change instanceof SqlStatement.Update update
                     ? ofUpdate(connection, dialect, update, name, prefix)
                     : change instanceof SqlStatement.Delete delete
@@ -104,7 +121,27 @@ record HelperTable(String name, List<String> create, String change, String cavea
             }
             helpers.add(helper);
         }
-        return helpers.size() > 1 ? helpers : List.of();
+        if (helpers.size() < 2) {
+            return List.of();
+        }
+        int last = helpers.size() - 1;
+        helpers.set(0, helpers.get(0).surroundCreation(storeResults, List.of()));
+        helpers.set(
+                last,
+                helpers.get(last)
+                        .surroundCreation(
+                                List.of(),
+                                results.stream().map("DROP TABLE "::concat).toList()));
+        return helpers;
+    }
+
+    private static String toWithClause(List<String> queries) {
+        return queries.isEmpty() ? "" : "WITH " + String.join(", ", queries) + " ";
+    }
+
+    private HelperTable surroundCreation(List<String> before, List<String> after) {
+        return new HelperTable(
+                name, Stream.of(before, create, after).flatMap(List::stream).toList(), change, caveat);
     }
 
     private static boolean namesQuery(TableSource.Factor factor, With.Cte cte) {

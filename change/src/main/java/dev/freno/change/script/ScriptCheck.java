@@ -160,9 +160,15 @@ final class ScriptCheck {
             if (unknown.reason() == Reason.UNSUPPORTED_SYNTAX) {
                 askServer(index);
             }
+            boolean setsPsqlVariable = IntStream.range(0, index)
+                    .anyMatch(i -> kinds.get(i) == StatementKind.OTHER
+                            && script.statements().get(i).toString().startsWith("\\set "));
+            String advice = setsPsqlVariable
+                    ? ". freno does not replace the variables of psql. Write their values into the statements, and remove \\set"
+                    : "";
             throw new RefusedException(
                     unknown.reason(),
-                    unknown.getMessage() + ":\n  "
+                    unknown.getMessage() + advice + ":\n  "
                             + ScriptText.abbreviate(
                                     script.statements().get(index).toString()),
                     unknown);

@@ -144,6 +144,11 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
+    void variableOfPsqlIsNamedAsTheCause() {
+        assertNoAdvice("\\set least 7\nDELETE FROM orders WHERE total < :least;", "variables of psql");
+    }
+
+    @Test
     void statementWithSeveralChangesGetsStepsInWhichEachPartSeesTheOriginalRows() throws SQLException {
         String independent = """
                 WITH ranked AS (SELECT id, row_number() OVER (PARTITION BY customer ORDER BY total, id) AS n FROM orders),
@@ -152,7 +157,9 @@ class ScriptPostgresIT extends ScriptContract {
         String dependent = "WITH gone AS (DELETE FROM orders WHERE id % 2 = 0 RETURNING customer)"
                 + " UPDATE orders SET note = 'x' WHERE id % 2 = 1 AND id IN (SELECT customer FROM gone)";
 
-        assertThat(refusalOf(scriptTask(independent))).hasMessageContaining("Step 2, in a shell");
+        assertThat(refusalOf(scriptTask(independent)))
+                .hasMessageContaining("WITH ranked AS (TABLE freno_query)")
+                .hasMessageContaining("Step 2, in a shell");
         assertStepsWork(independent, independent);
         assertStepsWork(dependent, dependent);
     }

@@ -61,6 +61,7 @@ class MySqlReplicationIT {
         pair.awaitSteadyValues("no delay", ALL, Double.NEGATIVE_INFINITY, DELAY);
         assertLagOfDelayedReplica(pair);
         assertLagAfterIdlePeriod(pair);
+        assertLagIsNeverTooLow(pair);
         assertBrokenReplicaFails(pair);
     }
 
@@ -109,6 +110,22 @@ class MySqlReplicationIT {
         pair.awaitLatestHeartbeat(pair.replica);
         pair.awaitValueBetween(TABLES, 0, 0);
         return MySqlPair.valueRange(pair.readingsSince(TABLES, writtenNanos)).getMax();
+    }
+
+    /**
+     * With a delay of an hour, the replica applies nothing during the test, so its true lag only grows, even if the
+     * machine stalls. A single low value would let a job write.
+     */
+    private static void assertLagIsNeverTooLow(MySqlPair pair) {
+        pair.setSourceDelay(3600);
+        pair.setHeartbeatPaused(false);
+        ALL.forEach(query -> pair.awaitValueBetween(query, DELAY + 1, Double.MAX_VALUE));
+        long laggingNanos = ProbedStore.MOMENTS.now().nanos();
+        ALL.forEach(query -> pair.awaitValueBetween(query, 4 * DELAY, Double.MAX_VALUE));
+        for (String query : ALL) {
+            DoubleSummaryStatistics range = MySqlPair.valueRange(pair.readingsSince(query, laggingNanos));
+            assertThat(range.getMin()).as(query).isGreaterThan(DELAY - 1);
+        }
     }
 
     private static void assertBrokenReplicaFails(MySqlPair pair) {

@@ -37,6 +37,7 @@ final class ExpectedStandbys {
     enum FormerRole {
         /** It shows no trace of streaming replication, as after a point-in-time recovery. */
         NO_STANDBY,
+        /** It may have been a standby, but only under the name that its settings show. */
         NAMED_STANDBY,
         /** A standby whose settings do not show under which name the former primary has listed it. */
         UNNAMED_STANDBY

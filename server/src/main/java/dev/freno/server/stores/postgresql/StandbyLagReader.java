@@ -83,16 +83,20 @@ final class StandbyLagReader {
             """;
 
     /**
-     * Tests whether the primary has been a standby, and whether its settings hide its name as a standby. A primary also
-     * starts a new timeline by a point-in-time recovery, or when Pacemaker restarts it in recovery and promotes it. It
-     * has then replayed more WAL than it has received by streaming. While {@code primary_conninfo} is set, a valid
-     * {@code cluster_name} was the name, so a promoted cascading standby is not taken for a missing one.
+     * Tests whether the primary may have been a standby, and whether it certainly was one whose settings hide its name. A
+     * primary also starts a new timeline by a point-in-time recovery, or when Pacemaker restarts it in recovery and
+     * promotes it. It has then replayed more WAL than it has received by streaming. So has a standby that was restarted
+     * to take over a floating address, but its {@code primary_conninfo} names that address. While that setting is set, a
+     * valid {@code cluster_name} was the name, so a promoted cascading standby is not taken for a missing one.
      */
     private static final String FORMER_ROLE = """
-            select pg_last_wal_receive_lsn() >= pg_last_wal_replay_lsn() or conninfo like '%application_name=%',
-              conninfo not like '%application_name=%'
+            select has_streamed or conninfo <> '',
+              (has_streamed or (substring(conninfo from '(?:^| )host(?:addr)? *= *''?([^ '']+)') = host(inet_server_addr())
+                and coalesce(substring(conninfo from '(?:^| )port *= *''?([0-9]+)'), '5432') = inet_server_port()::text))
+              and conninfo not like '%application_name=%'
               and (conninfo = '' or current_setting('cluster_name') !~ '^[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_])?$')
-            from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo) settings
+            from (select coalesce((select setting from pg_settings where name = 'primary_conninfo'), '') as conninfo,
+              pg_last_wal_receive_lsn() >= pg_last_wal_replay_lsn() as has_streamed) settings
             """;
 
     /**

@@ -13,6 +13,7 @@ import dev.freno.change.syntax.Expression.Call;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody.GroupBy;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a subquery on the job's own table that numbers or picks rows in an order with ties. The plain statement breaks
@@ -146,7 +148,7 @@ final class RowOrderCheck {
                 if (countsRows
                         || !SAME_FOR_TIED_ROWS.contains(
                                 Names.normalize(call.name().text()))) {
-                    refuseTies(select, keys, call.name().text() + "()");
+                    refuseTies(select, select.groupBy(), keys, call.name().text() + "()");
                 }
             }
         }
@@ -169,9 +171,16 @@ final class RowOrderCheck {
             return countsRows;
         }
         int end = Math.min(window.end() - 1, sql.findKeyword(first, window.start(), FRAMES));
+        keys.addAll(findSortKeys(around, window.start(), end));
+        return countsRows || (sql.tokenEquals(end, "ROWS") && !isWholePartition(end));
+    }
+
+    /** Returns the keys that follow {@code PARTITION BY} and {@code ORDER BY} between an opening parenthesis and a token. */
+    private List<Expression> findSortKeys(Expression around, int parenthesis, int end) {
+        List<Expression> keys = new ArrayList<>();
         int start = -1;
-        for (int i = first; i <= end; i++) {
-            boolean isOnTop = i == end || sql.tokens.get(i).group() == window.start();
+        for (int i = sql.findKeyword(parenthesis, parenthesis, Set.of("BY")); i <= end; i++) {
+            boolean isOnTop = i == end || sql.tokens.get(i).group() == parenthesis;
             boolean endsKey = i == end
                     || sql.tokenEquals(i, ",")
                     || sql.tokenEquals(i, "ORDER")
@@ -184,18 +193,18 @@ final class RowOrderCheck {
                 start = i + 1;
             }
         }
-        return countsRows || (sql.tokenEquals(end, "ROWS") && !isWholePartition(end));
+        return keys;
     }
 
     private boolean isWholePartition(int frame) {
         return sql.tokenEquals(frame + 2, "UNBOUNDED") && sql.tokenEquals(frame + 5, "UNBOUNDED");
     }
 
-    /** {@code LIMIT} and {@code DISTINCT ON} return the first rows of the query's order. */
+    /** {@code LIMIT} and {@code DISTINCT ON} return the first rows of the query's order, and {@code ARRAY} lists them in it. */
     private void checkPickedRows(Select select) throws SQLException {
         Query query = scopes.enclosing(select, Query.class);
         if (query == null
-                || (query.limit() == null && select.distinctOn().isEmpty())
+                || (query.limit() == null && select.distinctOn().isEmpty() && !isOrderedArray(query))
                 || sql.tokenEquals(query.span().start() - 2, "EXISTS")) {
             return;
         }
@@ -210,30 +219,54 @@ final class RowOrderCheck {
         Set<String> sorted = keys.stream().map(Node::text).collect(Collectors.toSet());
         if (!select.items().stream()
                 .allMatch(item -> sorted.contains(item.value().text()))) {
-            refuseTies(select, keys, query.limit() == null ? "DISTINCT ON" : "LIMIT");
+            String clause = query.limit() != null ? "LIMIT" : isOrderedArray(query) ? "ARRAY" : "DISTINCT ON";
+            refuseTies(select, select.groupBy(), keys, clause);
         }
     }
 
-    /** Without an {@code ORDER BY}, an aggregate such as {@code array_agg} lists the rows in the order of their storage. */
+    /** The order of an array does not matter in {@code = ANY (ARRAY(SELECT …))}. */
+    private boolean isOrderedArray(Query query) {
+        int array = query.span().start() - 2;
+        return sql.tokenEquals(array, "ARRAY") && !sql.isKeyword(array - 2, Set.of("ANY", "SOME", "ALL"));
+    }
+
+    /** An aggregate such as {@code array_agg} lists the rows that its {@code ORDER BY} leaves tied in the order of their storage. */
     private void refuseUnsortedLists(Select select) throws SQLException {
         for (SelectItem item : select.items()) {
             for (Call call : item.value().calls()) {
-                Span arguments = call.arguments();
-                boolean isSorted = sql.tokenEquals(arguments.start(), "DISTINCT")
-                        || sql.findKeyword(arguments.start(), arguments.start() - 1, Set.of("ORDER")) < arguments.end()
-                        || sql.tokenEquals(call.span().end(), "WITHIN");
                 if (call.window() == null
-                        && !isSorted
+                        && !sql.tokenEquals(call.arguments().start(), "DISTINCT")
+                        && !sql.tokenEquals(call.span().end(), "WITHIN")
                         && !SAME_FOR_TIED_ROWS.contains(
                                 Names.normalize(call.name().last()))
                         && Equalities.isAggregate(
                                 planning.catalog(),
                                 call.name().qualifier(),
                                 call.name().last())) {
-                    throw refusal(
-                            call.name().text() + "() has no ORDER BY, and an update stores its rows in another order");
+                    checkOrderOfList(select, item.value(), call);
                 }
             }
+        }
+    }
+
+    private void checkOrderOfList(Select select, Expression around, Call call) throws SQLException {
+        int start = call.arguments().start();
+        int order = sql.findKeyword(start, start - 1, Set.of("ORDER"));
+        if (order >= call.arguments().end()) {
+            throw refusal(call.name().text() + "() has no ORDER BY, and an update stores its rows in another order");
+        }
+        List<Expression> keys = findSortKeys(around, start - 1, call.arguments().end());
+        Set<String> sorted = keys.stream().map(Node::text).collect(Collectors.toSet());
+        boolean areTiedValuesEqual =
+                around.argumentsOf(new Call(call.span(), call.name(), new Span(sql, start, order), null)).stream()
+                        .allMatch(value -> sorted.contains(value.text())
+                                || value.names().stream().allMatch(name -> sorted.contains(name.text())));
+        if (!areTiedValuesEqual) {
+            GroupBy groups = select.groupBy();
+            for (Expression key : groups == null || groups.hasSubtotals() ? List.<Expression>of() : groups.keys()) {
+                keys.add(UnchunkableClauseCheck.resolveOutputColumn(select.items(), key));
+            }
+            refuseTies(select, null, keys, call.name().text() + "()");
         }
     }
 
@@ -261,8 +294,13 @@ final class RowOrderCheck {
         }
     }
 
-    /** Searches the data for two rows with the same keys, unless a unique key of the table rules them out. */
-    private void refuseTies(Select select, List<Expression> sortKeys, String clause) throws SQLException {
+    /**
+     * Searches the data for two rows with the same keys, unless a unique key of the table rules them out.
+     *
+     * @param groupBy null to compare the rows before they are grouped
+     */
+    private void refuseTies(Select select, @Nullable GroupBy groupBy, List<Expression> sortKeys, String clause)
+            throws SQLException {
         List<Expression> keys = new ArrayList<>(sortKeys);
         List<String> filters = new ArrayList<>(List.of("TRUE"));
         Expression where = select.where();
@@ -290,16 +328,17 @@ final class RowOrderCheck {
         for (Node source : select.from()) {
             canSearch &= !readsOuterQuery(select, source);
         }
-        if (!canSearch || hasTies(select, values, filters)) {
+        if (!canSearch || hasTies(select, groupBy, values, filters)) {
             throw refusal("the order for " + clause + (canSearch ? " has" : " can have")
                     + " ties, which each chunk could break differently");
         }
     }
 
-    private boolean hasTies(Select select, List<String> keys, List<String> filters) throws SQLException {
-        String groups = select.groupBy() == null
+    private boolean hasTies(Select select, @Nullable GroupBy groupBy, List<String> keys, List<String> filters)
+            throws SQLException {
+        String groups = groupBy == null
                 ? ""
-                : select.groupBy().keys().stream()
+                : groupBy.keys().stream()
                         .map(key -> UnchunkableClauseCheck.resolveOutputColumn(select.items(), key)
                                 .text())
                         .collect(Collectors.joining(", ", " GROUP BY ", ""));

@@ -347,12 +347,20 @@ class EffectsPostgresIT extends EffectsContract {
                 "SELECT o.id FROM orders o WHERE o.note = orders.note LIMIT 1",
                 "SELECT DISTINCT ON (note) id FROM orders",
                 "SELECT (array_agg(id))[1] FROM orders",
+                "SELECT (array_agg(id ORDER BY note DESC))[1] FROM orders",
+                "(ARRAY(SELECT id FROM orders))[1]",
                 "WITH o (n) AS (SELECT id FROM orders) SELECT n FROM o ORDER BY n / 9 LIMIT 1",
                 "SELECT length(min(place)::text) FROM (SELECT ctid AS place FROM orders) o",
                 "SELECT id FROM orders WHERE ctid = (SELECT min(ctid) FROM orders)")) {
             assertRefused(Reason.READS_OWN_WRITES, update.formatted(first));
         }
         validate(update.formatted("SELECT (array_agg(id ORDER BY id))[1] FROM orders"));
+        validate(update.formatted("SELECT length(string_agg(note, ',' ORDER BY note)) FROM orders"));
+        validate(
+                update.formatted(
+                        "SELECT length(string_agg(note, ',' ORDER BY id / 2)) FROM orders GROUP BY mod(id, 2) ORDER BY 1 LIMIT 1"));
+        validate(update.formatted("(ARRAY(SELECT note FROM orders ORDER BY id))[1]::int"));
+        validate(update.formatted("(5 = ANY (ARRAY(SELECT id FROM orders)))::int"));
         validate(update.formatted("SELECT length(o.note) FROM orders o ORDER BY 1 LIMIT 1"));
         assertSameAsPlain(
                 update.formatted(

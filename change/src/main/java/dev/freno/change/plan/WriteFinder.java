@@ -266,10 +266,17 @@ final class WriteFinder {
                         && routine.kind() != Routine.Kind.FUNCTION
                         && table.equals(chunkedTable.id())
                         && !chunkedTable.key().isEmpty()
-                        && change.rowColumns().containsAll(chunkedTable.key());
+                        && change.rowColumns().containsAll(chunkedTable.key())
+                        && keepsColumnsOfRow(body, chunkedTable.key());
                 addChange(table, change.event(), change.columns(), isOwnRow ? cause : cause.leavingRow());
             }
         }
+    }
+
+    /** After {@code NEW.id := NEW.parent}, the condition {@code id = NEW.id} finds another row. */
+    private static boolean keepsColumnsOfRow(SqlCode body, List<String> columns) {
+        Set<String> assigned = body.assignedColumnsOfRow();
+        return assigned != null && Collections.disjoint(assigned, columns);
     }
 
     /**

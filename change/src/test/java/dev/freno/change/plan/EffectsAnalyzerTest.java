@@ -288,6 +288,7 @@ class EffectsAnalyzerTest {
             value = {
                 "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.customer | NEEDS_ALL_ROWS",
                 "UPDATE | UPDATE orders SET state = 1 WHERE id = NEW.id OR total = 1 | NEEDS_ALL_ROWS",
+                "UPDATE | NEW.id := NEW.customer; UPDATE orders SET state = 1 WHERE id = NEW.id | NEEDS_ALL_ROWS",
                 "UPDATE | DELETE FROM orders WHERE id = NEW.id + 1 | NEEDS_ALL_ROWS",
                 "UPDATE | UPDATE orders SET closed = 1 WHERE id = NEW.customer | accepted",
                 "UPDATE | UPDATE orders o SET state = 1 WHERE o.id = NEW.id | accepted",

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowOrderCheck {
     /** The aggregates and window functions that ignore the order of tied rows, unless their frame counts {@code ROWS}. */
-    private static final Set<String> SAME_FOR_TIED_ROWS = Set.of(
+    static final Set<String> SAME_FOR_TIED_ROWS = Set.of(
             "rank",
             "dense_rank",
             "percent_rank",
@@ -92,6 +92,9 @@ final class RowOrderCheck {
     }
 
     void check() throws SQLException {
+        if (movesRows) {
+            new PickingFunctionCheck(planning).check(scopes);
+        }
         for (Select select : scopes.root.descendants(Select.class)) {
             if (!isInCondition(select) && !scopes.readsChunk(select) && readsOwnTable(select)) {
                 checkWindows(select);

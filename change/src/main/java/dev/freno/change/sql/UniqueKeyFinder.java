@@ -28,4 +28,14 @@ public final class UniqueKeyFinder {
                         index.parts().stream().map(part -> part.column().name()).toList())
                 .toList();
     }
+
+    /** Returns the quoted columns of each unique index, by which {@code =} finds at most one row of a quoted table. */
+    public static List<List<String>> findIncludingNullable(Connection connection, Dialect dialect, String table)
+            throws SQLException {
+        return Index.readAll(connection, dialect, table).stream()
+                .filter(Index::isUnique)
+                .map(index ->
+                        index.parts().stream().map(part -> part.column().name()).toList())
+                .toList();
+    }
 }

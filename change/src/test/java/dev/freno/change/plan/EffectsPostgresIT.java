@@ -425,4 +425,21 @@ class EffectsPostgresIT extends EffectsContract {
         assertThatThrownBy(() -> validate(upsert.formatted(50))).hasMessageContaining("a second time");
         assertThat(validate(upsert.formatted(500)).jobs()).hasSize(1);
     }
+
+    /** Regression: the function found another row in each chunk. */
+    @Test
+    void functionMustNotPickARowOfTheUpdatedTableByWhereItIsStored() throws SQLException {
+        String function = "CREATE OR REPLACE FUNCTION pick(int) RETURNS int STABLE LANGUAGE sql AS '%s'";
+        String update = "UPDATE orders SET total = pick(id) WHERE true";
+        execute(function.formatted("SELECT id FROM orders WHERE length(note) < $1"));
+        assertRefused(Reason.READS_OWN_WRITES, update);
+        for (String query : List.of(
+                "SELECT id FROM orders WHERE length(note) < $1 ORDER BY id LIMIT 1",
+                "SELECT length(note) FROM shop.orders WHERE id = $1 + 1",
+                "SELECT max(id) FROM orders WHERE length(note) < $1",
+                "SELECT EXISTS (SELECT 1 FROM orders WHERE length(note) < $1)::int")) {
+            execute(function.formatted(query));
+            assertThat(validate(update).jobs()).hasSize(1);
+        }
+    }
 }

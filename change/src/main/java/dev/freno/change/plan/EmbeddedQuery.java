@@ -66,4 +66,22 @@ record EmbeddedQuery(SqlTemplate body, int start, int from, int end) {
     boolean selectsOrSortsBy(Set<String> columns) {
         return new SqlCode(body.of(body.textOfTokenRange(from, end))).words().containsAll(columns);
     }
+
+    SqlCode code() {
+        return new SqlCode(body.of(body.textOfTokenRange(start, end)));
+    }
+
+    /** Whether the query is part of an {@code INSERT} that only adds rows, unlike an upsert. */
+    boolean isInPlainInsert() {
+        int first = start;
+        while (first > 0 && !body.tokenEquals(first - 1, ";")) {
+            first--;
+        }
+        int last = end;
+        while (last < body.tokens.size() && !body.tokenEquals(last, ";")) {
+            last++;
+        }
+        int insert = body.findKeyword(first, "INSERT");
+        return insert < start && body.findKeyword(insert, "UPDATE") >= last;
+    }
 }

@@ -38,6 +38,16 @@ final class TriggerCheck {
                                 + " run once for each chunk, and see the changes of earlier chunks. Replace the rule by a"
                                 + " row-level trigger, or disable it during the job with ALTER TABLE … DISABLE RULE");
             }
+            if (syntax.isPostgres
+                    && trigger.kind() == Routine.Kind.OTHER_TRIGGER
+                    && insertsTotalsOfChangedRows(trigger)) {
+                throw new RefusedException(
+                        Reason.NEEDS_ALL_ROWS,
+                        "the trigger " + trigger.name() + " inserts totals of "
+                                + effects.table().displayName()
+                                + ". With the plain statement it runs when all rows are changed, but in chunks it would"
+                                + " record intermediate totals. Run the statement with psql");
+            }
             if (readsSettings() && changesSettings(trigger)) {
                 throw new RefusedException(
                         Reason.READS_OWN_WRITES,
@@ -46,6 +56,37 @@ final class TriggerCheck {
                                 + " result would depend on the order of the rows. Write the value instead of current_setting()");
             }
         }
+    }
+
+    /** A total that a trigger keeps up to date with an {@code UPDATE} or an upsert is right after the last chunk. */
+    private boolean insertsTotalsOfChangedRows(Routine trigger) throws SQLException {
+        for (Routine routine :
+                ExpressionEffects.ofRoutine(catalog, syntax, trigger).writingRoutines()) {
+            SqlCode body = SqlCode.ofSource(syntax, routine.source());
+            if (body == null || replacesInsertedRows(body)) {
+                continue;
+            }
+            for (EmbeddedQuery query : EmbeddedQuery.findAll(body, effects.table())) {
+                Read read = Read.of(effects.table(), query.code().words(), Read.Purpose.VALUE, Read.Rows.ANY);
+                if (query.isInPlainInsert()
+                        && !query.findAggregates(catalog).isEmpty()
+                        && effects.writes().stream()
+                                .anyMatch(write -> write.isDirect() && effects.changesColumnOf(read, write))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether a body also updates or deletes from each table into which it inserts, as it does to rebuild the rows of a summary. */
+    private static boolean replacesInsertedRows(SqlCode body) {
+        List<SqlCode.Change> changes = body.changes();
+        return changes.stream()
+                .filter(insert -> insert.event() == TriggerEvent.INSERT)
+                .allMatch(insert -> changes.stream()
+                        .anyMatch(other -> other.event() != TriggerEvent.INSERT
+                                && other.table().equals(insert.table())));
     }
 
     /** A rule such as {@code DO ALSO INSERT INTO log VALUES (OLD.id)} does, and so does {@code DO INSTEAD NOTHING}. */

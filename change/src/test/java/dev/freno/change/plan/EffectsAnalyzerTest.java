@@ -315,4 +315,23 @@ class EffectsAnalyzerTest {
         ChunkedStatement update = resolve("UPDATE orders SET state = 1 WHERE (twins(customer) > 1) AND {chunk}");
         new EffectsCheck(catalog, analyse(update), List.of(update)).check();
     }
+
+    /** Regression: the trigger recorded the totals between two chunks, which the plain statement never shows it. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "INSERT INTO archive SELECT NEW.id, avg(total) FROM orders WHERE customer = NEW.customer | NEEDS_ALL_ROWS",
+                "INSERT INTO archive VALUES (NEW.id, (SELECT max(total) FROM orders)) | NEEDS_ALL_ROWS",
+                "INSERT INTO archive SELECT NEW.id, max(customer) FROM orders | accepted",
+                "INSERT INTO archive SELECT id, total FROM orders WHERE id = NEW.id | accepted",
+                "INSERT INTO archive SELECT 1, max(total) FROM orders ON CONFLICT (id) DO UPDATE SET total = 1 | accepted",
+                "DELETE FROM archive; INSERT INTO archive SELECT 1, max(total) FROM orders | accepted",
+                "INSERT INTO archive VALUES (NEW.id); UPDATE shops SET quota = (SELECT max(total) FROM orders) | accepted",
+            })
+    void afterTriggerMustNotLogTotalsThatTheJobChanges(String body, String expected) throws SQLException {
+        catalog.trigger(
+                "orders", TriggerEvent.UPDATE, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; RETURN NULL; END");
+        assertThat(judge("UPDATE orders SET total = 5 WHERE {chunk}")).isEqualTo(expected);
+    }
 }

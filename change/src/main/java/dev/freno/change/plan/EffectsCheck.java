@@ -9,6 +9,7 @@ import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Routine;
+import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.sql.TableId;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Node;
@@ -221,14 +222,29 @@ final class EffectsCheck {
         List<Routine> triggers = effects.isPostgres() && setsOwnColumnToNull
                 ? catalog.triggers(table.name(), TriggerEvent.UPDATE)
                 : List.of();
-        if (!triggers.isEmpty()) {
+        for (Routine trigger : triggers) {
+            if (onlySetsColumns(trigger)) {
+                continue;
+            }
             throw new RefusedException(
                     Reason.READS_OWN_WRITES,
                     "a foreign key clears a column of " + table.displayName()
                             + " when rows are deleted, and the trigger "
-                            + triggers.get(0).name()
+                            + trigger.name()
                             + " would run for rows that a later chunk deletes. First set that column to NULL with --update");
         }
+    }
+
+    /** Whether a trigger leaves no trace once its row is deleted, as one that sets {@code updated_at} does. */
+    private boolean onlySetsColumns(Routine trigger) throws SQLException {
+        SqlTokenizer syntax = statements.get(0).scopes.sql.syntax;
+        SqlCode body = SqlCode.ofBody(syntax, trigger.source());
+        ExpressionEffects called = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        return trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER
+                && body != null
+                && !body.raisesError()
+                && called.isFreeOfSideEffects()
+                && called.reads().isEmpty();
     }
 
     /**

@@ -334,4 +334,18 @@ class EffectsAnalyzerTest {
                 "orders", TriggerEvent.UPDATE, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; RETURN NULL; END");
         assertThat(judge("UPDATE orders SET total = 5 WHERE {chunk}")).isEqualTo(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"NEW.closed := now() | accepted", "INSERT INTO archive VALUES (NEW.id) | READS_OWN_WRITES"})
+    void setNullInATreeMayFireOnlyTriggersThatSetColumns(String body, String expected) throws SQLException {
+        catalog.foreignKey("orders", "customer", "orders", ReferentialAction.SET_NULL)
+                .trigger(
+                        "orders",
+                        TriggerEvent.UPDATE,
+                        Routine.Kind.BEFORE_ROW_TRIGGER,
+                        "BEGIN " + body + "; RETURN NEW; END");
+        assertThat(judge("DELETE FROM orders WHERE {chunk}")).isEqualTo(expected);
+    }
 }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +49,12 @@ final class SqlCode {
      * A statement that changes a table.
      *
      * @param columns the columns that an {@code UPDATE} assigns; null if they are unknown
-     * @param rowColumns the columns that the {@code WHERE} clause compares with those of the trigger's row, as in
-     *     {@code id = NEW.id}
+     * @param comparisons for each column of the trigger's row, the column that the {@code WHERE} clause compares with it,
+     *     as in {@code id = OLD.order_id}
      */
-    record Change(Name table, TriggerEvent event, @Nullable Set<String> columns, Set<String> rowColumns) {
+    record Change(Name table, TriggerEvent event, @Nullable Set<String> columns, Map<String, String> comparisons) {
         Change(Name table, TriggerEvent event, @Nullable Set<String> columns) {
-            this(table, event, columns, Set.of());
+            this(table, event, columns, Map.of());
         }
     }
 
@@ -333,12 +334,9 @@ final class SqlCode {
             Name table = nameEndingAt(i);
             if (isUpdate) {
                 changes.add(new Change(
-                        table,
-                        TriggerEvent.UPDATE,
-                        assignedColumns(statement),
-                        TriggerRow.findOwnColumnsCompared(statement)));
+                        table, TriggerEvent.UPDATE, assignedColumns(statement), TriggerRow.findComparisons(statement)));
             } else if (!isInsert) {
-                changes.add(new Change(table, TriggerEvent.DELETE, null, TriggerRow.findOwnColumnsCompared(statement)));
+                changes.add(new Change(table, TriggerEvent.DELETE, null, TriggerRow.findComparisons(statement)));
             } else {
                 changes.add(new Change(table, TriggerEvent.INSERT, null));
                 if (statement.containsKeyword(Set.of("UPDATE")) || sql.tokenEquals(verb, "REPLACE")) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds how the body of a trigger or rule uses the row that has fired it: {@code OLD} and {@code NEW}. */
@@ -30,14 +29,6 @@ final class TriggerRow {
             }
         }
         return columns;
-    }
-
-    /** Returns the columns for which an {@code UPDATE} or {@code DELETE} of one table requires {@code id = NEW.id}. */
-    static Set<String> findOwnColumnsCompared(SqlTemplate statement) {
-        return findComparisons(statement).entrySet().stream()
-                .filter(comparison -> comparison.getKey().equals(comparison.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
     }
 
     /**

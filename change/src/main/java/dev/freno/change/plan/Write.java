@@ -38,7 +38,7 @@ record Write(
      * @param statementEvent what the statement itself does
      * @param foreignKeys the foreign keys from the statement's table to the changed table; empty if the chain has
      *     any other link
-     * @param staysInRow whether each trigger in the chain changes only the row that has fired it, found by the job's key
+     * @param staysInRow whether each trigger in the chain changes only the chunk's own row, found by the job's key
      */
     record Cause(
             Origin origin, String name, TriggerEvent statementEvent, List<ForeignKey> foreignKeys, boolean staysInRow) {

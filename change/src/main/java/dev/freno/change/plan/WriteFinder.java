@@ -95,7 +95,7 @@ final class WriteFinder {
 
     /** Adds the changes of a function that a statement calls. */
     void addFunction(Routine function) throws SQLException {
-        addRoutine(function, new Cause(Origin.FUNCTION, function.name(), TriggerEvent.UPDATE, List.of()));
+        addRoutine(function, List.of(), new Cause(Origin.FUNCTION, function.name(), TriggerEvent.UPDATE, List.of()));
     }
 
     private void addChange(TableId table, TriggerEvent event, @Nullable Set<String> assigned, Cause cause)
@@ -111,8 +111,9 @@ final class WriteFinder {
         List<Routine> triggers = isCascade && !syntax.isPostgres ? List.of() : catalog.triggers(table.name(), event);
         Set<String> columns = assigned == null ? null : addImplicitColumns(table, assigned, kept, triggers);
         writes.add(new Write(table, event, columns, cause));
-        if (!visited.add(Arrays.asList(
-                table, event, columns, cause.origin(), cause.statementEvent(), cause.staysInRow(), triggers))) {
+        List<String> keyInRow = findKeyOfChunkRow(table, event, cause);
+        if (!visited.add(
+                Arrays.asList(table, event, columns, cause.origin(), cause.statementEvent(), keyInRow, triggers))) {
             return;
         }
         if (table.kind() != TableId.Kind.TABLE) {
@@ -126,13 +127,36 @@ final class WriteFinder {
         if (event != TriggerEvent.DELETE && syntax.isPostgres) {
             addFunctionsOfDefinition(table, event, cause);
         }
-        addTriggers(table, triggers, cause);
+        addTriggers(triggers, keyInRow, cause);
+    }
+
+    /**
+     * Returns the columns of a changed row that hold the key of the chunk's row from which the change follows; empty if
+     * there are none. They are the key itself, or the foreign key of a child row that a cascade deletes.
+     */
+    private List<String> findKeyOfChunkRow(TableId table, TriggerEvent event, Cause cause) throws SQLException {
+        if (chunkedTable == null) {
+            return List.of();
+        }
+        if (table.equals(chunkedTable.id())) {
+            return cause.origin() == Origin.STATEMENT || cause.staysInRow() ? chunkedTable.key() : List.of();
+        }
+        if (event != TriggerEvent.DELETE
+                || deletesChildren
+                || cause.foreignKeys().size() != 1) {
+            return List.of();
+        }
+        ForeignKey key = cause.foreignKeys().get(0);
+        boolean referencesKey = chunkedTable.id().equals(catalog.resolve(key.parent()))
+                && key.parentColumns().stream().map(Names::normalize).toList().equals(chunkedTable.key());
+        return referencesKey ? key.columns().stream().map(Names::normalize).toList() : List.of();
     }
 
     /** Adds the triggers that PostgreSQL fires when an {@code UPDATE} moves a row to another partition. */
     void addMoveBetweenPartitions(TableId table) throws SQLException {
         for (TriggerEvent event : List.of(TriggerEvent.DELETE, TriggerEvent.INSERT)) {
-            addTriggers(table, catalog.triggers(table.name(), event), Cause.statement(TriggerEvent.UPDATE));
+            Cause cause = Cause.statement(TriggerEvent.UPDATE);
+            addTriggers(catalog.triggers(table.name(), event), findKeyOfChunkRow(table, event, cause), cause);
         }
     }
 
@@ -144,25 +168,27 @@ final class WriteFinder {
         for (String expression : expressions) {
             for (Routine function : ExpressionEffects.ofCalls(catalog, new SqlTemplate(syntax, expression))
                     .writingRoutines()) {
-                addRoutine(function, new Cause(Origin.DEFINITION, function.name(), cause.statementEvent(), List.of()));
+                addRoutine(
+                        function,
+                        List.of(),
+                        new Cause(Origin.DEFINITION, function.name(), cause.statementEvent(), List.of()));
             }
         }
     }
 
-    private void addTriggers(TableId table, List<Routine> triggers, Cause cause) throws SQLException {
+    private void addTriggers(List<Routine> triggers, List<String> keyInRow, Cause cause) throws SQLException {
         for (Routine trigger : triggers) {
             firedTriggers.add(trigger);
             boolean isFirst = cause.origin() == Origin.STATEMENT;
-            boolean isRowOfChunk =
-                    (isFirst || cause.staysInRow()) && chunkedTable != null && table.equals(chunkedTable.id());
             addRoutine(
                     trigger,
+                    keyInRow,
                     new Cause(
                             isFirst ? Origin.TRIGGER : cause.origin(),
                             isFirst ? trigger.name() : cause.name(),
                             cause.statementEvent(),
                             List.of(),
-                            isRowOfChunk));
+                            !keyInRow.isEmpty()));
         }
     }
 
@@ -241,33 +267,37 @@ final class WriteFinder {
         }
     }
 
-    private void addRoutine(Routine first, Cause cause) throws SQLException {
+    private void addRoutine(Routine first, List<String> keyInRow, Cause cause) throws SQLException {
         for (Routine routine :
                 ExpressionEffects.ofRoutine(catalog, syntax, first).calledRoutines()) {
-            if (!visited.add(List.of(routine, cause.origin(), cause.statementEvent(), cause.staysInRow()))) {
+            if (!visited.add(List.of(routine, cause.origin(), cause.statementEvent(), keyInRow))) {
                 continue;
             }
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
             if (body != null) {
-                addWrittenChanges(routine, body, cause);
+                addWrittenChanges(routine, body, keyInRow, cause);
             } else if (routine.behavior() == Routine.Behavior.UNKNOWN
                     || routine.behavior() == Routine.Behavior.AS_IN_SOURCE) {
                 writes.add(new Write(null, TriggerEvent.UPDATE, null, cause));
-                addDynamicChanges(routine, cause);
+                addDynamicChanges(routine, keyInRow, cause);
             }
         }
     }
 
-    private void addWrittenChanges(Routine routine, SqlCode body, Cause cause) throws SQLException {
+    private void addWrittenChanges(Routine routine, SqlCode body, List<String> keyInRow, Cause cause)
+            throws SQLException {
         for (SqlCode.Change change : body.changes()) {
             for (TableId table :
                     ExpressionEffects.findTables(catalog, Set.of(change.table()), body, routine.schema())) {
                 boolean isOwnRow = chunkedTable != null
                         && routine.kind() != Routine.Kind.FUNCTION
                         && table.equals(chunkedTable.id())
-                        && !chunkedTable.key().isEmpty()
-                        && change.rowColumns().containsAll(chunkedTable.key())
-                        && keepsColumnsOfRow(body, chunkedTable.key());
+                        && !keyInRow.isEmpty()
+                        && keyInRow.stream()
+                                .map(change.comparisons()::get)
+                                .toList()
+                                .equals(chunkedTable.key())
+                        && keepsColumnsOfRow(body, keyInRow);
                 addChange(table, change.event(), change.columns(), isOwnRow ? cause : cause.leavingRow());
             }
         }
@@ -283,12 +313,12 @@ final class WriteFinder {
      * Records the tables that a routine with dynamic SQL ({@code EXECUTE}) may change: those of its ordinary statements,
      * and those named in its string literals, as in {@code EXECUTE 'DELETE FROM items'}.
      */
-    private void addDynamicChanges(Routine routine, Cause cause) throws SQLException {
+    private void addDynamicChanges(Routine routine, List<String> keyInRow, Cause cause) throws SQLException {
         SqlCode body = SqlCode.ofSource(syntax, routine.source());
         if (body == null) {
             return;
         }
-        addWrittenChanges(routine, body, cause);
+        addWrittenChanges(routine, body, keyInRow, cause);
         DynamicSql dynamic = DynamicSql.of(body);
         for (TableId table : ExpressionEffects.findTables(catalog, dynamic.tables(), body, routine.schema())) {
             addChange(table, TriggerEvent.UPDATE, null, cause.leavingRow());

@@ -348,4 +348,21 @@ class EffectsAnalyzerTest {
                         "BEGIN " + body + "; RETURN NEW; END");
         assertThat(judge("DELETE FROM orders WHERE {chunk}")).isEqualTo(expected);
     }
+
+    /** The cascade deletes the items after their order, so a counter in that order no longer changes what is audited. */
+    @ParameterizedTest
+    @CsvSource({"order_id, accepted", "price, NEEDS_ALL_ROWS"})
+    void triggerOfACascadeMayUpdateOnlyTheDeletedParent(String column, String expected) throws SQLException {
+        catalog.trigger(
+                        "orders",
+                        TriggerEvent.DELETE,
+                        Routine.Kind.OTHER_TRIGGER,
+                        "BEGIN INSERT INTO archive VALUES (OLD.*); RETURN NULL; END")
+                .trigger(
+                        "items",
+                        TriggerEvent.DELETE,
+                        Routine.Kind.OTHER_TRIGGER,
+                        "BEGIN UPDATE orders SET total = total - 1 WHERE id = OLD." + column + "; RETURN NULL; END");
+        assertThat(judge("DELETE FROM orders WHERE {chunk}")).isEqualTo(expected);
+    }
 }

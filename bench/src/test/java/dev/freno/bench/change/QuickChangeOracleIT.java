@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -22,6 +23,16 @@ class QuickChangeOracleIT {
     void generatedJobsOfEachKindViolateNoGuarantee(DatabaseProduct product) throws SQLException {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
             runEachKind(oracle);
+        }
+    }
+
+    /** With this seed, an update from a key list meets an open transaction that has inserted a child row. */
+    @Test
+    void updateOnPostgresDoesNotWaitForTheInsertOfAChildRow() throws SQLException {
+        try (BulkJobFuzzer oracle = new BulkJobFuzzer(DatabaseProduct.POSTGRESQL, Path.of("/"), _ -> {})) {
+            JobTally tally = oracle.runGeneratedJobs(TestJobKind.OPEN_TRANSACTION, LongStream.of(142));
+            assertThat(tally.violationLogs()).isEmpty();
+            assertThat(tally.finishedJobCount()).isOne();
         }
     }
 

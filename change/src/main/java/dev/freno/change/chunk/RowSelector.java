@@ -111,7 +111,15 @@ public final class RowSelector {
 
     /** Locks the candidate rows that match a condition, and returns their keys. */
     public List<RowKey> lockRows(Connection connection, String condition, ChunkRows candidates) throws SQLException {
-        return selectKeys(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
+        return selectKeys(connection, condition, candidates, canLock ? lockClause() : "");
+    }
+
+    /**
+     * Returns the lock that the plain statement takes. On PostgreSQL, an update does not conflict with a transaction that
+     * inserts a child row. {@code FOR UPDATE} would wait for that transaction, and then not see its row.
+     */
+    private String lockClause() {
+        return plan.statements().get(0).isPostgres() && !matching.deletesRows() ? " FOR NO KEY UPDATE" : " FOR UPDATE";
     }
 
     /** Returns those of the given keys whose rows match a condition in the transaction's snapshot. */

@@ -3,6 +3,7 @@ package dev.freno.server.trials;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
@@ -217,6 +218,35 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             node.restartAndExpectRefusal(second.address());
         } finally {
             third.execute("stop replica", "set global server_id = " + serverId);
+        }
+    }
+
+    @Test
+    void replicaThatIsPointedAtAnotherClusterWhileThePrimaryIsDownRefusesChecks() {
+        try (MariaDbCluster other = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
+                SeededNode node = startNode()) {
+            DatabaseServer foreign = other.primary();
+            other.heartbeatWriter().close();
+            foreign.execute(
+                    "create user watcher identified by 'secret', copier identified by 'secret'",
+                    "grant replica monitor, replication master admin, process on *.* to watcher",
+                    "grant replication slave on *.* to copier",
+                    "set global server_id = 99, gtid_domain_id = 7",
+                    "reset master");
+            foreign.execute("create database if not exists app");
+            node.awaitAllowed();
+            set.shutDown(first);
+            set.replicate(third, foreign);
+            node.awaitHost(foreign.address());
+            first.start();
+            set.awaitConnected(second);
+            node.restartAndExpectRefusal("two primaries", foreign.address() + " (replicas: " + third.address());
+            third.execute(
+                    "stop replica",
+                    "set global gtid_slave_pos = '" + set.dump(first).position() + "'");
+            set.replicate(third, first);
+            node.run("forget-host", foreign.address());
+            expectWatched(node, third, first);
         }
     }
 

@@ -251,6 +251,9 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                 problems.add(describeRefusedLogin(address));
             }
         }
+        if (followsSources) {
+            problems.addAll(new SecondPrimaryFinder(round, poller).findProblems());
+        }
         return problems;
     }
 

@@ -176,6 +176,28 @@ class DiscoveryPostgresIT {
     }
 
     @Test
+    void seedThatLeadsToAnotherClusterRefusesChecksWhileTheKnownPrimaryRuns() {
+        try (PostgresCluster cluster = startCluster(1);
+                PostgresCluster other = startCluster(0);
+                FaultProxy seed = FaultProxy.startForPort(cluster.standby(0).port());
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + seed.port())) {
+            node.awaitAllowed();
+            seed.redirectToPort(other.primary().port());
+            node.restart();
+            node.awaitRefusal(
+                    "another cluster", "freno forget-host " + cluster.primary().address());
+            node.run("skip-host", "127.0.0.1:" + seed.port());
+            node.awaitAllowed();
+            cluster.standby(0).stop();
+            node.awaitRefusal("standby.standby0");
+            node.run("forget-host", cluster.primary().address());
+            node.run("recover-host", "127.0.0.1:" + seed.port());
+            node.restart();
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
     void missingStandbyIsStillExpectedAfterTheSeedHasLedToAnotherCluster() {
         try (PostgresCluster cluster = startCluster(1);
                 PostgresCluster other = startCluster(0);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One round of discovery on PostgreSQL. The store needs only the primary, which reports the lag of its standbys. The
@@ -24,20 +25,32 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
     /** The most standbys whose addresses are remembered for a failover. */
     private static final int MAX_STANDBY_ADDRESSES = 32;
 
-    /** Searches for the primary. */
-    DiscoveryRound.Result run() {
+    /**
+     * Searches for the primary.
+     *
+     * @param hasOtherSeeds whether the operator has changed the seeds, and so may mean another cluster
+     */
+    DiscoveryRound.Result run(boolean hasOtherSeeds) {
         KnownServers servers = round.servers();
         List<InstanceKey> named = round.settings().replicas();
         Set<InstanceKey> visited = new LinkedHashSet<>();
         followSources(round.seeds(), visited);
         followSources(findKnown(false), visited);
-        // The seed decides which cluster is meant, so another system identifier there starts afresh.
+        // Another system identifier at the seeds starts afresh, unless the known primary is still running: the seed
+        // may then be a standby whose machine has been reinstalled.
         Set<String> clusters = systemIdsAt(round.seeds());
+        List<Problem> problems = new ArrayList<>();
         if (!clusters.isEmpty()
                 && servers.anyMatch(server -> server.identity().isKnown())
                 && !servers.anyMatch(
                         server -> clusters.contains(server.identity().serverId()))) {
-            servers.removeIf(_ -> true);
+            InstanceKey primary = hasOtherSeeds || !named.isEmpty() ? null : findRunningKnownPrimary();
+            if (primary == null) {
+                servers.removeIf(_ -> true);
+            } else {
+                clusters.clear();
+                problems.addAll(describeSeedsOfAnotherCluster(primary));
+            }
         }
         if (clusters.isEmpty()) {
             servers.all().forEach(server -> clusters.add(server.identity().serverId()));
@@ -56,11 +69,44 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
             recordPrimaries(primaries);
         }
         List<InstanceKey> hosts = findKnown(false).isEmpty() ? round.seeds() : findKnown(false);
+        if (named.isEmpty()) {
+            problems.addAll(findProblems(hosts));
+        }
         return new DiscoveryRound.Result(
                 Stream.concat(hosts.stream(), named.stream()).toList(),
                 named.stream().filter(replica -> !round.isIgnored(replica)).toList(),
-                named.isEmpty() ? findProblems(hosts) : List.of(),
+                problems,
                 null);
+    }
+
+    /** Returns a known primary that still answers as a primary with its system identifier; null if there is none. */
+    private @Nullable InstanceKey findRunningKnownPrimary() {
+        for (KnownServer server : round.servers().all()) {
+            PostgresReport report = poller.reportOf(server.address());
+            if (!server.isReplica()
+                    && report != null
+                    && !report.isStandby()
+                    && report.identity().serverId().equals(server.identity().serverId())) {
+                return server.address();
+            }
+        }
+        return null;
+    }
+
+    private List<Problem> describeSeedsOfAnotherCluster(InstanceKey primary) {
+        return round.seeds().stream()
+                .filter(seed -> poller.reportOf(seed) != null)
+                .map(seed -> new Problem(
+                        seed,
+                        ProbeFailureKind.NO_DATA,
+                        seed + " now leads to another cluster than that of the primary " + primary
+                                + ", which is still running. Until " + seed
+                                + " is rebuilt, jobs can continue without it: 'freno skip-host " + seed
+                                + "'. If your applications have moved to the other cluster, run 'freno forget-host "
+                                + primary + "'",
+                        "",
+                        true))
+                .toList();
     }
 
     private List<InstanceKey> findKnown(boolean isStandby) {

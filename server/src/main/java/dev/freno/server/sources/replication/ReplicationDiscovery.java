@@ -99,6 +99,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         KnownServers servers = new KnownServers(before, settings.seeds(), !login.isPrimaryConfigured(), poller);
         DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
+        boolean hasOtherSeeds = !before.seeds().equals(settings.seeds());
         DiscoveryRound.Result result;
         if (isMySql) {
             poller.poll(Stream.concat(
@@ -106,10 +107,10 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                             servers.addresses().stream()
                                     .filter(server -> settings.replicas().isEmpty() && !round.isIgnored(server)))
                     .toList());
-            servers.startAfreshIfClusterIsNew(!before.seeds().equals(settings.seeds()));
+            servers.startAfreshIfClusterIsNew(hasOtherSeeds);
             result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
         } else {
-            result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run();
+            result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run(hasOtherSeeds);
         }
         // Until a new seed has answered, it is open whether it belongs to the known cluster.
         boolean hasAnsweringSeed = settings.seeds().stream().anyMatch(seed -> poller.reportOf(seed) != null);

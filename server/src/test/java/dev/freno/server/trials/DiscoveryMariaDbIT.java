@@ -251,6 +251,20 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void mistypedSourceRefusesChecksWithItsOwnAdviceAfterItIsCorrected() {
+        int port = FreePorts.allocate();
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            first.execute("change master to master_host = '127.0.0.1', master_port = " + port);
+            node.awaitHost("127.0.0.1:" + port);
+            first.execute("reset replica all");
+            node.awaitRefusal("no server replicates from it any more", "freno forget-host 127.0.0.1:" + port);
+            node.run("forget-host", "127.0.0.1:" + port);
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
     void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");

@@ -244,6 +244,8 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             } else if (report != null && !isSplitOff(address, report)) {
                 Stream.ofNullable(findForeignSource(address, report)).forEach(problems::add);
                 problems.addAll(new MySqlReplicaFinder(round, poller, address, report).findProblems());
+            } else if (report == null && isAbandonedSource(server)) {
+                problems.add(describeAbandonedSource(address));
             } else if (report == null && !server.isReplica()) {
                 Stream.ofNullable(round.findUnansweredListing(address, poller.failureOf(address)))
                         .forEach(problems::add);
@@ -255,6 +257,29 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             problems.addAll(new SecondPrimaryFinder(round, poller).findProblems());
         }
         return problems;
+    }
+
+    /** Returns whether freno knows an address only from a replication channel that has been changed since. */
+    private boolean isAbandonedSource(KnownServer server) {
+        return !server.isReplica()
+                && !server.identity().isKnown()
+                && !round.seeds().contains(server.address())
+                && !round.servers().anyMatch(other -> {
+                    MySqlReport report = poller.reportOf(other.address());
+                    // A replica that is down may still have that channel.
+                    return report == null ? other.isReplica() : report.sources().contains(server.address());
+                });
+    }
+
+    private static Problem describeAbandonedSource(InstanceKey address) {
+        return new Problem(
+                address,
+                ProbeFailureKind.NO_DATA,
+                "a replica had the source " + address + ". freno has never been able to log in there, and no server"
+                        + " replicates from it any more. If that address was a mistake, or the server is gone for"
+                        + " good, run 'freno forget-host " + address + "'",
+                "",
+                true);
     }
 
     private static Problem describeHiddenReplica(KnownServer replica, InstanceKey other) {

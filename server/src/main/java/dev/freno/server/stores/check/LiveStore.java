@@ -7,6 +7,7 @@ import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -194,7 +195,8 @@ public final class LiveStore {
             if (host.status() == HostStatus.COUNTED
                     && host.reading() instanceof MetricReading.Failure failure
                     && !(aggregate instanceof MetricAggregate.Failed failed
-                            && !replacesFailureOf(host, failed.host()))) {
+                            && !replacesFailureOf(host, failed.host())
+                            && !explainsMissingReplicas(failure, failed.failure()))) {
                 return new MetricAggregate.Failed(host.host(), failure);
             }
         }
@@ -223,6 +225,15 @@ public final class LiveStore {
         return discovered.host().equals(host)
                 && discovered.reading() instanceof MetricReading.Failure failure
                 && failure.cause() == KnownProblem.UNWATCHABLE_REPLICA;
+    }
+
+    /**
+     * A primary whose only replica was pointed at another cluster is reported as "not a replica". The advice for that
+     * failure would be to skip or forget the primary, so the replica's failure is shown instead.
+     */
+    private static boolean explainsMissingReplicas(MetricReading.Failure discovered, MetricReading.Failure probed) {
+        return discovered.kind() == ProbeFailureKind.REPLICATION_BROKEN
+                && probed.kind() == ProbeFailureKind.NOT_A_REPLICA;
     }
 
     /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */

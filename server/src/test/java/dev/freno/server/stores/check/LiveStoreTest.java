@@ -2,6 +2,7 @@ package dev.freno.server.stores.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricReading;
@@ -44,6 +45,16 @@ final class LiveStoreTest {
     void metricIsNotCollectedUntilHostsAreDiscovered() {
         live.reaggregateIfReadingsExpired(at(10 * FRESHNESS));
         assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
+    }
+
+    @Test
+    void replicaOfAnotherClusterIsReportedRatherThanThePrimaryThatItHasLeft() {
+        live.setHosts(List.of(A, B), at(0));
+        live.recordReading(B, 0, new MetricReading.Value(0, 10), at(11));
+        live.recordReading(A, 0, new MetricReading.Failure(ProbeFailureKind.NOT_A_REPLICA, "", 10), at(11));
+        var foreignSource = new MetricReading.Failure(ProbeFailureKind.REPLICATION_BROKEN, "replicates from c", 10);
+        live.setDiscoveryFailures(List.of(new HostReading(B, HostStatus.COUNTED, 10, foreignSource)));
+        assertThat(aggregate()).isEqualTo(new MetricAggregate.Failed(B, foreignSource));
     }
 
     @Test

@@ -115,8 +115,8 @@ record UnreachedReplicaTracker(
                 source,
                 ProbeFailureKind.NO_DATA,
                 cause
-                        + ". Let it replicate from the primary. If it is gone for good, or was a program that reads the binary"
-                        + " log, run 'freno forget-host " + source
+                        + ". Let it replicate from the primary. If it is gone for good, has been rebuilt, or was a program that"
+                        + " reads the binary log, run 'freno forget-host " + source
                         + "', which forgets only the missing server and keeps "
                         + source + " in the store",
                 "",

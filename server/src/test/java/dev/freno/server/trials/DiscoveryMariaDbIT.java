@@ -265,6 +265,27 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void replicaThatGetsAnotherServerIdWithoutARestartIsStillWatched() {
+        long serverId = third.queryLong("select @@server_id");
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            third.execute("set global server_id = 101", "start replica");
+            Path folder = directory.resolve("known-servers");
+            eventually(
+                    "the new server_id among the known servers",
+                    () -> Files.readString(folder.toFile()
+                                    .listFiles((_, name) -> name.endsWith(".json"))[0]
+                                    .toPath())
+                            .contains("101@"));
+            expectWatched(node, third, first);
+        } finally {
+            third.execute("stop replica", "set global server_id = " + serverId);
+        }
+    }
+
+    @Test
     void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {
             node.run("throttle-app", "job");

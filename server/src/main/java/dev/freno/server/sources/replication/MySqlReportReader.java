@@ -29,9 +29,11 @@ final class MySqlReportReader {
     private static final int UNKNOWN_STATEMENT = 1064;
     private static final int MISSING_PRIVILEGE = 1227;
 
+    /** Reads the global {@code server_id}, because a MariaDB session keeps the value that it had at the login. */
     private static final String SERVER =
-            "select @@server_id as id, @@hostname as hostname, @@port as port, @@datadir as datadir,"
+            "select @@global.server_id as id, @@hostname as hostname, @@port as port, @@datadir as datadir,"
                     + " current_user() as account, ";
+
     private static final String MYSQL_SERVER =
             SERVER + "@@server_uuid as uuid, left(@@global.gtid_executed, 4096) as gtids";
     private static final String MARIADB_SERVER = SERVER + "@@global.gtid_current_pos as gtids";

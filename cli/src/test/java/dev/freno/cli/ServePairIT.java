@@ -94,7 +94,12 @@ class ServePairIT {
             lab.killPrimary();
             lab.promote(0);
             floating.redirectToPort(second.port());
-            freno.awaitAdvice(first.address(), "Start the former primary only with");
+            // Both servers have no value, and a refusal describes the one with the lower address.
+            freno.awaitAdvice(
+                    first.address(),
+                    first.port() < second.port()
+                            ? "Start the former primary only with"
+                            : "Find out which server your applications write to");
             freno.restart();
             freno.followAdvice("skip-host", first.address());
             freno.awaitAllowed();
@@ -128,7 +133,12 @@ class ServePairIT {
             freno.awaitAllowed();
             lab.killPrimary();
             second.execute("stop slave", "set global read_only = off", "create table shop.after_failover (id int)");
-            freno.awaitAdvice(first.address(), "Start the former primary only with");
+            // Both servers have no value, and a refusal describes the one with the lower address.
+            freno.awaitAdvice(
+                    first.address(),
+                    first.port() < second.port()
+                            ? "Start the former primary only with"
+                            : "Find out which server your applications write to");
             freno.followAdvice("skip-host", first.address());
             freno.awaitAllowed();
             freno.restart();

@@ -47,7 +47,8 @@ final class ScriptAdvisor {
     /** Returns the refusal to show: with a corrected script that is accepted, with steps, or without advice. */
     RefusedException addAdvice(RefusedException refusal, ScriptText script) throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
-        if (!refusal.advice().isEmpty()) {
+        // A missing privilege needs a GRANT. Other SQL that gets by without it may select other rows.
+        if (!refusal.advice().isEmpty() && refusal.reason() != Reason.MISSING_PRIVILEGE) {
             Outcome outcome = correct(new ScriptEdits(script, refusal.advice()).suggestedScript());
             causes.addAll(outcome.causes());
             if (outcome.isAccepted()) {

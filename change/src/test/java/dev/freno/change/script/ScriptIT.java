@@ -163,6 +163,33 @@ class ScriptIT extends ScriptContract {
         }
     }
 
+    /** Regression: beside the GRANT, freno suggested a move without the LIMIT, which would have moved all rows. */
+    @Test
+    void missingPrivilegeIsAnsweredWithTheGrantAndNoOtherStatement() {
+        DatabaseAccount user = new DatabaseAccount("moving_job", "secret");
+        server.execute(
+                "CREATE TABLE pasted.moved LIKE pasted.orders",
+                "CREATE USER moving_job IDENTIFIED BY 'secret'",
+                "GRANT ALL ON pasted.orders TO moving_job",
+                "GRANT ALL ON pasted.moved TO moving_job",
+                "GRANT ALL ON pasted.freno_jobs TO moving_job");
+        JobConnectionFactory sessions = () -> {
+            Connection connection = server.connect(user, "&allowPublicKeyRetrieval=true");
+            connection.setCatalog("pasted");
+            return connection;
+        };
+        String oldest = " WHERE id IN (SELECT id FROM (SELECT id FROM orders ORDER BY id LIMIT 2) oldest) AND {chunk}";
+        String move = "INSERT INTO moved SELECT * FROM orders" + oldest + "; DELETE FROM orders" + oldest;
+        try {
+            RefusedException refusal =
+                    catchThrowableOfType(RefusedException.class, () -> Script.validate(scriptTask(move), sessions));
+            assertThat(refusal).hasMessageContaining("GRANT SELECT").hasMessageNotContaining("body of a loop");
+            assertThat(refusal.advice()).isEmpty();
+        } finally {
+            server.execute("DROP USER moving_job", "DROP TABLE pasted.moved");
+        }
+    }
+
     @Test
     void fullTableScanInEachChunkIsAvoidedOrWarnedAbout() throws SQLException {
         createEvents("ANALYZE TABLE");

@@ -222,7 +222,8 @@ public final class ChunkCostProbe {
     /**
      * Before version 11.1, MariaDB runs the subqueries of a single-table {@code DELETE} or {@code UPDATE} once for each
      * row, although it turns those of a {@code SELECT} into a join. A job that reads its own table, has a key list or
-     * moves rows tests its condition with a {@code SELECT}.
+     * moves rows tests its condition with a {@code SELECT}. A statement with {@code {chunk}} in a subquery is sent as
+     * {@code DELETE t FROM t}, which becomes a join, too.
      */
     private boolean runsSubqueriesForEachRow(RowSelection query) throws SQLException {
         DatabaseMetaData server = connection.getMetaData();
@@ -231,7 +232,11 @@ public final class ChunkCostProbe {
                 || !plan.reasonToCollectKeysFirst().isEmpty()
                 || plan.kind() instanceof JobKind.Move
                 || (matching != null && matching.analysis().readsOwnTable());
+        boolean isSentAsJoin = matching == null
+                && query instanceof SqlStatement.Delete
+                && !query.span().source().tokenEquals(query.span().start() + 1, "FROM");
         return !testsWithSelect
+                && !isSentAsJoin
                 && query.factors().size() == 1
                 && server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion() < 1101;
     }

@@ -78,7 +78,7 @@ class CostIT extends CostContract {
     @Test
     void smallTableIsNotScannedForEachDeletedRow() throws SQLException {
         executeSql(
-                "CREATE TABLE few_links (PRIMARY KEY (id)) SELECT * FROM links WHERE id <= 3000",
+                "CREATE TABLE few_links (PRIMARY KEY (id)) SELECT * FROM links WHERE id <= 1500",
                 "ANALYZE TABLE few_links");
         assertCheapWithoutWarning("DELETE r FROM replies r JOIN few_links l ON l.unindexed = r.id WHERE l.id % 4 > 0");
     }

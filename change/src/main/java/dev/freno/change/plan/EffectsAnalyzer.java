@@ -6,7 +6,6 @@ import dev.freno.change.plan.Read.Purpose;
 import dev.freno.change.plan.Read.Rows;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Catalog.TriggerEvent;
-import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
@@ -23,6 +22,7 @@ import dev.freno.change.syntax.SqlStatement.MergeVerb;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * is used once, by one thread.
  */
 final class EffectsAnalyzer {
+    private static final String UNKNOWN_COLUMN_STATE = "42S22";
+
     private final Catalog catalog;
     private final ChunkedTable chunkedTable;
     private final List<ChunkedStatement> statements;
@@ -273,17 +275,20 @@ final class EffectsAnalyzer {
         }
     }
 
-    /** The server also accepts other names for a column: MySQL's {@code _rowid}, or a name that PostgreSQL truncates. */
+    /**
+     * Fails as the server does for an unknown column, but also for the other names that the server accepts for a column:
+     * MySQL's {@code _rowid}, or a name that PostgreSQL truncates.
+     */
     private void requireKnownColumns(TableId table, Set<String> assigned) throws SQLException {
         Set<String> known = Names.normalize(catalog.columns(table).stream()
                 .map(Catalog.ColumnDefinition::name)
                 .toList());
         for (String column : assigned) {
             if (!known.contains(column)) {
-                throw new RefusedException(
-                        RefusedException.Reason.UNKNOWN_EFFECTS,
+                throw new SQLSyntaxErrorException(
                         "freno finds no column " + column + " in " + table.displayName()
-                                + ". Write the name that the table's definition has");
+                                + ". Write the name that the table's definition has",
+                        UNKNOWN_COLUMN_STATE);
             }
         }
     }

@@ -274,7 +274,9 @@ class EffectsAnalyzerTest {
     /** Regression: {@code SET _rowid = _rowid + 100} moved rows into later chunks, which updated them again. */
     @Test
     void assignmentToAnotherNameOfAColumnIsRefused() throws SQLException {
-        assertThat(judge("UPDATE orders SET _rowid = 1 WHERE {chunk}")).isEqualTo("UNKNOWN_EFFECTS");
+        assertThatThrownBy(() -> judge("UPDATE orders SET _rowid = 1 WHERE {chunk}"))
+                .isInstanceOf(SQLException.class)
+                .hasMessageContaining("no column _rowid");
         String name = "c".repeat(63);
         catalog.column("orders", new ColumnDefinition(name, "", "", false));
         assertThat(judge("UPDATE orders SET " + name + " = (SELECT max(" + name + "x) FROM orders) WHERE {chunk}"))

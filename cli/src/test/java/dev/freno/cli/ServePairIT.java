@@ -119,7 +119,10 @@ class ServePairIT {
                 freno.awaitAdvice("127.0.0.1:" + floating.port(), "");
                 lab.promote(0);
                 floating.redirectToPort(second.port());
-                freno.followAdvice("forget-host", second.address());
+                // Until discovery has followed the address, a refusal can have other advice.
+                String advice = "run 'freno forget-host " + second.address() + "', which forgets only the missing";
+                eventually(advice, () -> freno.explain().getString("Text").contains(advice));
+                freno.runCommand("forget-host", second.address());
                 freno.awaitAllowed();
                 freno.restart();
                 freno.awaitAllowed();

@@ -126,7 +126,11 @@ final class ServedDatabase implements AutoCloseable {
     /** Waits until freno advises a command such as {@code skip-host} for the host, and runs that command. */
     void followAdvice(String advisedCommand, String host) {
         awaitAdvice(host, "freno " + advisedCommand);
-        try (FrenoProcess operator = startFreno(home, advisedCommand, host, "--server", "http://127.0.0.1:" + port)) {
+        runCommand(advisedCommand, host);
+    }
+
+    void runCommand(String name, String host) {
+        try (FrenoProcess operator = startFreno(home, name, host, "--server", "http://127.0.0.1:" + port)) {
             assertThat(operator.awaitExit()).as(operator.err()).isZero();
         }
     }

@@ -94,12 +94,7 @@ class ServePairIT {
             lab.killPrimary();
             lab.promote(0);
             floating.redirectToPort(second.port());
-            // Both servers have no value, and a refusal describes the one with the lower address.
-            freno.awaitAdvice(
-                    first.address(),
-                    first.port() < second.port()
-                            ? "Start the former primary only with"
-                            : "Find out which server your applications write to");
+            freno.awaitAdvice(first.address(), "Start the former primary only with");
             freno.restart();
             freno.followAdvice("skip-host", first.address());
             freno.awaitAllowed();

@@ -50,7 +50,7 @@ final class Scope {
     /** An equality that each row of {@code to}'s table must satisfy to have any effect on the query's result. */
     record Link(Reference from, Reference to) {}
 
-    /** One {@code SELECT} of a subquery: its only one, or an operand of its set operation. */
+    /** One {@code SELECT} of a subquery: the whole subquery, or one operand of a set operation. */
     record Branch(Query query, Scope scope) {}
 
     final TableDefinitions tables;

@@ -38,7 +38,7 @@ record Read(
         VALUE,
         /** It copies the rows. */
         COPY,
-        /** It assigns the columns, or passes them to a trigger. Both assume that no earlier chunk has changed them. */
+        /** The job assigns the columns or passes them to a trigger, so no earlier chunk may change them. */
         ORIGINAL
     }
 

@@ -127,7 +127,7 @@ public final class KnownClusterFile {
                     return;
                 }
             } catch (IOException | IllegalArgumentException damaged) {
-                // Each store reports its own damaged file.
+                // The store that owns the damaged file reports the damage.
                 LOG.debug("no servers adopted", damaged);
             }
         }

@@ -27,17 +27,17 @@ final class ExpectedStandbys {
     private @Nullable KnownStandbys ofPreviousCluster;
 
     /**
-     * What a primary reports about its past as a standby.
+     * The evidence that a primary was a standby before the promotion.
      *
-     * @param probableName the name that its settings would give it as a standby
+     * @param probableName the standby name that follows from the settings of that server
      */
     record FormerStandby(InstanceKey probableName, FormerRole role) {}
 
-    /** What a primary was before it started its timeline. */
+    /** The role of a primary before the current timeline began. */
     enum FormerRole {
-        /** It shows no trace of streaming replication, as after a point-in-time recovery. */
+        /** The server shows no trace of streaming replication, as after a point-in-time recovery. */
         NO_STANDBY,
-        /** It may have been a standby, but only under the name that its settings show. */
+        /** The server may have been a standby, but only under the name in the settings. */
         NAMED_STANDBY,
         /** A standby whose settings do not show under which name the former primary has listed it. */
         UNNAMED_STANDBY

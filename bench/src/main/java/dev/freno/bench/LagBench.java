@@ -106,7 +106,7 @@ final class LagBench extends Bench.ComparisonBench {
                     link.blockTraffic();
                 }),
                 new ReplicationScenario("replica of a stopped one", "last", () -> {
-                    lab.changeReplicationSource(1, lab.replica(0).port());
+                    lab.chainReplica(1, 0);
                     waitFourSeconds();
                     lab.stopReplicaSqlThread(0);
                 }),

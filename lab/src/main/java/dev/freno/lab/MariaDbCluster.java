@@ -133,12 +133,17 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
         primary().kill();
     }
 
-    /**
-     * Points a replica at another replication source on 127.0.0.1, such as another replica or a {@link FaultProxy} in
-     * front of the primary.
-     */
+    /** Points a replica at another replication source on 127.0.0.1, such as a {@link FaultProxy} for the primary. */
     public void changeReplicationSource(int index, int port) {
         replica(index).replicateFrom(port);
+    }
+
+    /** Makes a replica replicate from another replica, the relay. Replication must be running on the relay. */
+    public void chainReplica(int index, int relayIndex) {
+        // A source rejects a replica that is ahead of it, and the replica does not try again.
+        stopReplicaIoThread(index);
+        replica(relayIndex).awaitCaughtUp();
+        replica(index).replicateFrom(replica(relayIndex).port());
     }
 
     /**

@@ -90,7 +90,7 @@ class OwnHeartbeatsIT {
 
     @Test
     void chainedReplicaIsRefusedWhenItReceivesOnlyTheRelaysHeartbeats() {
-        lab.changeReplicationSource(1, lab.replica(0).port());
+        lab.chainReplica(1, 0);
         lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
         // P would reject a replica whose last GTID was written on R1.

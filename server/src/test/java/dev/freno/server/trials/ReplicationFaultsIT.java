@@ -79,7 +79,7 @@ class ReplicationFaultsIT {
 
     @Test
     void chainedReplicaIsRefusedWhenItsRelayStopsApplying() {
-        lab.changeReplicationSource(1, lab.replica(0).port());
+        lab.chainReplica(1, 0);
         onlyR2.awaitAllowed();
         lab.stopReplicaSqlThread(0);
         node.awaitLag(lab.replica(1), FAR_BEHIND);
@@ -219,7 +219,7 @@ class ReplicationFaultsIT {
     /** Regression: the local writes of R1 reached R2, which then also appeared up to date. */
     @Test
     void chainedReplicaIsRefusedWhenItReceivesOnlyTheRelaysLocalWrites() {
-        lab.changeReplicationSource(1, lab.replica(0).port());
+        lab.chainReplica(1, 0);
         onlyR2.awaitAllowed();
         lab.stopReplicaSqlThread(0);
         writeOnR1();

@@ -60,11 +60,7 @@ class DomainsIT {
         writeToDomainTwo();
         lab.repairAllServers();
         change(above, "ignore_domain_ids = (2)");
-        // Stop the writes first, because a source rejects a replica that is ahead of it.
-        lab.heartbeatWriter().pause();
-        lab.repairReplica(0);
-        lab.changeReplicationSource(1, above.port());
-        lab.heartbeatWriter().resume();
+        lab.chainReplica(1, 0);
         writeToDomainTwo();
         try (ProbedStore first = probing(above);
                 ProbedStore second = probing(below)) {
@@ -126,7 +122,10 @@ class DomainsIT {
         MariaDbTestServer between = lab.replica(0);
         MariaDbTestServer replica = lab.replica(1);
         InstanceKey host = parseAddress(replica.address());
-        change(replica, "do_domain_ids = (2)");
+        // A source rejects a replica that is ahead of it, so the first channel waits until the second one works.
+        replica.execute("stop slave", "change master to do_domain_ids = (2)");
+        lab.primary().execute("insert into meta.audit (m) values (0)");
+        lab.repairReplica(0);
         replica.execute(
                 "change master 'rest' to master_host='%s', master_port=%d, master_user='%s', master_password='%s',"
                                 .formatted(
@@ -135,7 +134,10 @@ class DomainsIT {
                                         lab.rootUser().name(),
                                         lab.rootUser().password())
                         + " master_use_gtid=slave_pos, master_ssl=0, ignore_domain_ids=(2)");
-        replica.execute("start all slaves");
+        replica.execute("start slave 'rest'");
+        Eventually.eventually(
+                "a row through the second channel", () -> replica.queryLong("select count(*) from meta.audit") == 1);
+        replica.execute("start slave ''");
         try (ProbedStore store = probing(replica)) {
             store.awaitValue(host, lag -> lag < SMALL);
             writeToDomainTwo();

@@ -619,6 +619,17 @@ paths:
       responses:
         '200': {description: All members, content: {application/json: {schema: {$ref: '#/components/schemas/Group'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /known-servers:
+    x-level: observe
+    get:
+      tags: [Node and group]
+      operationId: knownServers
+      summary: The servers that this node has found by replication, for the other nodes of its group.
+      responses:
+        '200':
+          description: For each store that finds its servers by replication, the content of its file of known servers
+          content: {application/json: {schema: {type: object}}}
+        default: {$ref: '#/components/responses/Refused'}
   /hostname:
     x-level: observe
     get:

@@ -6,6 +6,7 @@ import dev.freno.server.features.FeatureFactory;
 import dev.freno.server.features.alerts.AlertsFeatureFactory;
 import dev.freno.server.features.history.HistoryFeatureFactory;
 import dev.freno.server.features.journal.JournalFeatureFactory;
+import dev.freno.server.features.knownservers.KnownServersFeatureFactory;
 import dev.freno.server.features.live.WebPageFeatureFactory;
 import dev.freno.server.features.memcached.MemcachedFeatureFactory;
 import dev.freno.server.features.metrics.MetricsFeatureFactory;
@@ -28,6 +29,7 @@ public final class Features {
             new AlertsFeatureFactory(),
             new AccountWritesFeatureFactory(),
             new ShareDomainFeatureFactory(),
+            new KnownServersFeatureFactory(),
             new WebPageFeatureFactory());
 
     /** All kinds of stores and all features, for the configuration loader to read their keys. */

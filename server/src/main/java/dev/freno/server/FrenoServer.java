@@ -165,7 +165,15 @@ public final class FrenoServer implements AutoCloseable {
                 moments);
         HttpApi http = new HttpApi(vertx, parts, HttpLimits.DEFAULT);
         FeatureContext node = new FeatureContext(
-                name, parts, http, vertx, running::activeStores, events, features::addMetrics, Features.ALL);
+                name,
+                parts,
+                http,
+                vertx,
+                running::activeStores,
+                core.inventory()::replicationDiscoveries,
+                events,
+                features::addMetrics,
+                Features.ALL);
         features.setFeatures(
                 Features.ALL.stream().map(type -> type.createFeature(node)).toList());
         features.addRoutes(http.routes());

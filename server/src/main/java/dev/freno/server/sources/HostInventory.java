@@ -5,6 +5,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.net.BackgroundWorker;
+import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -130,6 +131,15 @@ public final class HostInventory implements AutoCloseable {
                 watched.closeSource();
             }
         });
+    }
+
+    /** Returns the running discoveries that follow replication. */
+    public List<ReplicationDiscovery> replicationDiscoveries() {
+        return List.copyOf(stores).stream()
+                .map(StoreHostInventory::source)
+                .filter(ReplicationDiscovery.class::isInstance)
+                .map(ReplicationDiscovery.class::cast)
+                .toList();
     }
 
     /** Fetches the host lists of all stores now, and periodically until {@link #close}. Call this method only once. */

@@ -1,6 +1,7 @@
 package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,13 @@ public record KnownStandbys(
                 ? ofPreviousCluster
                 : new KnownStandbys(systemIdAndTimeline, names, usedSlots);
         return new KnownStandbys(next.systemIdAndTimeline, next.names, next.usedSlots, previous);
+    }
+
+    /** Returns these standbys and those of another list, unless that list is of another cluster or timeline. */
+    public KnownStandbys withNamesOf(KnownStandbys other) {
+        Set<InstanceKey> all = new HashSet<>(names);
+        all.addAll(other.names);
+        return systemIdAndTimeline.equals(other.systemIdAndTimeline) ? withNames(all) : this;
     }
 
     public KnownStandbys withNames(Set<InstanceKey> latest) {

@@ -126,6 +126,10 @@ public final class StoreHostInventory {
         return deliveredFindings;
     }
 
+    HostDiscoverySource source() {
+        return source;
+    }
+
     /** Lets the source save its state from any thread. Blocks while a file is written. */
     void saveSourceState() {
         source.saveState();

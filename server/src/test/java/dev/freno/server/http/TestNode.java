@@ -186,7 +186,7 @@ public final class TestNode implements AutoCloseable {
                 clock);
         api = new HttpApi(vertx, parts, limits);
         FeatureContext node = new FeatureContext(
-                "127.0.0.1:10008", parts, api, vertx, List::of, events, features::addMetrics, Features.ALL);
+                "127.0.0.1:10008", parts, api, vertx, List::of, List::of, events, features::addMetrics, Features.ALL);
         features.setFeatures(
                 Features.ALL.stream().map(type -> type.createFeature(node)).toList());
         features.addRoutes(api.routes());

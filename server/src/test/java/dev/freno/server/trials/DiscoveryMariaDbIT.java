@@ -8,11 +8,6 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.TestClusterConfig;
-import dev.freno.server.Features;
-import dev.freno.server.config.ConfigLoader;
-import dev.freno.server.config.ConfigLoader.ConfigResult;
-import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,10 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -335,14 +327,8 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     @Test
     void allNodesOfAGroupDiscoverANewReplicaAndForgetARetiredOne() throws IOException {
         detach(third, first);
-        List<String> members = Stream.generate(() -> "127.0.0.1:" + FreePorts.allocate())
-                .limit(3)
-                .toList();
-        List<SeededNode> nodes = new ArrayList<>();
-        try {
-            for (String member : members) {
-                nodes.add(startMember(member, members));
-            }
+        try (SeededGroup group = SeededGroup.start(directory, SeededNode.mySqlStores(first.address(), ""))) {
+            List<SeededNode> nodes = group.nodes();
             nodes.getFirst().awaitAllowed();
             set.replicate(third, first);
             nodes.forEach(node -> node.awaitHost(third.address()));
@@ -351,11 +337,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
 
             // The last node is down during the command, and still has the replica in its file.
             nodes.getLast().close();
-            eventually(
-                    "a leader that accepts the command",
-                    () -> nodes.getFirst()
-                            .send("POST", "/forget-host/" + third.address())
-                            .startsWith("{\"StatusCode\":200"));
+            group.forgetHost(third.address());
             nodes.getLast().restart();
             for (SeededNode node : nodes) {
                 eventually(
@@ -367,11 +349,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
 
             // A command that a node has missed does not apply to a replica that has connected again since.
             nodes.getLast().close();
-            eventually(
-                    "a leader that accepts the command",
-                    () -> nodes.getFirst()
-                            .send("POST", "/forget-host/" + second.address())
-                            .startsWith("{\"StatusCode\":200"));
+            group.forgetHost(second.address());
             second.execute("stop replica");
             awaitUnlisted(second, first);
             nodes.getLast().restart();
@@ -380,8 +358,22 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
                     () -> isInFileOfEveryNode(second.address() + "@/forgotten"));
             nodes.getLast().restart();
             nodes.getLast().awaitHost(second.address());
-        } finally {
-            nodes.forEach(SeededNode::close);
+        }
+    }
+
+    @Test
+    void returningNodeLearnsOfAReplicaThatConnectedAndStoppedWhileTheNodeWasDown() throws IOException {
+        detach(third, first);
+        try (SeededGroup group = SeededGroup.start(directory, SeededNode.mySqlStores(first.address(), ""))) {
+            SeededNode absent = group.nodes().getLast();
+            absent.awaitHost(second.address());
+            absent.close();
+            set.replicate(third, first);
+            group.nodes().getFirst().awaitHost(third.address());
+            third.execute("stop replica");
+            awaitUnlisted(third, first);
+            absent.restart();
+            absent.awaitHost(third.address());
         }
     }
 
@@ -464,22 +456,5 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             }
         }
         return true;
-    }
-
-    private SeededNode startMember(String member, List<String> members) throws IOException {
-        Path own = Files.createTempDirectory(directory, "node-");
-        Path file = Files.writeString(own.resolve("freno.conf.json"), """
-                {"ListenHost": "127.0.0.1", "ListenPort": %d, "RaftBind": "%s", "RaftNodes": [%s], "RaftDataDir": "%s",
-                 "Stores": %s}
-                """.formatted(
-                        FreePorts.allocate(),
-                        member,
-                        members.stream().map(name -> '"' + name + '"').collect(Collectors.joining(", ")),
-                        own.resolve("state"),
-                        SeededNode.mySqlStores(first.address(), "")));
-        ConfigResult result =
-                ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS);
-        assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
-        return new SeededNode(((ConfigResult.Loaded) result).config());
     }
 }

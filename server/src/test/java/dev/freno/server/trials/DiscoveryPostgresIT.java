@@ -7,6 +7,7 @@ import dev.freno.lab.FreePorts;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,6 +48,27 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
             node.restart();
             node.awaitAllowed();
+        }
+    }
+
+    /** Anonymous clients may not read the known servers here, so the nodes have to use the group's secret. */
+    @Test
+    void returningNodeLearnsOfAStandbyThatConnectedAndStoppedWhileTheNodeWasDown() throws IOException {
+        String protection = "\"GroupSecret\": \"%s\", \"Anonymous\": \"ask\",".formatted("5e".repeat(32));
+        try (PostgresCluster cluster = startCluster(2)) {
+            PostgresServer late = cluster.standby(1);
+            late.stop();
+            String stores = SeededNode.postgresStores(cluster.primary().address());
+            try (SeededGroup group = SeededGroup.start(directory, stores, protection)) {
+                SeededNode absent = group.nodes().getLast();
+                absent.awaitHost("standby.standby0");
+                absent.close();
+                late.start();
+                group.nodes().getFirst().awaitHost("standby.standby1");
+                late.stop();
+                absent.restart();
+                absent.awaitHost("standby.standby1");
+            }
         }
     }
 

@@ -41,10 +41,14 @@ final class SeededNode implements AutoCloseable {
     }
 
     static SeededNode ofPostgres(Path directory, String seed) {
-        return startAlone(directory, """
+        return startAlone(directory, postgresStores(seed));
+    }
+
+    static String postgresStores(String seed) {
+        return """
                 {"PostgreSQL": {"User": "watcher", "Password": "secret", "Clusters": {"app": {
                   "ReplicationSettings": {"Seeds": ["%s"]}}}}}
-                """.formatted(seed));
+                """.formatted(seed);
     }
 
     /** @param keys further keys of the cluster, each followed by a comma */

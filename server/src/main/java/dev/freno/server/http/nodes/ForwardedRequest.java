@@ -79,6 +79,19 @@ public record ForwardedRequest(
                 client::isClosedOrAnswered);
     }
 
+    /** Creates a query that this node sends on its own behalf. Without a group secret, the query is anonymous. */
+    public static ForwardedRequest ownQuery(String target) {
+        return new ForwardedRequest(
+                AccessLevel.OBSERVE,
+                HttpMethod.GET,
+                target,
+                List.of(),
+                Caller.anonymous(AccessLevel.OBSERVE),
+                null,
+                Duration.ZERO,
+                () -> false);
+    }
+
     /** Returns whether this request changes state, and so must never be sent twice. */
     boolean isStateChanging() {
         return level.compareTo(AccessLevel.OPERATE) >= 0;

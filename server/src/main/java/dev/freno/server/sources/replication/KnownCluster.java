@@ -7,8 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * All that the discovery of one store keeps across a restart.
@@ -43,22 +41,66 @@ record KnownCluster(
     }
 
     /**
+     * Returns whether the servers of another member of the group can be added to these. Both nodes must have carried out
+     * the same {@code forget-host} commands and have seen the same PostgreSQL promotions, or a server would return that
+     * one of them has rightly dropped.
+     */
+    boolean isInStepWith(KnownCluster member) {
+        return Set.copyOf(seeds).equals(Set.copyOf(member.seeds))
+                && appliedCommands.equals(member.appliedCommands)
+                && standbys.systemIdAndTimeline().equals(member.standbys.systemIdAndTimeline());
+    }
+
+    /**
+     * Returns these servers and those that only another member of the group knows. A server that either node has
+     * superseded, because it has moved, is left out. The PostgreSQL standbys stay as they are.
+     */
+    KnownCluster withServersOf(KnownCluster member) {
+        List<KnownServer> all = new ArrayList<>();
+        Map<InstanceKey, ServerIdentity> moved = new HashMap<>(superseded);
+        for (KnownServer own : servers) {
+            if (member.hasSuperseded(own)) {
+                moved.put(own.address(), own.identity());
+            } else {
+                all.add(own.withUnreached(own.unreached().withRows(member.findUnreachedReplicasOf(own))));
+            }
+        }
+        Map<InstanceKey, ServerIdentity> retired = new HashMap<>(forgotten);
+        for (KnownServer other : member.servers) {
+            if (!hasSuperseded(other) && servers.stream().noneMatch(other::overlaps)) {
+                all.add(other);
+                retired.remove(other.address());
+            }
+        }
+        return new KnownCluster(seeds, all, retired, moved, appliedCommands, standbys);
+    }
+
+    private boolean hasSuperseded(KnownServer server) {
+        return !hasAddress(server.address())
+                && server.identity().isSameServerAs(superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
+    }
+
+    private List<UnreachedReplicas.Row> findUnreachedReplicasOf(KnownServer source) {
+        return servers.stream()
+                .filter(source::overlaps)
+                .flatMap(server -> server.unreached().confirmedRows().stream())
+                .toList();
+    }
+
+    /**
      * Returns these servers and those that another node has found in the same cluster. A server that was forgotten on
      * only one of the nodes stays known.
      */
     KnownCluster union(KnownCluster other, List<InstanceKey> latestSeeds) {
         List<KnownServer> all = new ArrayList<>(other.servers);
         servers.stream()
-                .filter(own -> other.servers.stream()
-                        .noneMatch(server -> server.hasAddress(own.address())
-                                || server.identity().isSameServerAs(own.identity())))
+                .filter(own -> other.servers.stream().noneMatch(own::overlaps))
                 .forEach(all::add);
         Map<InstanceKey, ServerIdentity> retired = new HashMap<>(servers.isEmpty() ? other.forgotten : forgotten);
         all.forEach(server -> retired.remove(server.address()));
         // After a promotion, the older list has the standby that is the primary now.
         KnownStandbys latest = standbys.systemIdAndTimeline().equals(other.standbys.systemIdAndTimeline())
-                ? other.standbys.withNames(Stream.concat(standbys.names().stream(), other.standbys.names().stream())
-                        .collect(Collectors.toSet()))
+                ? other.standbys.withNamesOf(standbys)
                 : other.standbys;
         return new KnownCluster(latestSeeds, all, retired, other.superseded, appliedCommands, latest);
     }

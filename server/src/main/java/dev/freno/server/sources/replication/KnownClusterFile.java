@@ -147,8 +147,13 @@ public final class KnownClusterFile {
     }
 
     static byte[] encode(KnownCluster cluster) {
-        JsonWriter json = JsonWriter.startObject()
-                .put("Version", VERSION)
+        JsonWriter json = JsonWriter.startObject();
+        writeFields(json, cluster);
+        return json.finish().toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    static void writeFields(JsonWriter json, KnownCluster cluster) {
+        json.put("Version", VERSION)
                 .put(
                         "Seeds",
                         cluster.seeds().stream().map(InstanceKey::toString).toList())
@@ -182,7 +187,6 @@ public final class KnownClusterFile {
         if (previous != null) {
             writeStandbyFields(json, PREVIOUS, previous);
         }
-        return json.finish().toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private static void writeStandbyFields(JsonWriter json, String prefix, KnownStandbys standbys) {
@@ -206,7 +210,10 @@ public final class KnownClusterFile {
     }
 
     static KnownCluster decode(byte[] bytes) throws IOException {
-        JsonFields json = JsonFields.parse(bytes);
+        return decode(JsonFields.parse(bytes));
+    }
+
+    static KnownCluster decode(JsonFields json) throws IOException {
         long version = json.getLong("Version", 0);
         if (version != VERSION || !(json.get("Servers") instanceof List)) {
             throw new IOException(

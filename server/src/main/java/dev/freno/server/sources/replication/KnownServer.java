@@ -30,6 +30,11 @@ record KnownServer(
         return address.equals(other) || aliases.contains(other);
     }
 
+    /** Returns whether another entry has this server's address or identity. */
+    boolean overlaps(KnownServer other) {
+        return other.hasAddress(address) || other.identity.isSameServerAs(identity);
+    }
+
     KnownServer withAddresses(InstanceKey latest, Set<InstanceKey> latestAliases) {
         return new KnownServer(latest, latestAliases, identity, isReplica, unreached);
     }

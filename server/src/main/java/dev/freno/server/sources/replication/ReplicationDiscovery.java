@@ -4,8 +4,11 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWritable;
 import dev.freno.server.sources.DiscoveredHosts;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.sources.HostDiscoverySource;
@@ -47,6 +50,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
 
     /** What the last round has found; null until the file has been read. */
     private @Nullable KnownCluster cluster;
+
+    /** The result of the last round for other nodes, whose requests must not wait for the lock; null before it. */
+    private volatile @Nullable KnownCluster published;
 
     private Set<InstanceKey> lastHosts = Set.of();
     private boolean isClosed;
@@ -122,7 +128,30 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 applied,
                 Objects.requireNonNull(standbys.get()));
         cluster = latest;
+        published = latest;
         return toDiscoveredHosts(result, latest.forgotten().keySet(), file.write(latest));
+    }
+
+    /** Returns the known servers in the format of their file, for other nodes; null before the first round has ended. */
+    public @Nullable JsonWritable exportKnownServers() {
+        KnownCluster latest = published;
+        return latest == null ? null : json -> KnownClusterFile.writeFields(json, latest);
+    }
+
+    /**
+     * Adds the servers that another member of the group has exported. Returns false, and adds nothing, while the two
+     * nodes are not {@linkplain KnownCluster#isInStepWith in step}. Waits for a running round.
+     *
+     * @throws IOException if the other member has a newer format
+     */
+    public synchronized boolean importKnownServers(JsonFields exported) throws IOException {
+        KnownCluster member = KnownClusterFile.decode(exported);
+        if (cluster == null || !cluster.isInStepWith(member)) {
+            return false;
+        }
+        cluster = cluster.withServersOf(member);
+        standbys.updateAndGet(known -> known.withNamesOf(member.standbys()));
+        return true;
     }
 
     /** Carries out the {@code forget-host} commands that are new, and returns all that have been carried out. */
@@ -171,6 +200,10 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 warning,
                 new ReplicationFindings(
                         result.replicas(), result.problems(), result.assumedPrimary(), forgotten, standbys));
+    }
+
+    public StoreKey storeKey() {
+        return store.key();
     }
 
     @Override

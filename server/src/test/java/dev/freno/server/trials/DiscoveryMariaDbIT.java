@@ -217,15 +217,7 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     void replicaThatIsPointedAtAnotherClusterWhileThePrimaryIsDownRefusesChecks() {
         try (MariaDbCluster other = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
                 SeededNode node = startNode()) {
-            DatabaseServer foreign = other.primary();
-            other.heartbeatWriter().close();
-            foreign.execute(
-                    "create user watcher identified by 'secret', copier identified by 'secret'",
-                    "grant replica monitor, replication master admin, process on *.* to watcher",
-                    "grant replication slave on *.* to copier",
-                    "set global server_id = 99, gtid_domain_id = 7",
-                    "reset master");
-            foreign.execute("create database if not exists app");
+            DatabaseServer foreign = prepareForeignPrimary(other);
             node.awaitAllowed();
             set.shutDown(first);
             set.replicate(third, foreign);
@@ -240,6 +232,41 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             node.run("forget-host", foreign.address());
             expectWatched(node, third, first);
         }
+    }
+
+    @Test
+    void adviceForAPrimaryWhoseOnlyReplicaFollowsAnotherClusterLeadsTheReplicaBack() {
+        detach(second, first);
+        try (MariaDbCluster other = MariaDbCluster.start(TestClusterConfig.ofReplicas(0));
+                SeededNode node = startNode()) {
+            DatabaseServer foreign = prepareForeignPrimary(other);
+            node.awaitAllowed();
+            node.awaitHost(third.address());
+            set.shutDown(first);
+            set.replicate(third, foreign);
+            node.awaitHost(foreign.address());
+            first.start();
+            node.awaitRefusal(first.address(), "If your applications write to this server, point the replicas at it");
+            third.execute(
+                    "stop replica",
+                    "set global gtid_slave_pos = '" + set.dump(first).position() + "'");
+            set.replicate(third, first);
+            node.run("skip-host", foreign.address());
+            expectWatched(node, third, first);
+        }
+    }
+
+    private static DatabaseServer prepareForeignPrimary(MariaDbCluster other) {
+        DatabaseServer foreign = other.primary();
+        other.heartbeatWriter().close();
+        foreign.execute(
+                "create user watcher identified by 'secret', copier identified by 'secret'",
+                "grant replica monitor, replication master admin, process on *.* to watcher",
+                "grant replication slave on *.* to copier",
+                "set global server_id = 99, gtid_domain_id = 7",
+                "reset master");
+        foreign.execute("create database if not exists app");
+        return foreign;
     }
 
     @Test

@@ -48,8 +48,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                 || failure == ProbeFailureKind.NOT_A_REPLICA
                 || (failure == ProbeFailureKind.TIMEOUT && problem == null);
         String adapted = controls.remembersServers() && failure == ProbeFailureKind.NOT_A_REPLICA && problem == null
-                ? "If the server should be a replica, start its replication. Until then, leave it out with `freno"
-                        + " skip-host`. If it has been promoted, skip the former primary instead."
+                ? "If your applications write to this server, point the replicas at it, and skip the other primary."
+                        + " Otherwise start its replication. Until then, leave it out with `freno skip-host`."
                 : controls.isFromFlags() ? RemediesForFlags.adapt(remedy, problem, failure) : remedy;
         if (problem == KnownProblem.STANDBY_MISSING && controls.remembersServers()) {
             adapted += controls.isFromFlags()

@@ -409,6 +409,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape</arg>
             <arg>-Werror</arg>
+            <!-- Otherwise the JVM generates classes at the first run of each string concatenation, which delays short commands. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

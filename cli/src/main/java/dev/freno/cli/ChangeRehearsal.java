@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.security.GeneralSecurityException;
+import java.text.NumberFormat;
+import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,9 +47,9 @@ final class ChangeRehearsal {
             "org/postgresql/Driver.class");
 
     private static final Pattern NEEDED_AFTER_LOGIN =
-            Pattern.compile("(dev/freno/(cli/(change|login|watch)|change|client"
+            Pattern.compile("(dev/freno/(cli/(change|login|terminal|watch)|change|client"
                     + "|core|server/(net|sources|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
-                    + "|org/postgresql/(core|hostchooser|jdbc|util))/.*\\.class");
+                    + "|org/postgresql(/(core|geometric|hostchooser|jdbc|util)|(?=/[A-Z])))/.*\\.class");
 
     private ChangeRehearsal() {}
 
@@ -66,6 +68,7 @@ final class ChangeRehearsal {
         for (String member : JARS) {
             preloadClassesFromJar(member);
         }
+        loadLocaleData();
         LogLevels.flushAndStop();
         System.exit(0);
     }
@@ -77,6 +80,12 @@ final class ChangeRehearsal {
             runCommand("change", database, STATEMENT);
             runCommand("change", database, "--delete-from=t", "--where=a < 1");
         }
+    }
+
+    /** PostgreSQL's driver needs these classes of the JDK after each login. */
+    private static void loadLocaleData() {
+        var _ = NumberFormat.getIntegerInstance();
+        var _ = new GregorianCalendar();
     }
 
     private static void runCommand(String... arguments) {

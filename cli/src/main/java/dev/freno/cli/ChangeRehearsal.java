@@ -82,7 +82,7 @@ final class ChangeRehearsal {
         }
     }
 
-    /** PostgreSQL's driver needs these classes of the JDK after each login. */
+    /** Loads the JDK's number formats and calendar, which PostgreSQL's driver needs after each login. */
     private static void loadLocaleData() {
         var _ = NumberFormat.getIntegerInstance();
         var _ = new GregorianCalendar();

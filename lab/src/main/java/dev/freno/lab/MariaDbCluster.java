@@ -140,7 +140,7 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
 
     /** Makes a replica replicate from another replica, the relay. Replication must be running on the relay. */
     public void chainReplica(int index, int relayIndex) {
-        // A source rejects a replica that is ahead of it, and the replica does not try again.
+        // If the replica is ahead of the relay, replication stops with error 1236 and is not retried.
         stopReplicaIoThread(index);
         replica(relayIndex).awaitCaughtUp();
         replica(index).replicateFrom(replica(relayIndex).port());

@@ -49,7 +49,7 @@ public record KnownStandbys(
         return new KnownStandbys(next.systemIdAndTimeline, next.names, next.usedSlots, previous);
     }
 
-    /** Returns these standbys and those of another list, unless that list is of another cluster or timeline. */
+    /** Returns the standbys of both lists. A list from another cluster or timeline adds no standbys. */
     public KnownStandbys withNamesOf(KnownStandbys other) {
         Set<InstanceKey> all = new HashSet<>(names);
         all.addAll(other.names);

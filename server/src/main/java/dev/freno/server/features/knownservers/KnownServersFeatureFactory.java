@@ -35,8 +35,8 @@ public final class KnownServersFeatureFactory implements FeatureFactory {
         private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
         /**
-         * For how long after its start a node imports servers. A member that appears later has been down for longer than
-         * this node, and its outdated servers must not stop the jobs.
+         * The time after a node's start during which the node imports database servers. A member that appears later may
+         * still list retired servers, and importing retired servers would stop all jobs.
          */
         private static final Duration IMPORT_PERIOD = Duration.ofMinutes(2);
 

@@ -41,9 +41,9 @@ record KnownCluster(
     }
 
     /**
-     * Returns whether the servers of another member of the group can be added to these. Both nodes must have carried out
-     * the same {@code forget-host} commands and have seen the same PostgreSQL promotions, or a server would return that
-     * one of them has rightly dropped.
+     * Returns whether this node may import the database servers of another member of the group. Both nodes must have
+     * applied the same {@code forget-host} commands and have seen the same PostgreSQL promotions. Otherwise the import
+     * would bring back a retired server or a promoted standby.
      */
     boolean isInStepWith(KnownCluster member) {
         return Set.copyOf(seeds).equals(Set.copyOf(member.seeds))
@@ -52,8 +52,8 @@ record KnownCluster(
     }
 
     /**
-     * Returns these servers and those that only another member of the group knows. A server that either node has
-     * superseded, because it has moved, is left out. The PostgreSQL standbys stay as they are.
+     * Returns the database servers that this node or another member of the group knows, without the old addresses of
+     * servers that have moved. The names of PostgreSQL standbys are not merged.
      */
     KnownCluster withServersOf(KnownCluster member) {
         List<KnownServer> all = new ArrayList<>();

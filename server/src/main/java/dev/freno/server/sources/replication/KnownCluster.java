@@ -47,8 +47,21 @@ record KnownCluster(
      */
     boolean isInStepWith(KnownCluster member) {
         return Set.copyOf(seeds).equals(Set.copyOf(member.seeds))
-                && appliedCommands.equals(member.appliedCommands)
+                && findLatestExpiryByHost().equals(member.findLatestExpiryByHost())
                 && standbys.systemIdAndTimeline().equals(member.standbys.systemIdAndTimeline());
+    }
+
+    /**
+     * Returns the expiry of the latest applied {@code forget-host} command for each host. A repeated command replaces the
+     * rule of the earlier command, so a node that was down meanwhile never applies the earlier one.
+     */
+    private Map<String, Long> findLatestExpiryByHost() {
+        Map<String, Long> expiries = new HashMap<>();
+        for (String command : appliedCommands) {
+            String[] expiryAndHost = command.split(" ", 2);
+            expiries.merge(expiryAndHost[expiryAndHost.length - 1], Long.parseLong(expiryAndHost[0]), Math::max);
+        }
+        return expiries;
     }
 
     /**

@@ -73,4 +73,16 @@ class KnownClusterTest {
                         new KnownCluster(SEEDS, servers, Map.of(), Map.of(), Set.of(), promoted)))
                 .noneMatch(own::isInStepWith);
     }
+
+    @Test
+    void nodeThatHasAppliedOnlyTheLastOfRepeatedForgetCommandsIsInStep() {
+        KnownCluster member = havingApplied("9 db3@/forgotten", "10 db3@/forgotten");
+        assertThat(havingApplied("10 db3@/forgotten").isInStepWith(member)).isTrue();
+        assertThat(havingApplied("9 db3@/forgotten").isInStepWith(member)).isFalse();
+        assertThat(havingApplied("10 db4@/forgotten").isInStepWith(member)).isFalse();
+    }
+
+    private static KnownCluster havingApplied(String... commands) {
+        return new KnownCluster(SEEDS, List.of(PRIMARY), Map.of(), Map.of(), Set.of(commands), KnownStandbys.NONE);
+    }
 }

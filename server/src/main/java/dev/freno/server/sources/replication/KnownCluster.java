@@ -75,7 +75,7 @@ record KnownCluster(
             if (member.hasSuperseded(own)) {
                 moved.put(own.address(), own.identity());
             } else {
-                all.add(own.withUnreached(own.unreached().withRows(member.findUnreachedReplicasOf(own))));
+                all.add(member.addUnreachedReplicasTo(own));
             }
         }
         Map<InstanceKey, ServerIdentity> retired = new HashMap<>(forgotten);
@@ -93,11 +93,11 @@ record KnownCluster(
                 && server.identity().isSameServerAs(superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
     }
 
-    private List<UnreachedReplicas.Row> findUnreachedReplicasOf(KnownServer source) {
-        return servers.stream()
+    private KnownServer addUnreachedReplicasTo(KnownServer source) {
+        return source.withUnreached(servers.stream()
                 .filter(source::overlaps)
-                .flatMap(server -> server.unreached().confirmedRows().stream())
-                .toList();
+                .map(KnownServer::unreached)
+                .reduce(source.unreached(), UnreachedReplicas::withConfirmedReplicasOf));
     }
 
     /**

@@ -42,4 +42,8 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
                 leastCount,
                 Stream.concat(rows.stream(), more.stream()).distinct().toList());
     }
+
+    UnreachedReplicas withConfirmedReplicasOf(UnreachedReplicas other) {
+        return new UnreachedReplicas(Math.max(leastCount, other.leastCount), rows).withRows(other.confirmedRows());
+    }
 }

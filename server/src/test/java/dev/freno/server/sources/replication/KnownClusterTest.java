@@ -85,4 +85,11 @@ class KnownClusterTest {
     private static KnownCluster havingApplied(String... commands) {
         return new KnownCluster(SEEDS, List.of(PRIMARY), Map.of(), Map.of(), Set.of(commands), KnownStandbys.NONE);
     }
+
+    @Test
+    void replicaThatWasOnlyCountedIsAddedToItsSource() {
+        KnownServer source = PRIMARY.withUnreached(new UnreachedReplicas(2, List.of()));
+        assertThat(knowing(PRIMARY).withServersOf(knowing(source)).servers()).containsExactly(source);
+        assertThat(knowing(source).withServersOf(knowing(PRIMARY)).servers()).containsExactly(source);
+    }
 }

@@ -72,7 +72,7 @@ record KnownCluster(
         List<KnownServer> all = new ArrayList<>();
         Map<InstanceKey, ServerIdentity> moved = new HashMap<>(superseded);
         for (KnownServer own : servers) {
-            if (member.hasSuperseded(own)) {
+            if (member.hasSuperseded(own) && acceptsNewAddress(own, member)) {
                 moved.put(own.address(), own.identity());
             } else {
                 all.add(member.addUnreachedReplicasTo(own));
@@ -86,6 +86,16 @@ record KnownCluster(
             }
         }
         return new KnownCluster(seeds, all, retired, moved, appliedCommands, standbys);
+    }
+
+    /**
+     * Returns whether another member has a server's {@code server_id} at an address that this node has not superseded.
+     * After a replica has moved and moved back, two nodes can each have superseded the address that the other one uses.
+     */
+    private boolean acceptsNewAddress(KnownServer own, KnownCluster member) {
+        return member.servers.stream()
+                .anyMatch(other ->
+                        other.identity().serverId().equals(own.identity().serverId()) && !hasSuperseded(other));
     }
 
     private boolean hasSuperseded(KnownServer server) {

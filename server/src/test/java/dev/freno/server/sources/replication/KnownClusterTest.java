@@ -92,4 +92,24 @@ class KnownClusterTest {
         assertThat(knowing(PRIMARY).withServersOf(knowing(source)).servers()).containsExactly(source);
         assertThat(knowing(source).withServersOf(knowing(PRIMARY)).servers()).containsExactly(source);
     }
+
+    @Test
+    void replicaThatHasMovedBackIsKeptAlthoughEachNodeHasSupersededOneAddress() {
+        KnownServer moved = server("db9", "2");
+        KnownCluster outdated = superseding(REPLICA, PRIMARY, moved);
+        KnownCluster current = superseding(moved, PRIMARY, REPLICA);
+        assertThat(outdated.withServersOf(current)).isEqualTo(outdated);
+        assertThat(current.withServersOf(outdated)).isEqualTo(current);
+    }
+
+    @Test
+    void replicaIsKeptIfTheMemberHasSupersededItWithoutASuccessor() {
+        KnownCluster own = knowing(PRIMARY, REPLICA);
+        assertThat(own.withServersOf(superseding(REPLICA, PRIMARY))).isEqualTo(own);
+    }
+
+    private static KnownCluster superseding(KnownServer old, KnownServer... servers) {
+        return new KnownCluster(
+                SEEDS, List.of(servers), Map.of(), Map.of(old.address(), old.identity()), Set.of(), KnownStandbys.NONE);
+    }
 }

@@ -25,6 +25,7 @@ import dev.freno.server.group.Group;
 import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.http.check.FastCheckTransport;
 import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.sources.replication.ReplicationDiscovery;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.StoreRegistry;
 import io.vertx.core.Future;
@@ -66,6 +67,8 @@ public final class TestNode implements AutoCloseable {
     public final Vertx vertx;
     public final HttpApi api;
     public final int port;
+    public final FeatureContext featureContext;
+    public final List<ReplicationDiscovery> discoveries = new CopyOnWriteArrayList<>();
 
     /** The node settings that only a few tests need to override. */
     private record Settings(List<GroupSecret> secrets, WebSettings web, CsrfProtection browsers) {
@@ -185,10 +188,19 @@ public final class TestNode implements AutoCloseable {
                 followed::warnings,
                 clock);
         api = new HttpApi(vertx, parts, limits);
-        FeatureContext node = new FeatureContext(
-                "127.0.0.1:10008", parts, api, vertx, List::of, List::of, events, features::addMetrics, Features.ALL);
-        features.setFeatures(
-                Features.ALL.stream().map(type -> type.createFeature(node)).toList());
+        featureContext = new FeatureContext(
+                "127.0.0.1:10008",
+                parts,
+                api,
+                vertx,
+                List::of,
+                () -> discoveries,
+                events,
+                features::addMetrics,
+                Features.ALL);
+        features.setFeatures(Features.ALL.stream()
+                .map(type -> type.createFeature(featureContext))
+                .toList());
         features.addRoutes(api.routes());
         events.setListener(features);
         port = await(api.start(0, 2));

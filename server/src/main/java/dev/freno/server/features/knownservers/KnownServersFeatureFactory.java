@@ -15,13 +15,14 @@ import dev.freno.server.net.JsonWriter;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The feature that serves this node's known servers, and imports those of the other nodes after the start. */
+/** The feature that serves this node's known servers, and imports those of the other nodes when a store starts. */
 public final class KnownServersFeatureFactory implements FeatureFactory {
     @Override
     public NodeFeature createFeature(FeatureContext node) {
@@ -34,26 +35,16 @@ public final class KnownServersFeatureFactory implements FeatureFactory {
         private static final String PATH = "/known-servers";
         private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-        /**
-         * The time after a node's start during which the node imports database servers. A member that appears later may
-         * still list retired servers, and importing retired servers would stop all jobs.
-         */
-        private static final Duration IMPORT_PERIOD = Duration.ofMinutes(2);
-
         private final FeatureContext node;
         private final BackgroundWorker worker;
-        private final long startNanos;
 
-        /** Only the worker's thread uses this set. */
-        private final Set<FinishedImport> finished = new HashSet<>();
-
-        private record FinishedImport(String member, ReplicationDiscovery discovery) {}
+        /** Only the worker's thread uses this map. */
+        private final Map<ReplicationDiscovery, ImportProgress> imports = new HashMap<>();
 
         KnownServersFeature(FeatureContext node) {
             this.node = node;
             this.worker =
                     new BackgroundWorker("freno-known-servers", node.parts().moments());
-            this.startNanos = node.parts().moments().now().nanos();
         }
 
         @Override
@@ -74,15 +65,20 @@ public final class KnownServersFeatureFactory implements FeatureFactory {
 
         @Override
         public void start() {
-            worker.executeAfter(RETRY_INTERVAL, this::importFromOtherMembers);
+            worker.runPeriodicallyAfterDelay(RETRY_INTERVAL, this::importFromOtherMembers);
         }
 
         private void importFromOtherMembers() {
-            if (node.parts().moments().now().nanos() - startNanos < IMPORT_PERIOD.toNanos()) {
-                worker.executeAfter(RETRY_INTERVAL, this::importFromOtherMembers);
-            }
-            if (node.discoveries().get().isEmpty()) {
+            List<ReplicationDiscovery> discoveries = node.discoveries().get();
+            imports.keySet().retainAll(Set.copyOf(discoveries));
+            if (discoveries.isEmpty()) {
                 return;
+            }
+            discoveries.forEach(discovery -> imports.putIfAbsent(discovery, new ImportProgress()));
+            // A node may be unable to query the members until 'freno group add' has run, or its backend is reachable.
+            if (node.parts().group().status().leader() != null) {
+                long nowNanos = node.parts().moments().now().nanos();
+                imports.values().forEach(progress -> progress.startPeriod(nowNanos));
             }
             List<PeerReply> replies = node.http()
                     .peerQueryClient()
@@ -99,25 +95,27 @@ public final class KnownServersFeatureFactory implements FeatureFactory {
             }
         }
 
-        private List<ReplicationDiscovery> findPendingImports(String member) {
-            return node.discoveries().get().stream()
-                    .filter(discovery -> !finished.contains(new FinishedImport(member, discovery)))
-                    .toList();
+        private Map<ReplicationDiscovery, ImportProgress> findPendingImports(String member) {
+            long nowNanos = node.parts().moments().now().nanos();
+            Map<ReplicationDiscovery, ImportProgress> pending = new HashMap<>(imports);
+            pending.values().removeIf(progress -> !progress.isPending(member, nowNanos));
+            return pending;
         }
 
         private void importFrom(PeerReply.Answered answer) {
             String member = answer.member().name();
             try {
                 JsonFields stores = JsonFields.parse(answer.body().getBytes());
-                for (ReplicationDiscovery discovery : findPendingImports(member)) {
+                for (var pending : findPendingImports(member).entrySet()) {
+                    ReplicationDiscovery discovery = pending.getKey();
                     String store = discovery.storeKey().toString();
                     if (stores.hasField(store) && discovery.importKnownServers(stores.getObject(store))) {
-                        finished.add(new FinishedImport(member, discovery));
+                        pending.getValue().recordFinished(member);
                     }
                 }
             } catch (IOException | IllegalArgumentException unreadable) {
                 LOG.warn("cannot read the known servers of {}: {}", member, unreadable.getMessage());
-                findPendingImports(member).forEach(discovery -> finished.add(new FinishedImport(member, discovery)));
+                imports.values().forEach(progress -> progress.recordFinished(member));
             }
         }
 

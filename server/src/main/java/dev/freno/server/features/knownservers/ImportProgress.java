@@ -14,6 +14,13 @@ final class ImportProgress {
     private static final Duration IMPORT_PERIOD = Duration.ofMinutes(2);
 
     private final Set<String> finishedMembers = new HashSet<>();
+
+    /**
+     * The members that have answered in time, but were not in step with this node. For example, a new node has no
+     * PostgreSQL timeline until {@code pg_hba.conf} permits its login, which may take longer than the import period.
+     */
+    private final Set<String> postponedMembers = new HashSet<>();
+
     private @Nullable Long periodStartNanos;
 
     /** Starts the import period, unless it has started before. */
@@ -25,10 +32,14 @@ final class ImportProgress {
 
     boolean isPending(String member, long nowNanos) {
         boolean isInPeriod = periodStartNanos == null || nowNanos - periodStartNanos < IMPORT_PERIOD.toNanos();
-        return !finishedMembers.contains(member) && isInPeriod;
+        return !finishedMembers.contains(member) && (isInPeriod || postponedMembers.contains(member));
     }
 
     void recordFinished(String member) {
         finishedMembers.add(member);
+    }
+
+    void recordPostponed(String member) {
+        postponedMembers.add(member);
     }
 }

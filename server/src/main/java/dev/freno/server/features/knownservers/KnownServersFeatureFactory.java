@@ -111,6 +111,8 @@ public final class KnownServersFeatureFactory implements FeatureFactory {
                     String store = discovery.storeKey().toString();
                     if (stores.hasField(store) && discovery.importKnownServers(stores.getObject(store))) {
                         pending.getValue().recordFinished(member);
+                    } else if (stores.hasField(store)) {
+                        pending.getValue().recordPostponed(member);
                     }
                 }
             } catch (IOException | IllegalArgumentException unreadable) {

@@ -142,4 +142,16 @@ class KnownServersFeatureTest {
         awaitAttempts(2);
         assertThat(hasReplica(ofNode)).isFalse();
     }
+
+    /** The node cannot import before its first round, like a node that cannot log in to a PostgreSQL primary yet. */
+    @Test
+    void memberThatHasAnsweredInTheImportPeriodIsQueriedUntilTheNodesAreInStep() {
+        addMemberToGroup();
+        node.discoveries.add(ofNode);
+        feature.start();
+        awaitAttempts(3);
+        node.moments.advance(LONGER_THAN_IMPORT_PERIOD);
+        awaitAttempts(2);
+        eventually("the imported replica", () -> hasReplica(ofNode));
+    }
 }

@@ -327,6 +327,41 @@ abstract class BusyDatabaseContract extends CheckpointContract
         assertThat(countRows("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
 
+    /** Regression: without SELECT on the archive, its types were not checked, and a move rounded 1.2345 to 1.2. */
+    @Test
+    void moveRefusesToRoundValuesInAnArchiveThatTheAccountCannotRead() throws SQLException {
+        // On PostgreSQL, "line" is also the name of a built-in type.
+        executeSql(
+                "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(10, 4), sold TIME(3))",
+                "CREATE TABLE rounded (id INT, net DECIMAL(10, 1), sold TIME(3))",
+                "CREATE TABLE seconds (id INT, net DECIMAL(10, 4), sold TIME(0))",
+                "CREATE TABLE line (id BIGINT, net DECIMAL(12, 5), sold TIME(6))",
+                "INSERT INTO prices VALUES (1, 1.2345, '10:00:00.123')",
+                "GRANT SELECT, DELETE ON prices TO busy_job",
+                "GRANT INSERT ON rounded TO busy_job",
+                "GRANT INSERT ON seconds TO busy_job",
+                "GRANT INSERT ON line TO busy_job");
+        if (!isPostgres()) {
+            // A move needs some right on the whole database, to see all foreign keys.
+            executeSql("GRANT UPDATE ON busy.* TO busy_job");
+        }
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> movePricesAsJobAccount("rounded"))
+                .withMessageContaining("net of rounded would round");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> movePricesAsJobAccount("seconds"))
+                .withMessageContaining("sold of seconds would round");
+        movePricesAsJobAccount("line");
+
+        assertThat(countRows("line WHERE net = 1.2345 AND sold = '10:00:00.123'"))
+                .isOne();
+    }
+
+    private void movePricesAsJobAccount(String archive) throws SQLException {
+        runToEnd(createJob(new ChangeTask.Delete("prices", "true", archive), connectionsForAccount(JOB)));
+    }
+
     /** Regression: a condition was checked only against its own statement's cascades, not those of later statements. */
     @Test
     void statementThatReadsATableWhichALaterStatementCascadesToIsRefused() throws SQLException {

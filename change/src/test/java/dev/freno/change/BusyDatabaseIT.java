@@ -97,6 +97,21 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("numbers")).isEqualTo(1_000);
     }
 
+    /** Regression: the types of invisible columns were not compared, so a move rounded their values. */
+    @Test
+    void moveRefusesToRoundAnInvisibleColumn() throws SQLException {
+        executeSql(
+                "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(10, 4) INVISIBLE, tax DECIMAL(10, 4))",
+                "CREATE TABLE old_net (id INT, net DECIMAL(10, 1), tax DECIMAL(10, 4))",
+                "CREATE TABLE old_tax (id INT, net DECIMAL(10, 4), tax DECIMAL(10, 1) INVISIBLE)");
+
+        for (String column : List.of("net", "tax")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("prices", "true", "old_" + column))))
+                    .withMessageContaining(column + " of old_" + column + " would round");
+        }
+    }
+
     /** Regression: text was truncated to the width of the archive's column, and the original rows were deleted. */
     @Test
     void moveDoesNotTruncateTextWithoutStrictMode() throws SQLException {

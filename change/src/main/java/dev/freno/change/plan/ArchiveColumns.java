@@ -63,13 +63,14 @@ public final class ArchiveColumns {
                             + " from it, and would lose " + lostColumn
                             + ". Move each of these tables in a job of its own");
         }
+        Map<String, ColumnType> types = dialect.declaredColumnTypes(connection, table);
+        Map<String, ColumnType> archiveTypes = dialect.declaredColumnTypes(connection, archive);
         // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
-        Map<String, ColumnType> types = Sql.readColumnTypes(connection, table);
-        Map<String, ColumnType> archiveTypes = readArchiveColumnTypes(connection, dialect, archive);
+        Set<String> visible = Sql.readColumnTypes(connection, table).keySet();
         List<String> stored = dialect.writableColumns(connection, table);
-        Set<String> columns = new LinkedHashSet<>(types.keySet());
+        Set<String> columns = new LinkedHashSet<>(visible);
         stored.stream()
-                .filter(invisible -> findColumn(dialect, types.keySet(), invisible) == null)
+                .filter(invisible -> findColumn(dialect, visible, invisible) == null)
                 .forEach(columns::add);
 
         List<String> copied = new ArrayList<>();
@@ -77,8 +78,11 @@ public final class ArchiveColumns {
         for (String column : columns) {
             if (findColumn(dialect, writable, column) != null) {
                 copied.add(column);
-                String target = findColumn(dialect, archiveTypes.keySet(), column);
-                checkPrecision(archive, column, types.get(column), target == null ? null : archiveTypes.get(target));
+                checkPrecision(
+                        archive,
+                        column,
+                        requireType(dialect, table, types, column),
+                        requireType(dialect, archive, archiveTypes, column));
             } else if (findColumn(dialect, stored, column) != null) {
                 // Report only stored columns as missing from the archive. A generated column can be computed again.
                 missing.add(unquote(column));
@@ -95,13 +99,18 @@ public final class ArchiveColumns {
                 + dialect.identityOverrideClause() + " SELECT " + names + " FROM " + table;
     }
 
-    /** Returns the archive table's column types; empty if the account has no {@code SELECT} privilege on that table. */
-    private static Map<String, ColumnType> readArchiveColumnTypes(
-            Connection connection, Dialect dialect, String archive) throws SQLException {
-        String name = dialect.quotedTableName(connection, archive);
-        return Sql.isStatementAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
-                ? Sql.readColumnTypes(connection, name)
-                : Map.of();
+    /** Refuses the move if the catalog lacks a column's type, because the check for rounding would be impossible. */
+    private static ColumnType requireType(Dialect dialect, String table, Map<String, ColumnType> types, String column) {
+        String name = findColumn(dialect, types.keySet(), column);
+        ColumnType type = name == null ? null : types.get(name);
+        if (type == null) {
+            throw new RefusedException(
+                    Reason.LOSES_DATA,
+                    "the catalog shows no type for the column " + unquote(column) + " of " + unquote(table)
+                            + ", so freno cannot check whether the move would round its values. Write the move as"
+                            + " INSERT … SELECT and DELETE: nothing was changed");
+        }
+        return type;
     }
 
     /** MySQL and MariaDB compare the names of columns without regard to case. */
@@ -118,12 +127,8 @@ public final class ArchiveColumns {
      * Refuses an archive column with fewer decimal places: servers reject a text that is too long, but silently round
      * numbers and times.
      */
-    private static void checkPrecision(
-            String archive, String column, @Nullable ColumnType source, @Nullable ColumnType target) {
-        if (source != null
-                && target != null
-                && decimalPlaces(target) < decimalPlaces(source)
-                && bothTypesHaveDecimalPlaces(source, target)) {
+    private static void checkPrecision(String archive, String column, ColumnType source, ColumnType target) {
+        if (decimalPlaces(target) < decimalPlaces(source) && bothTypesHaveDecimalPlaces(source, target)) {
             throw new RefusedException(
                     Reason.LOSES_DATA,
                     "the column " + unquote(column) + " of " + archive

@@ -1,11 +1,13 @@
 package dev.freno.change.sql;
 
+import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,13 @@ public interface Dialect {
 
     /** Returns a table's non-generated columns, quoted if necessary; empty if there is no such table. */
     List<String> writableColumns(Connection connection, String table) throws SQLException;
+
+    /**
+     * Returns the types of a table's columns, including invisible ones, by quoted column name. Does not need the
+     * {@code SELECT} privilege, which an account may lack on an archive table. The result is exact for numbers and times;
+     * other types may be reported as {@link java.sql.Types#OTHER}.
+     */
+    Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException;
 
     /** Returns whether a table or view with this name is visible to the session. */
     default boolean hasTable(Connection connection, String name) throws SQLException {

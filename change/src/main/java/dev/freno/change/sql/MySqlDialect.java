@@ -1,13 +1,16 @@
 package dev.freno.change.sql;
 
+import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,6 +79,38 @@ final class MySqlDialect implements Dialect {
                 .stream()
                 .map(MySqlDialect::quoteIdentifier)
                 .toList();
+    }
+
+    @Override
+    public Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException {
+        String select = "SELECT column_name, data_type, COALESCE(numeric_precision, 0) AS digits,"
+                + " COALESCE(numeric_scale, datetime_precision, 0) AS places"
+                + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?";
+        Map<String, ColumnType> types = new HashMap<>();
+        for (Map<String, String> column :
+                Sql.queryRows(connection, select, schemaOf(connection, table), unqualifiedName(table))) {
+            types.put(
+                    quoteIdentifier(column.getOrDefault("column_name", "")),
+                    new ColumnType(
+                            toJdbcType(column.getOrDefault("data_type", "")),
+                            Integer.parseInt(column.getOrDefault("digits", "")),
+                            Integer.parseInt(column.getOrDefault("places", ""))));
+        }
+        return types;
+    }
+
+    private static int toJdbcType(String dataType) {
+        return switch (dataType) {
+            case "tinyint", "smallint", "mediumint", "int" -> Types.INTEGER;
+            case "bigint" -> Types.BIGINT;
+            case "decimal" -> Types.DECIMAL;
+            case "float" -> Types.REAL;
+            case "double" -> Types.DOUBLE;
+            case "date", "year" -> Types.DATE;
+            case "time" -> Types.TIME;
+            case "datetime", "timestamp" -> Types.TIMESTAMP;
+            default -> Types.OTHER;
+        };
     }
 
     /** Runs a catalog query whose parameters are a table's schema and name, and returns the result's first column. */

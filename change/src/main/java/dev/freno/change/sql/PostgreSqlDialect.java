@@ -1,5 +1,6 @@
 package dev.freno.change.sql;
 
+import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
@@ -83,6 +84,16 @@ public final class PostgreSqlDialect implements Dialect {
     @Override
     public List<String> writableColumns(Connection connection, String table) throws SQLException {
         return Sql.queryColumn(connection, COLUMNS, regclassName(table));
+    }
+
+    /** Expands a {@code NULL} of the table's row type, which needs no privilege on the table, and resolves domains. */
+    @Override
+    public Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException {
+        String rowType = Sql.queryString(
+                connection,
+                "SELECT reltype::regtype::text FROM pg_class WHERE oid = to_regclass(?)",
+                regclassName(table));
+        return Sql.readColumnTypes(connection, "(SELECT (NULL::" + rowType + ").*) empty_row");
     }
 
     @Override

@@ -296,9 +296,8 @@ public final class ChangeJob implements AutoCloseable {
         confirmEarlierJobs(reconnects);
         ChunkExecutor started = chunks;
         if (!checkpointStorage().store().isDurable()) {
-            if (started != null && !serverIdentity.equals(currentServerIdentity)) {
-                notices.accept("there was a failover. If the new primary lacked the last chunks,"
-                        + " run the job again when it is done");
+            if ((started != null || earlierCheckpoint != null) && !serverIdentity.equals(currentServerIdentity)) {
+                reportFailoverWithoutCheckpoint();
             }
         } else if (started != null) {
             SavedCheckpoint saved = transactions.runReadOnly(
@@ -319,6 +318,20 @@ public final class ChangeJob implements AutoCloseable {
         serverIdentity = currentServerIdentity;
         isCheckpointStale = false;
         cleanup = null;
+    }
+
+    /**
+     * Stops a job that is safe to repeat, because only a second run finds the rows of chunks that the new primary lacks.
+     * Any other job continues, because it could be neither resumed nor repeated. The command line refuses to start
+     * such a job without a checkpoint.
+     */
+    private void reportFailoverWithoutCheckpoint() {
+        String problem = "after a failover, the server may lack the last chunks, and this job has no checkpoint in"
+                + " freno_jobs that would show it";
+        if (processesNoRowTwice() || checkpointStorage().afterStop() == StepResult.RestartBehavior.REPEATS_SAFELY) {
+            throw new JobStoppedException(problem + ". Run the job again: it starts from the first row");
+        }
+        notices.accept(problem + ". Check the rows when the job is done: a second run could change rows twice");
     }
 
     private StepResult startChunkExecution() throws SQLException {

@@ -112,6 +112,28 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         }
     }
 
+    /** Regression: the job continued behind the chunks that a failover had lost, and reported that it was done. */
+    @Test
+    void purgeWithoutACheckpointStopsAfterAFailover() throws SQLException {
+        executeSql("GRANT SELECT, DELETE ON numbers TO busy_job");
+        ChangeTask purge = new ChangeTask.Delete("numbers", "true", null);
+        ChangeJob job = createJob(purge, connectionsForAccount(JOB));
+        runOneChunk(job);
+        job.close();
+        runOneChunk(job); // A new connection to the same server is no failover.
+        job.close();
+        long serverId = server().queryLong("SELECT @@server_id");
+        executeSql("INSERT INTO numbers VALUES (1)", "SET GLOBAL server_id = " + (serverId + 1));
+        try {
+            assertThatRuntimeException().isThrownBy(() -> runToEnd(job)).withMessageContaining("Run the job again");
+        } finally {
+            executeSql("SET GLOBAL server_id = " + serverId);
+        }
+
+        runToEnd(createJob(purge, connectionsForAccount(JOB)));
+        assertThat(countRows("numbers")).isZero();
+    }
+
     /** Regression: text was truncated to the width of the archive's column, and the original rows were deleted. */
     @Test
     void moveDoesNotTruncateTextWithoutStrictMode() throws SQLException {

@@ -91,7 +91,7 @@ public final class ChangeRun {
     }
 
     /**
-     * Runs all jobs of the command. In a dry run, changes one chunk of each job and rolls it back.
+     * Runs all jobs of the command. In a dry run, changes a few chunks of each job and rolls them back.
      *
      * @return false if the deadline or {@link #stop} has ended the run early
      * @throws IOException with a message for the user

@@ -7,7 +7,7 @@ import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** The dry run of one job: changes one chunk, rolls it back, and prints what a real run would do. Not thread-safe. */
+/** The dry run of one job: changes a few chunks, rolls them back, and prints what a real run would do. Not thread-safe. */
 final class JobDryRun {
     private final ChangeSettings change;
     private final ChangeJob job;

@@ -99,7 +99,7 @@ public final class ChangeCommand extends FrenoCommand {
     @Option(
             names = "--dry-run",
             description =
-                    "Change one chunk and roll it back; show some of the rows, and estimate the time if possible.")
+                    "Change up to four chunks and roll them back; show some of the rows, and estimate the time if possible.")
     private boolean dryRun;
 
     @Option(

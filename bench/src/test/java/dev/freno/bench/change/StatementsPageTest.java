@@ -116,7 +116,9 @@ class StatementsPageTest {
                         "A clause that is not in freno's grammar",
                         """
                         freno runs only clauses whose effect in chunks is known. Among the others are `FOR SYSTEM_TIME`, `FOR PORTION OF`,
-                        `WHERE CURRENT OF`, `TABLESAMPLE` without `REPEATABLE`, executable comments, and the hint `SET_VAR`.
+                        `WHERE CURRENT OF`, `TABLESAMPLE` without `REPEATABLE`, executable comments, and the hint `SET_VAR`, unless it sets
+                        `optimizer_switch`, `range_optimizer_max_mem_size`, `sort_buffer_size`, `join_buffer_size`, `read_buffer_size`,
+                        `read_rnd_buffer_size`, `tmp_table_size` or `max_heap_table_size`. freno accepts the hint for these variables, and ignores it.
 
                         **Instead:** write the statement without the clause that the message quotes. To set a variable, put `SET` before the
                         statement.

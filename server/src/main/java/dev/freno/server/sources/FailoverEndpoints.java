@@ -34,6 +34,10 @@ final class FailoverEndpoints<P> {
         this.moments = moments;
     }
 
+    List<P> endpoints() {
+        return endpoints;
+    }
+
     /** Returns the host list of the first endpoint that responds. If all fail, the exception lists every error. */
     DiscoveredHosts fetchFromFirstAvailable(EndpointQuery<P> query, Duration deadline) throws FetchException {
         long end = moments.now().nanos() + deadline.toNanos();

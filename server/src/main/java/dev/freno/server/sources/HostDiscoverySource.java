@@ -31,6 +31,12 @@ public interface HostDiscoverySource {
         return HostControls.CONFIGURATION;
     }
 
+    /**
+     * Ends the long pauses after aborted MySQL logins, because the operator may have fixed an account or a certificate.
+     * Does not wait for a running fetch.
+     */
+    default void retryAbortedLogins() {}
+
     /** Writes to disk what has changed since the last fetch. Does not wait for a running fetch. */
     default void saveState() {}
 

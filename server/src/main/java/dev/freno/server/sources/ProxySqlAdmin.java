@@ -4,6 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.AbortedLoginBackoff;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
@@ -35,12 +36,18 @@ final class ProxySqlAdmin {
     private final InstanceKey address;
     private final MySqlConnector login;
     private final ProxyResponseCache<ConnectionPoolTable> answer;
+    private final TimeSource moments;
+    private final AbortedLoginBackoff abortedLogins = new AbortedLoginBackoff();
+
+    /** The reason to report during the pause after an aborted login. Guarded by the lock of the response cache. */
+    private String lastFailure = "";
 
     /** The address, credentials and TLS settings of a ProxySQL admin interface. */
     record AdminLogin(InstanceKey address, String user, Secret password, TlsSettings tls) {}
 
     ProxySqlAdmin(AdminLogin access, TimeSource moments) {
         this.address = access.address();
+        this.moments = moments;
         this.login = new MySqlConnector(
                 new MySqlConnector.Account(access.user(), access.password(), "stats", "", access.tls()),
                 LIMIT,
@@ -54,14 +61,27 @@ final class ProxySqlAdmin {
         return answer.getOrFetch(limit);
     }
 
+    void retryAbortedLogin() {
+        abortedLogins.cancelPause();
+    }
+
     private ConnectionPoolTable queryPoolTable() throws FetchException {
+        long beganNanos = moments.now().nanos();
+        if (!abortedLogins.isLoginDue(beganNanos)) {
+            throw new FetchException(lastFailure);
+        }
+        MySqlFailure failure;
         try (MySqlConnection connection = login.connectWithoutSessionSetup(address)) {
+            abortedLogins.recordSuccess();
             return new ConnectionPoolTable(connection.query(ConnectionPoolTable.SQL, ConnectionPoolTable.MAX_ROWS));
         } catch (IOException e) {
-            throw new FetchException(MySqlFailure.of(e).detail());
+            failure = MySqlFailure.of(e);
         } catch (SQLException e) {
-            throw new FetchException(MySqlFailure.of(e).detail());
+            failure = MySqlFailure.of(e);
         }
+        abortedLogins.recordFailure(failure.retry(), beganNanos);
+        lastFailure = failure.detail();
+        throw new FetchException(lastFailure);
     }
 
     @Override

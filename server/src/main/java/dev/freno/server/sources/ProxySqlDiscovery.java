@@ -91,6 +91,11 @@ final class ProxySqlDiscovery implements HostDiscoverySource {
     }
 
     @Override
+    public void retryAbortedLogins() {
+        admins.endpoints().forEach(ProxySqlAdmin::retryAbortedLogin);
+    }
+
+    @Override
     public String describe() {
         return "ProxySQL hostgroup " + settings.hostgroup();
     }

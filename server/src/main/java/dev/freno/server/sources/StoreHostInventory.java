@@ -130,6 +130,11 @@ public final class StoreHostInventory {
         return source;
     }
 
+    /** Lets the next fetch log in even if an earlier login was aborted. May be called from any thread. */
+    public void retryAbortedLogins() {
+        source.retryAbortedLogins();
+    }
+
     /** Lets the source save its state from any thread. Blocks while a file is written. */
     void saveSourceState() {
         source.saveState();

@@ -194,6 +194,8 @@ public final class RunningStores implements AutoCloseable {
         pending.values().forEach(running -> running.store().retryRefusedLogins());
         Map<StoreKey, StartedStore> startedStores = startStores(newStores, removedStores);
         pending.putAll(startedStores);
+        serving.values().forEach(running -> running.hosts().retryAbortedLogins());
+        pending.values().forEach(running -> running.hosts().retryAbortedLogins());
         updateStoreRegistry();
         stopStores(removedStores);
         for (StartedStore next : startedStores.values()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.sources.ProxySqlAdmin.ConnectionPoolTable;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,24 @@ class ProxySqlAdminIT {
             assertThatThrownBy(() -> fetch(7, admin).get(LONG.toSeconds(), SECONDS))
                     .hasMessageContaining(admin.key() + ": ")
                     .hasMessageContaining("ProxySQL Admin Error: no such table");
+        }
+    }
+
+    @Test
+    void abortedLoginsAreRepeatedAfterGrowingPauses() {
+        AtomicLong nowNanos = new AtomicLong();
+        try (HostDiscoveryFactory factory = new HostDiscoveryFactory(vertx, () -> new Moment(nowNanos.get(), 0));
+                ScriptedMySqlServer admin = admin("8.0.27", List.of()).requestingCleartextPassword()) {
+            HostDiscoverySource source = factory.create(FakeProxySqlPoolTable.discoverySettings(7, admin.key()));
+            for (int second = 0; second < 70; second++) {
+                assertThatThrownBy(() -> source.fetchHosts(LONG)).hasMessageContaining("clear");
+                nowNanos.addAndGet(SECONDS.toNanos(1));
+            }
+            assertThat(admin.connectionCount()).isEqualTo(7);
+
+            source.retryAbortedLogins();
+            assertThatThrownBy(() -> source.fetchHosts(LONG)).hasMessageContaining("clear");
+            assertThat(admin.connectionCount()).isEqualTo(8);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
 import java.time.Duration;
 
@@ -23,14 +24,20 @@ public interface DiscoveryLogin {
         private static final long serialVersionUID = 1;
 
         private final ProbeFailureKind kind;
+        private final ReconnectPolicy retry;
 
-        public LoginException(ProbeFailureKind kind, String detail) {
+        public LoginException(ProbeFailureKind kind, String detail, ReconnectPolicy retry) {
             super(detail, null, false, false);
             this.kind = kind;
+            this.retry = retry;
         }
 
         ProbeFailureKind kind() {
             return kind;
+        }
+
+        ReconnectPolicy retryPolicy() {
+            return retry;
         }
     }
 }

@@ -202,6 +202,11 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                         result.replicas(), result.problems(), result.assumedPrimary(), forgotten, standbys));
     }
 
+    @Override
+    public void retryAbortedLogins() {
+        mySql.retryAbortedLogins();
+    }
+
     public StoreKey storeKey() {
         return store.key();
     }

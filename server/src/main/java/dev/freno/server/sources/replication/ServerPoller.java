@@ -4,6 +4,8 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.net.AbortedLoginBackoff;
+import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +36,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     private final DiscoveryLogin login;
     private final ReportReader<R> reader;
     private final TimeSource moments;
-    private final Map<InstanceKey, Session> sessions = new HashMap<>();
+    private final Map<InstanceKey, Session> sessions = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Session> polledInRound = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("freno-discovery-", 0).factory());
@@ -68,8 +71,16 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         sessions.values().stream()
                 .filter(session -> !polledInRound.containsKey(session.address))
                 .forEach(Session::disconnect);
-        sessions.keySet().retainAll(polledInRound.keySet());
+        long nowNanos = moments.now().nanos();
+        sessions.values()
+                .removeIf(session ->
+                        !polledInRound.containsKey(session.address) && !session.abortedLogins.hasRecentAbort(nowNanos));
         polledInRound.clear();
+    }
+
+    /** Ends the long pauses after aborted logins. Unlike the other methods, this one may be called from any thread. */
+    void retryAbortedLogins() {
+        sessions.values().forEach(session -> session.abortedLogins.cancelPause());
     }
 
     /** Polls those of the addresses that this round has not polled yet, side by side. */
@@ -124,6 +135,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     private final class Session {
         private final InstanceKey address;
         private final RetryTimer nextLogin = new RetryTimer();
+        private final AbortedLoginBackoff abortedLogins = new AbortedLoginBackoff();
         private @Nullable SqlConnection connection;
         private @Nullable R report;
         private @Nullable PollFailure failure;
@@ -143,7 +155,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
 
         void poll() {
             attemptStartNanos = moments.now().nanos();
-            boolean mayLogIn = nextLogin.isDue(attemptStartNanos);
+            boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isLoginDue(attemptStartNanos);
             if (mayLogIn && report != null && report.lacksPrivilege()) {
                 disconnect();
             }
@@ -162,6 +174,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                     nextLogin.postpone(moments.now().nanos());
                     open = login.openConnection(address, TIMEOUT, moments);
                     connection = open;
+                    abortedLogins.recordSuccess();
                 }
                 R latest = reader.read(open);
                 report = latest;
@@ -172,10 +185,12 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                 }
                 return true;
             } catch (DiscoveryLogin.LoginException refused) {
-                if (!refused.kind().isLoginRefused()) {
-                    // Pause only after a refused login. A server that was down must be found as soon as it is back.
+                if (!refused.kind().isLoginRefused() || refused.retryPolicy() == ReconnectPolicy.RARELY) {
+                    // Pause only after a refused login. A server that was down must be found as soon as it is back,
+                    // and an aborted login has its own, longer pauses.
                     nextLogin.reset();
                 }
+                abortedLogins.recordFailure(refused.retryPolicy(), attemptStartNanos);
                 recordFailure(refused.kind(), refused);
             } catch (SQLException | IllegalArgumentException failed) {
                 recordFailure(ProbeFailureKind.QUERY, failed);

@@ -62,7 +62,7 @@ public final class ServerException extends Exception {
         return kind;
     }
 
-    ReconnectPolicy retryPolicy() {
+    public ReconnectPolicy retryPolicy() {
         return retry;
     }
 

@@ -1,0 +1,103 @@
+package dev.freno.server.sources.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.mysql.MySqlSettings;
+import dev.freno.server.stores.mysql.ScriptedMySqlServer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ServerPollerTest {
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.0", _ -> ScriptedMySqlServer.number("1"))
+            .requestingCleartextPassword();
+    private final ServerPoller<MySqlReport> poller = new ServerPoller<>(
+            new MySqlSettings("freno", new Secret("pw"), "", TlsSettings.DISABLED, null, List.of(), null),
+            MySqlReportReader::read,
+            () -> new Moment(nowNanos.get(), 0));
+
+    @AfterEach
+    void close() {
+        poller.close();
+        server.close();
+    }
+
+    /** Runs one round a second, and returns the seconds in which the server got a connection. */
+    private List<Integer> runRounds(int seconds, int pollEvery) {
+        List<Integer> loginSeconds = new ArrayList<>();
+        for (int second = 0; second < seconds; second++) {
+            int connectionsBefore = server.connectionCount();
+            poller.startRound();
+            if (second % pollEvery == 0) {
+                poller.poll(List.of(server.key()));
+                assertThat(poller.failureOf(server.key())).isNotNull();
+            }
+            if (server.connectionCount() > connectionsBefore) {
+                loginSeconds.add(second);
+            }
+            nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        }
+        return loginSeconds;
+    }
+
+    @Test
+    void pausesAfterAbortedLoginsDoubleUpToFifteenMinutes() {
+        assertThat(runRounds(70, 1)).containsExactly(0, 1, 3, 7, 15, 31, 63);
+        assertThat(runRounds(2800, 1).stream().map(second -> second + 70))
+                .containsExactly(127, 255, 511, 1023, 1923, 2823);
+    }
+
+    @Test
+    void pausesAlsoGrowForAnAddressThatSomeRoundsDoNotNeed() {
+        assertThat(runRounds(100, 10)).containsExactly(0, 10, 20, 30, 40, 60);
+    }
+
+    @Test
+    void reloadAllowsOneLoginAtOnce() {
+        runRounds(70, 1);
+        poller.retryAbortedLogins();
+        assertThat(runRounds(70, 1)).containsExactly(0);
+    }
+
+    @Test
+    void serverThatIsDownIsTriedInEachRound() {
+        AtomicInteger attempts = new AtomicInteger();
+        DiscoveryLogin unreachable = new DiscoveryLogin() {
+            @Override
+            public SqlConnection openConnection(InstanceKey address, Duration timeout, TimeSource moments)
+                    throws LoginException {
+                // The shutdown interrupts the TLS handshake of the first attempt.
+                throw attempts.getAndIncrement() == 0
+                        ? new LoginException(ProbeFailureKind.AUTH, "TLS failed", ReconnectPolicy.RARELY)
+                        : new LoginException(ProbeFailureKind.CONNECT, "Connection refused", ReconnectPolicy.SOON);
+            }
+
+            @Override
+            public boolean isPrimaryConfigured() {
+                return false;
+            }
+        };
+        try (ServerPoller<MySqlReport> downPoller =
+                new ServerPoller<>(unreachable, MySqlReportReader::read, () -> new Moment(nowNanos.get(), 0))) {
+            for (int second = 0; second < 20; second++) {
+                downPoller.startRound();
+                downPoller.poll(List.of(server.key()));
+                nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            }
+        }
+        assertThat(attempts).hasValue(20);
+    }
+}

@@ -30,8 +30,8 @@ final class MetricCatalog {
             freno_store_threshold | store, metric | | The value above which checks are refused, unless the metric is only watched.
             freno_store_load | store, metric | | How close the metric is to its threshold: 0 is idle. Above 1, writes \
             are refused or about to be refused, unless the metric is only watched. NaN if there is no fresh value.
-            freno_store_refuses | store, reason | | 1 while the store refuses writes for this reason, otherwise 0. At \
-            most one reason is 1 at a time. Absent while the store is dormant.
+            freno_store_refuses | store, reason | | One series for each store: 1 with the reason while the store \
+            refuses writes, otherwise 0 with the reason OK. Absent while the store is dormant.
             freno_host_value | store, metric, host | | The latest value of each host, including hosts that are left \
             out; NaN if there is no fresh value. At most %d series.
             freno_store_seconds_since_healthy | store | check.mysql.<store>.seconds_since_healthy | Whole seconds \

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the example jobs of the README, {@code docs/clients.md} and {@code docs/tools.md} in situations where they may write and where
  * they must not. All jobs run side by side, and each test looks at one.
  */
+@Tag("slow")
 class DocumentedJobsIT {
     private static final int CHUNKS = 3;
     private static final String ARCHIVER = "pt-archiver --source";

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The same command resumes a job that an earlier release was stopped in. The files in {@code stopped-jobs} have the
  * rows of {@code freno_jobs} as the builds of those releases wrote them: see {@link StoppedJobsRecorder}.
  */
+@Tag("slow")
 class StoppedJobsIT {
     private static final Pattern ROW_COUNTS = Pattern.compile("\"Rows\": ?(\\d+), ?\"RowsOfAllRuns\": ?(\\d+)");
 

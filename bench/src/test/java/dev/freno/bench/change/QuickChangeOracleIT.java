@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A few jobs of each kind of {@code freno bench change-oracle}. A failure names its kind and seed, which that command
  * repeats with {@code --kind NAME --jobs 1 --seed N}.
  */
+@Tag("slow")
 class QuickChangeOracleIT {
     private static final int JOBS_PER_KIND = 8;
 

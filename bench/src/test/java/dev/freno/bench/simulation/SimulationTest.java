@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -27,6 +28,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void randomServerFailuresCauseNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(0)) {
             assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * seed decides, replicas stall and catch up, probes are slow, connections break, freno's machine pauses, and other
  * servers are promoted. The test controls the clock.
  */
+@Tag("slow")
 class ProvenVerdictTest {
     private static final long MILLI = SteppedStore.MILLI;
     private static final double NANOS = 1e9;

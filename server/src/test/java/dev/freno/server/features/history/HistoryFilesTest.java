@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class HistoryFilesTest {
      * separately.
      */
     @Test
+    @Tag("slow")
     void twoDaysOf500StoresAnd200AppsFitInTheDiskLimit() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
         HistoryBlockStore seconds = seconds(files, Long.MAX_VALUE);

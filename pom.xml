@@ -84,8 +84,9 @@
 
     <!-- What a JVM of ours needs to start without warnings: Netty and Ratis load natives and use Unsafe. The optimizing compiler
       would take half of the CPU of processes that live for minutes. Nodes keep their keys in memory, behind an empty password that
-      would be stretched 10,000 times at each start. -->
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.args>
+      would be stretched 10,000 times at each start. With the default room for classes and compiled code, each JVM would make
+      several full collections, which stop all its nodes for seconds on a busy machine. -->
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=512m -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.args>
   </properties>
 
   <dependencyManagement>

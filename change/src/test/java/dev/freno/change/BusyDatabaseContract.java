@@ -358,6 +358,46 @@ abstract class BusyDatabaseContract extends CheckpointContract
                 .isOne();
     }
 
+    /** Regression: only the decimal places were compared, and only between the common types of numbers and times. */
+    @Test
+    void moveRefusesEachArchiveTypeThatMayChangeAValue() throws SQLException {
+        String ofThisServer = isPostgres()
+                ? "NUMERIC(9, 4)[] > NUMERIC(9, 1)[]; INTERVAL > INTERVAL(0); TIMESTAMP > TIME; BIGINT > REAL"
+                : "DOUBLE > DOUBLE(9, 2); VARCHAR(9) > DECIMAL(9, 1); DATETIME > TIME; BIGINT > FLOAT; DATE > YEAR";
+        String ofAllServers = "DECIMAL(30, 2) > DOUBLE PRECISION; DOUBLE PRECISION > DECIMAL(30, 15)";
+
+        for (String types : (ofThisServer + "; " + ofAllServers).split("; ", -1)) {
+            assertThatIllegalArgumentException()
+                    .as(types)
+                    .isThrownBy(() -> moveBetweenTypes(types))
+                    .withMessageContaining("net of kept would round");
+        }
+    }
+
+    @Test
+    void moveAcceptsArchiveTypesThatHoldEveryValue() throws SQLException {
+        String ofThisServer = isPostgres()
+                ? "NUMERIC(9, 4)[] > NUMERIC[]; INTERVAL(0) > INTERVAL; DATE > TIMESTAMP; REAL > FLOAT8; UUID > TEXT"
+                : "FLOAT(9, 2) > DOUBLE; ENUM('a') > TEXT; DATE > DATETIME; TIMESTAMP NULL > DATETIME; YEAR > YEAR";
+        String ofAllServers = "INT > DOUBLE PRECISION; INT > DECIMAL(12, 2); VARCHAR(9) > TEXT; JSON > JSON";
+
+        for (String types : (ofThisServer + "; " + ofAllServers).split("; ", -1)) {
+            moveBetweenTypes(types);
+            assertThat(countRows("kept")).as(types).isOne();
+        }
+    }
+
+    /** @param types the type of a column, {@code >}, and the type of that column in the archive */
+    private void moveBetweenTypes(String types) throws SQLException {
+        String[] originalAndArchive = types.split(" > ", 2);
+        executeSql(
+                "DROP TABLE IF EXISTS prices, kept",
+                "CREATE TABLE prices (id INT PRIMARY KEY, net " + originalAndArchive[0] + ")",
+                "CREATE TABLE kept (id INT, net " + originalAndArchive[1] + ")",
+                "INSERT INTO prices VALUES (1, NULL)");
+        runToEnd(createJob(new ChangeTask.Delete("prices", "true", "kept")));
+    }
+
     private void movePricesAsJobAccount(String archive) throws SQLException {
         runToEnd(createJob(new ChangeTask.Delete("prices", "true", archive), connectionsForAccount(JOB)));
     }

@@ -234,7 +234,7 @@ class StatementsPageTest {
                         "A move that would lose data",
                         """
                         A copy and a delete select different rows, or are not one move, so a row could be deleted without a current copy. Or
-                        a trigger would delete further rows. Or the table of `--move-to` lacks a column, or would round a number.
+                        a trigger would delete further rows. Or the table of `--move-to` lacks a column, or its type could change a value.
 
                         **Instead:** write both statements as a [move](#moves), or use the printed `DELETE`, which compares each row with its
                         copy. Give the destination the columns and types of the original.

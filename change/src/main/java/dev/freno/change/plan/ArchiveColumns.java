@@ -8,7 +8,6 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -21,12 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Matches a table's columns with the archive table's columns by name, and refuses an archive that would lose values.
  */
 public final class ArchiveColumns {
-    private static final Set<Integer> WHOLE_NUMBERS =
-            Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
-
-    /** The scale assumed for a {@code NUMERIC} without a precision; higher than any declared scale. */
-    private static final int ANY_SCALE = 10_000;
-
     /**
      * Finds a stored column that exists only in an inheriting table, and that a copy from the parent table would lose.
      */
@@ -78,7 +71,7 @@ public final class ArchiveColumns {
         for (String column : columns) {
             if (findColumn(dialect, writable, column) != null) {
                 copied.add(column);
-                checkPrecision(
+                checkConversion(
                         archive,
                         column,
                         requireType(dialect, table, types, column),
@@ -123,34 +116,14 @@ public final class ArchiveColumns {
                 .orElse(null);
     }
 
-    /**
-     * Refuses an archive column with fewer decimal places: servers reject a text that is too long, but silently round
-     * numbers and times.
-     */
-    private static void checkPrecision(String archive, String column, ColumnType source, ColumnType target) {
-        if (decimalPlaces(target) < decimalPlaces(source) && bothTypesHaveDecimalPlaces(source, target)) {
+    private static void checkConversion(String archive, String column, ColumnType source, ColumnType target) {
+        if (!TypeConversions.keepsValues(source, target)) {
             throw new RefusedException(
                     Reason.LOSES_DATA,
                     "the column " + unquote(column) + " of " + archive
-                            + " would round the values that it gets. Give it the type of the original first:"
+                            + " would round or convert the values that it gets. Give it the type of the original first:"
                             + " nothing was changed");
         }
-    }
-
-    private static boolean bothTypesHaveDecimalPlaces(ColumnType source, ColumnType target) {
-        return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
-    }
-
-    /** Returns how many fractional digits a numeric or time type stores; {@code Integer.MAX_VALUE} for other types. */
-    private static int decimalPlaces(ColumnType type) {
-        return switch (type.sqlType()) {
-            case Types.DATE -> -1;
-            case Types.TIME, Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> type.scale();
-            case Types.DECIMAL, Types.NUMERIC -> type.precision() == 0 ? ANY_SCALE : type.scale();
-            case Types.REAL -> 6;
-            case Types.DOUBLE, Types.FLOAT -> 15;
-            default -> WHOLE_NUMBERS.contains(type.sqlType()) ? 0 : Integer.MAX_VALUE;
-        };
     }
 
     private static String unquote(String name) {

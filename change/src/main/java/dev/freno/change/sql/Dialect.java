@@ -30,7 +30,7 @@ public interface Dialect {
 
     /**
      * Returns the types of a table's columns, including invisible ones, by quoted column name. Does not need the
-     * {@code SELECT} privilege, which an account may lack on an archive table. The result is exact for numbers and times;
+     * {@code SELECT} privilege, which an account may lack on an archive table. The result is exact for numbers, times and text;
      * other types may be reported as {@link java.sql.Types#OTHER}.
      */
     Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException;

@@ -83,8 +83,9 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException {
-        String select = "SELECT column_name, data_type, COALESCE(numeric_precision, 0) AS digits,"
-                + " COALESCE(numeric_scale, datetime_precision, 0) AS places"
+        // FLOAT and DOUBLE have no numeric_scale unless they round to a fixed number of places, which is at most 30.
+        String select = "SELECT column_name, data_type, COALESCE(numeric_precision, 0) AS digits, COALESCE("
+                + "numeric_scale, datetime_precision, IF(data_type IN ('float', 'double'), 31, 0)) AS places"
                 + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?";
         Map<String, ColumnType> types = new HashMap<>();
         for (Map<String, String> column :
@@ -106,7 +107,8 @@ final class MySqlDialect implements Dialect {
             case "decimal" -> Types.DECIMAL;
             case "float" -> Types.REAL;
             case "double" -> Types.DOUBLE;
-            case "date", "year" -> Types.DATE;
+            case "char", "varchar", "tinytext", "text", "mediumtext", "longtext" -> Types.VARCHAR;
+            case "date" -> Types.DATE;
             case "time" -> Types.TIME;
             case "datetime", "timestamp" -> Types.TIMESTAMP;
             default -> Types.OTHER;

@@ -88,7 +88,7 @@ class StuckLeaderIT {
      * could not add any node, so a node that had lost its data could not rejoin until the leader changed.
      */
     @Test
-    void leaderStuckReplicatingToARemovedNodeIsReplacedSoTheNodeCanRejoin(@TempDir Path directory) throws Exception {
+    void leaderStuckReplicatingToARemovedNodeEndsItsTermSoTheNodeCanRejoin(@TempDir Path directory) throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
             int leader = nodes.awaitLeader();
             int lost = nodes.findFollower();
@@ -98,12 +98,18 @@ class StuckLeaderIT {
             FileUtils.deleteFully(nodes.dataDirectory(lost));
             Path joining = Files.createDirectories(nodes.dataDirectory(lost)).resolve("joining");
             Files.writeString(joining, "returns\n");
+            long stuckTerm = currentTerm(nodes.runningNode(leader));
 
             nodes.open(lost);
 
-            eventually("it has a vote", () -> !Files.exists(joining));
-            assertThat(nodes.awaitLeader()).isNotEqualTo(leader);
+            eventually("the returning node has a vote", () -> !Files.exists(joining));
+            // The same node may win a later election, because each term starts with new log appenders.
+            assertThat(currentTerm(nodes.runningNode(nodes.awaitLeader()))).isGreaterThan(stuckTerm);
         }
+    }
+
+    private static long currentTerm(RaftGroup group) throws Exception {
+        return server(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
     }
 
     private static void remove(RaftNodes nodes, int lost, int leader) throws Exception {

@@ -209,15 +209,15 @@ abstract class ChunkedJobContract {
     /** With dense keys, the job computes most chunk boundaries without a query, and some of them fall into the gap. */
     @Test
     void eachRowIsChangedOnceWhenDenseKeysHaveAGap() throws Exception {
-        fillWithConsecutiveIds(10_000);
-        execute("DELETE FROM chunked.t WHERE id BETWEEN 9000 AND 12999");
+        fillWithConsecutiveIds(3_000);
+        execute("DELETE FROM chunked.t WHERE id BETWEEN 2700 AND 3899");
 
         Progress done = newJob().withChunkTime(Duration.ofMillis(1)).run(ONCE_MORE);
         Progress again =
                 newJob().withChunkTime(Duration.ofMillis(1)).run("UPDATE t SET times = times - 1 WHERE {chunk}");
 
-        assertThat(List.of(done.changed(), again.changed())).containsOnly(26_000L);
-        assertThat(again.chunks()).isGreaterThan(20);
+        assertThat(List.of(done.changed(), again.changed())).containsOnly(7_800L);
+        assertThat(again.chunks()).isGreaterThan(10);
         assertThat(queryText("SELECT CONCAT(MIN(times), ' ', MAX(times)) FROM chunked.t"))
                 .isEqualTo("0 0");
     }

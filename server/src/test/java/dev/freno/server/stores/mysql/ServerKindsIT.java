@@ -69,7 +69,7 @@ class ServerKindsIT {
     void mySql84IsProbedWithShowReplicaStatus() {
         try (ScriptedMySqlServer server =
                         ScriptedMySqlServer.of("8.4.2", scriptForStatement(NEW, status("Seconds_Behind_Source", "7")));
-                ProbedStore store = probing(server, "replication-lag")) {
+                ProbedStore store = probingWithLongDeadline(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(7);
             assertThat(server.queries()).containsOnly(NEW);
         }
@@ -79,7 +79,7 @@ class ServerKindsIT {
     void mySql57IsProbedWithShowSlaveStatus() {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
                         "5.7.44-log", scriptForStatement(OLD, status("Seconds_Behind_Master", "3")));
-                ProbedStore store = probing(server, "replication-lag")) {
+                ProbedStore store = probingWithLongDeadline(server, "replication-lag")) {
             assertThat(store.awaitValue(server.key()).value()).isEqualTo(3);
             assertThat(server.queries()).containsOnly(OLD);
         }

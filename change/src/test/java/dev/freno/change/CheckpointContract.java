@@ -101,6 +101,29 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
                 .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
     }
 
+    /** Regression: rows with keys of more than 500 characters were not sampled, so a reload went undetected. */
+    @Test
+    void updateOfATableWithLongKeysResumesUnlessTheTableWasReloaded() throws SQLException {
+        createCounters();
+        String load = "INSERT INTO pages SELECT CONCAT(REPEAT('x', 700), 1000 + n), 0 FROM numbers";
+        executeSql("CREATE TABLE pages (url VARCHAR(750) PRIMARY KEY, n INT)", load);
+        ChangeTask resumed = new ChangeTask.Update("pages", "n = n + 1", "n >= 0");
+        runOneChunk(createJob(resumed));
+        runToEnd(createJob(resumed));
+        assertThat(countRows("pages WHERE n = 1")).isEqualTo(1_000);
+
+        executeSql("UPDATE pages SET n = 0");
+        ChangeTask task = new ChangeTask.Update("pages", "n = n + 2", "n >= 0");
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE pages", load);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("emptied and loaded again");
+
+        assertThat(countRows("pages WHERE n = 0")).isEqualTo(1_000);
+    }
+
     /** Regression: a job that had changed no rows yet did not detect a reload, and skipped the first rows. */
     @Test
     void jobThatChangedNoRowsRestartsAtTheFirstRowAfterAReload() throws SQLException {

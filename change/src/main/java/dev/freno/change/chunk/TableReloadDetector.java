@@ -47,8 +47,8 @@ public final class TableReloadDetector {
      */
     private static final int CANDIDATES = 200;
 
-    /** Rows with longer keys than this are not sampled, because the sample must fit into the checkpoint. */
-    private static final int LONGEST_KEY = 500;
+    /** The total length of a sample's keys, which must fit into the checkpoint. With long keys, it has fewer rows. */
+    private static final int MAX_KEY_CHARACTERS = 8_000;
 
     /** The placeholder for the hash of a row that does not exist. */
     private static final String DELETED = "";
@@ -165,12 +165,11 @@ public final class TableReloadDetector {
             rows.forEach((key, value) -> unlisted.put(key.encode(), value));
             keyListParts.forEach(part -> part.lines().forEach(unlisted::remove));
             witnesses = unlisted.entrySet().stream()
-                    .filter(row -> row.getKey().length() <= LONGEST_KEY)
                     .limit(WITNESSES)
                     .map(row -> new TableSample.Row(row.getKey(), row.getValue(), row.getValue()))
                     .toList();
         }
-        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), witnesses);
+        return new TableSample(dialect.tableStorageId(connection, plan.key().table()), trimToFit(witnesses));
     }
 
     private boolean isWitness(TableSample.Row row) {
@@ -204,7 +203,7 @@ public final class TableReloadDetector {
         Map<RowKey, String> after = readRowHashes(connection, List.copyOf(before.keySet()));
         before.forEach((key, hashBefore) -> {
             TableSample.Row row = new TableSample.Row(key.encode(), hashBefore, after.getOrDefault(key, DELETED));
-            if (row.key().length() <= LONGEST_KEY) {
+            if (row.key().length() <= MAX_KEY_CHARACTERS) {
                 (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
         });
@@ -217,10 +216,16 @@ public final class TableReloadDetector {
             rows.add(new TableSample.Row(
                     row.key(), row.before(), row.after(), rest.getOrDefault(RowKey.decode(row.key()), "")));
         }
-        while (rows.size() > SAMPLE_SIZE) {
-            rows.remove(ROWS_PER_CHUNK);
+        return new TableSample(sample.identity(), trimToFit(rows));
+    }
+
+    private static List<TableSample.Row> trimToFit(List<TableSample.Row> sampled) {
+        List<TableSample.Row> rows = new ArrayList<>(sampled);
+        while (rows.size() > SAMPLE_SIZE
+                || rows.stream().mapToInt(row -> row.key().length()).sum() > MAX_KEY_CHARACTERS) {
+            rows.remove(Math.min(ROWS_PER_CHUNK, rows.size() - 1));
         }
-        return new TableSample(sample.identity(), List.copyOf(rows));
+        return List.copyOf(rows);
     }
 
     /**

@@ -14,25 +14,38 @@ final class PurgeProgressSampler implements AutoCloseable {
 
     private record ProgressSample(long nanos, long progress) {}
 
-    private final PurgeBenchServer server;
+    private final String progressQuery;
+    private final Connection connection;
     private final List<ProgressSample> samples = new ArrayList<>();
     private final Thread samplingThread = Thread.ofVirtual().unstarted(this::sampleUntilClosed);
 
-    PurgeProgressSampler(PurgeBenchServer server) {
-        this.server = server;
+    /** Takes the first sample before it returns, because a short purge can be over before a new thread has connected. */
+    PurgeProgressSampler(PurgeBenchServer server) throws SQLException {
+        this.progressQuery = server.progressQuery();
+        this.connection = server.connect();
+        try {
+            takeSample();
+        } catch (SQLException failed) {
+            connection.close();
+            throw failed;
+        }
         samplingThread.start();
     }
 
+    private void takeSample() throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(progressQuery)) {
+            row.next();
+            addSample(new ProgressSample(
+                    System.nanoTime(), row.getLong(row.getMetaData().getColumnCount())));
+        }
+    }
+
     private void sampleUntilClosed() {
-        try (Connection connection = server.connect();
-                Statement statement = connection.createStatement()) {
+        try (connection) {
             while (true) {
-                try (ResultSet row = statement.executeQuery(server.progressQuery())) {
-                    row.next();
-                    addSample(new ProgressSample(
-                            System.nanoTime(), row.getLong(row.getMetaData().getColumnCount())));
-                }
                 Thread.sleep(INTERVAL);
+                takeSample();
             }
         } catch (InterruptedException ended) {
             // The purge is over, and close() has interrupted this thread to end the sampling.

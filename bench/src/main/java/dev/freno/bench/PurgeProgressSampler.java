@@ -19,7 +19,7 @@ final class PurgeProgressSampler implements AutoCloseable {
     private final List<ProgressSample> samples = new ArrayList<>();
     private final Thread samplingThread = Thread.ofVirtual().unstarted(this::sampleUntilClosed);
 
-    /** Takes the first sample before it returns, because a short purge can be over before a new thread has connected. */
+    /** Takes the first sample at once, because a short purge can end before the sampling thread has started. */
     PurgeProgressSampler(PurgeBenchServer server) throws SQLException {
         this.progressQuery = server.progressQuery();
         this.connection = server.connect();

@@ -47,7 +47,7 @@ public final class TableReloadDetector {
      */
     private static final int CANDIDATES = 200;
 
-    /** The total length of a sample's keys, which must fit into the checkpoint. With long keys, it has fewer rows. */
+    /** Limits the total length of the sampled keys, so that the sample fits into the checkpoint. */
     private static final int MAX_KEY_CHARACTERS = 8_000;
 
     /** The placeholder for the hash of a row that does not exist. */

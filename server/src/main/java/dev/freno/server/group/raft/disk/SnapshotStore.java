@@ -74,6 +74,7 @@ public record SnapshotStore(Path directory) {
      * @throws UnusableRaftDataException if acknowledged rules would be lost
      */
     public @Nullable RulesSnapshot recoverSnapshot(RaftLogFiles log) throws IOException {
+        deleteSnapshotOfFirstEntry(log);
         List<SnapshotFile> newestFirst = listNewestFirst();
         List<SnapshotFile> damaged = new ArrayList<>();
         RulesSnapshot found = null;
@@ -119,6 +120,16 @@ public record SnapshotStore(Path directory) {
         log.deleteSegmentsBeforeGap();
         deleteMatchingFiles("snapshot.*.tmp");
         return found;
+    }
+
+    /**
+     * Deletes a snapshot of entry 0 if the log has that entry. freno 1.3.0 and earlier could take such a snapshot of an
+     * entry that the group never committed. A leader can replace an entry in the log, but not one in a snapshot.
+     */
+    private void deleteSnapshotOfFirstEntry(RaftLogFiles log) throws IOException {
+        if (log.containsRange(-1, 0)) {
+            deleteMatchingFiles("snapshot.*_0{,.md5}");
+        }
     }
 
     private static RulesSnapshot read(SnapshotFile candidate) throws IOException {

@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC interceptor on the raft port that works around three defects of Ratis 3.3.0:
+ * A gRPC interceptor on the raft port that works around four defects of Ratis 3.3.0:
  *
  * <ul>
  *   <li>Ratis checks a leader's term and appends its entries without holding one lock over both steps. This node could
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  *       overwrite entries acknowledged to the new leader. So appends and votes are serialized.
  *   <li>Ratis acknowledges resent entries immediately, even while they are still being written or after the write
  *       failed on a full disk. So that acknowledgement is withheld until the entries are on disk.
+ *   <li>If a request names no previous entry, Ratis commits one entry more than the request proves. That entry may
+ *       come from a deposed leader, and this node would then refuse the new leader's log. So the commit index of such a
+ *       request is limited to the entries in it.
  *   <li>Ratis uses the sender's file and directory names for a snapshot, which allows path traversal. So all other
  *       names than those of snapshots are rejected, even from members.
  * </ul>
@@ -93,9 +97,9 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
                     // Raft heartbeats write nothing, so they skip the lock that serializes appends and votes. They must
                     // still arrive while a snapshot is being written.
-                    super.onMessage(message);
+                    super.onMessage(withProvenCommitIndex(message));
                 } else {
-                    runUnderLock(() -> super.onMessage(message));
+                    runUnderLock(() -> super.onMessage(withProvenCommitIndex(message)));
                 }
             }
 
@@ -117,6 +121,20 @@ final class RaftPortInterceptor implements ServerInterceptor {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Limits the commit index of an AppendEntries request without a previous entry. Returns other messages as they are. */
+    @SuppressWarnings("unchecked") // The rebuilt AppendEntries request has the type of the original.
+    private static <Q> Q withProvenCommitIndex(Q message) {
+        if (!(message instanceof AppendEntriesRequestProto request) || request.hasPreviousLog()) {
+            return message;
+        }
+        long lastProvenIndex = request.getEntriesCount() == 0
+                ? RaftLog.INVALID_LOG_INDEX
+                : request.getEntriesList().getLast().getIndex();
+        return (Q) request.toBuilder()
+                .setLeaderCommit(Math.min(request.getLeaderCommit(), lastProvenIndex))
+                .build();
     }
 
     private static boolean hasUnsafeSnapshotPath(InstallSnapshotRequestProto request) {

@@ -49,6 +49,26 @@ final class SnapshotStoreTest {
     }
 
     @Test
+    void recoveryKeepsASnapshotOfEntryZeroThatTheLogLacks() throws IOException {
+        RulesSnapshot first = new RulesSnapshot(1, 0, OLDER.rules(), null);
+        store.write(first);
+
+        assertThat(store.recoverSnapshot(log(1, 9))).isEqualTo(first);
+    }
+
+    @Test
+    void recoveryDeletesOnlyTheSnapshotOfEntryZeroIfTheLogIsComplete() throws IOException {
+        store.write(new RulesSnapshot(1, 0, OLDER.rules(), null));
+        Files.writeString(directory.resolve("snapshot.1_0.md5"), "checksum");
+        store.write(OLDER);
+
+        assertThat(store.recoverSnapshot(log(0, 150))).isEqualTo(OLDER);
+
+        assertThat(SingleNodeRaftFixture.listFiles(directory, "snapshot"))
+                .containsExactly(directory.resolve("snapshot.1_100"));
+    }
+
+    @Test
     void recoveryUsesTheNewestSnapshotAndDeletesTemporaryFiles() throws IOException {
         store.write(OLDER);
         store.write(NEWER);

@@ -25,6 +25,13 @@ public final class TestLogSegments {
         return Arrays.copyOf(segment, new LogSegmentParser(segment).endOffsetOfIntactEntries());
     }
 
+    public static long readTermOfFirstEntry(Path segment) throws IOException {
+        return new LogSegmentParser(Files.readAllBytes(segment))
+                .parseEntries()
+                .getFirst()
+                .getTerm();
+    }
+
     /** Encodes one raft log entry, with its length prefix and checksum. */
     public static byte[] encodeEntry(long term, long index, byte[] command) {
         LogEntryProto entry = LogEntryProto.newBuilder()

@@ -1,0 +1,126 @@
+package dev.freno.server.group.raft;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.rules.Rules;
+import dev.freno.server.group.raft.disk.RulesSnapshot;
+import dev.freno.server.group.raft.disk.SnapshotStore;
+import dev.freno.server.group.raft.disk.TestLogSegments;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests a group whose first leader was deposed before any follower had its first log entry, as happens on busy
+ * machines. The next leader's entry 0 must replace that entry. The Ratis hooks that this uses are global to the JVM.
+ */
+@Tag("slow")
+final class DeposedFirstLeaderIT {
+    private static final String ON_APPEND = "RaftServerImpl.appendEntries";
+    private static final String ON_VOTE = "RaftServerImpl.requestVote";
+    private static final int DEPOSED = 0;
+
+    @TempDir
+    private Path directory;
+
+    private RaftNodes nodes;
+
+    @BeforeEach
+    void deposeTheFirstLeaderAndCommitARuleWithoutIt() throws Exception {
+        nodes = new RaftNodes(3, directory, SingleNodeRaftFixture.FAST);
+        CodeInjectionForTesting.put(ON_APPEND, (_, _, _) -> dropRequest());
+        CodeInjectionForTesting.put(
+                ON_VOTE,
+                (_, candidate, _) -> candidate.toString().equals(nodes.raftAddressOf(DEPOSED)) || dropRequest());
+        for (int node = 0; node < 3; node++) {
+            nodes.open(node);
+        }
+        eventually(
+                "all nodes have begun the group",
+                () -> nodes.open().stream()
+                        .allMatch(node -> Files.exists(nodes.fixtureOf(node).logDirectory())));
+        eventually("the first leader has a log", () -> !logOfDeposedNode().isEmpty());
+        nodes.close(DEPOSED);
+        removeHooks();
+        nodes.commitThrottle("archiver");
+    }
+
+    private List<Path> logOfDeposedNode() {
+        return SingleNodeRaftFixture.listFiles(nodes.fixtureOf(DEPOSED).logDirectory(), "log_");
+    }
+
+    private static boolean dropRequest() {
+        throw new IllegalStateException("the test drops this request");
+    }
+
+    private static void removeHooks() {
+        CodeInjectionForTesting.remove(ON_APPEND);
+        CodeInjectionForTesting.remove(ON_VOTE);
+    }
+
+    @AfterEach
+    void closeNodes() {
+        removeHooks();
+        nodes.close();
+    }
+
+    /** Regression: the node committed its own entry 0, refused the leader's entry 0, and never got a rule. */
+    @Test
+    void nodeCatchesUpIfHeartbeatsOvertakeTheLeadersEntries() throws Exception {
+        // The second heartbeat proves that the node has handled the first.
+        CountDownLatch heartbeats = new CountDownLatch(2);
+        CodeInjectionForTesting.put(ON_APPEND, (receiver, _, arguments) -> {
+            if (receiver.toString().equals(nodes.raftAddressOf(DEPOSED))) {
+                holdEntriesUntil(heartbeats, (AppendEntriesRequestProto) arguments[1]);
+            }
+            return true;
+        });
+
+        nodes.open(DEPOSED);
+
+        assertThat(heartbeats.await(1, TimeUnit.MINUTES)).isTrue();
+        awaitRuleOnDeposedNode();
+    }
+
+    /** Counts the heartbeats that name no previous entry, and blocks requests with entries until enough have come. */
+    private void holdEntriesUntil(CountDownLatch heartbeats, AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() > 0) {
+            try {
+                var _ = heartbeats.await(1, TimeUnit.MINUTES);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        } else if (!request.hasPreviousLog() && nodes.open().contains(DEPOSED)) {
+            heartbeats.countDown();
+        }
+    }
+
+    /** A node of freno 1.3.0 or earlier that had committed its own entry 0 wrote such a snapshot when it stopped. */
+    @Test
+    void nodeCatchesUpDespiteASnapshotOfItsUncommittedEntry() throws Exception {
+        long term = TestLogSegments.readTermOfFirstEntry(logOfDeposedNode().getFirst());
+        new SnapshotStore(nodes.fixtureOf(DEPOSED).snapshotDirectory())
+                .write(new RulesSnapshot(term, 0, Rules.NONE, null));
+
+        nodes.open(DEPOSED);
+
+        awaitRuleOnDeposedNode();
+    }
+
+    private void awaitRuleOnDeposedNode() {
+        eventually(
+                "the deposed node has the rule",
+                () -> !nodes.runningNode(DEPOSED).rules().throttles().isEmpty());
+        assertThat(nodes.fatalErrors).isEmpty();
+    }
+}

@@ -16,8 +16,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -148,12 +150,23 @@ public final class AccessCommand extends CommandGroup {
                 }
                 return EXIT_OK;
             } catch (FileSystemException e) {
-                // The message of a FileSystemException can be a bare path, so include the exception's type.
-                throw new IOException("the file with users and tokens cannot be changed: " + e, e);
+                throw new IOException("the file with users and tokens cannot be changed: " + describeCause(e), e);
             } catch (IllegalArgumentException e) {
                 throw new IOException(e.getMessage(), e);
             }
         });
+    }
+
+    /** Explains why the access file, or the temporary file that replaces it, could not be used. */
+    private static String describeCause(FileSystemException failure) {
+        Path directory = Path.of(String.valueOf(failure.getFile())).getParent();
+        return switch (failure) {
+            case AccessDeniedException _ ->
+                "the user " + System.getProperty("user.name") + " may not replace it in " + directory
+                        + ". Run the command with sudo";
+            case NoSuchFileException _ -> "there is no directory " + directory;
+            default -> String.valueOf(failure.getMessage());
+        };
     }
 
     /**

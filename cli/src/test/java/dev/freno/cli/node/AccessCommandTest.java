@@ -215,7 +215,9 @@ class AccessCommandTest {
     void unwritableAccessFileIsReportedWithPathAndCause() {
         String nowhere = directory.resolve("none").resolve("access.json").toString();
         assertThat(run("access", "add-token", "job", "--file", nowhere)).isEqualTo(1);
-        assertThat(err.toString()).contains("cannot be changed", "NoSuchFile", "/none/");
+        assertThat(err.toString())
+                .contains("cannot be changed: there is no directory " + directory.resolve("none"))
+                .doesNotContain("Exception");
         assertThat(out.toString()).isEmpty();
     }
 }

@@ -95,7 +95,7 @@ public final class ImportRulesCommand extends NodeCommand {
             table.addRow(
                     rule.name(),
                     rule.isHost() ? "" : rule.store() == null ? "all" : rule.store(),
-                    rule.isHost() ? "skipped" : DisplayFormat.formatPercent(rule.ratio()),
+                    rule.isHost() ? "skipped" : DisplayFormat.formatRatio(rule.ratio()),
                     rule.isPermanent()
                             ? "no end"
                             : rule.expiryMillis() < 0 ? "?" : DisplayFormat.localTime(rule.expiryMillis()),

@@ -101,7 +101,7 @@ record RuleImportPlan(boolean isOriginal, boolean replaces, long now) {
             } else if (existing == null || replaces) {
                 steps.add(new ImportDecision(rule, ImportOutcome.TAKEN, remainingMinutes(rule), "yes"));
             } else {
-                String ratio = existing.isHost() ? "" : DisplayFormat.formatPercent(existing.ratio()) + " ";
+                String ratio = existing.isHost() ? "" : DisplayFormat.formatRatio(existing.ratio()) + " ";
                 String end = existing.isPermanent()
                         ? "without an end"
                         : "until " + DisplayFormat.localTime(existing.expiryMillis());

@@ -24,7 +24,7 @@ public final class ListRulesCommand extends SingleRequestCommand {
         Table apps = new Table("APP", "STORE", "REFUSED", "UNTIL", "BY", "REASON");
         for (RuleEntry rule : rules.throttles()) {
             Double ratio = rule.ratio();
-            String refused = ratio == null ? "" : DisplayFormat.formatPercent(ratio);
+            String refused = ratio == null ? "" : DisplayFormat.formatRatio(ratio);
             apps.addRow(
                     rule.name(),
                     storeNameOfRule(rule),

@@ -136,7 +136,7 @@ public final class NodeStatus {
         } else if (ratio == null) {
             effect = " is exempt" + onStore + ", it may write although the store is behind,";
         } else {
-            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + DisplayFormat.formatPercent(ratio));
+            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + DisplayFormat.formatRatio(ratio));
         }
         return rule.name()
                 + effect

@@ -97,6 +97,11 @@ public final class DisplayFormat {
         return Math.round(share * 100) + " %";
     }
 
+    /** Formats the ratio of a throttle with its decimals, because 99.9 % lets checks pass and 100 % does not. */
+    public static String formatRatio(double ratio) {
+        return formatNumber(ratio * 100) + " %";
+    }
+
     /** Formats the author and reason of a rule or event as " (alice: maintenance)". Empty parts are omitted. */
     public static String formatAuthorAndReason(String by, String reason) {
         return by.isEmpty() && reason.isEmpty()

@@ -58,6 +58,12 @@ class WatchCommandTest {
     }
 
     @Test
+    void throttleThatLetsFewChecksPassIsNotRoundedToAllChecks() {
+        assertThat(show(view(80, 24), ALL.replace("\"Ratio\": 0.5", "\"Ratio\": 0.999")))
+                .contains("batch is throttled by 99.9 %, without an end (alice: late)");
+    }
+
+    @Test
     void watchListsStoresThatRefuseWritesFirst() {
         List<String> lines = show(view(80, 24), ALL);
         assertThat(lines).allMatch(line -> line.length() < 80);

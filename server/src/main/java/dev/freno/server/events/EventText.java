@@ -14,6 +14,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.events.Event.CommandOutcome;
 import dev.freno.server.events.Event.RequestSender;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -83,7 +84,7 @@ public final class EventText {
     /** States that an existing throttle refuses a larger share of checks than the throttle that was just set. */
     public static String describeStricterThrottle(Throttle inForce) {
         return (inForce.alert() != null ? " An alert still refuses " : " Another rule for it still refuses ")
-                + Math.round(inForce.ratio() * 100) + " %.";
+                + formatRatio(inForce.ratio()) + ".";
     }
 
     /**
@@ -124,8 +125,7 @@ public final class EventText {
 
     private static String describeThrottle(
             String app, @Nullable String store, @Nullable Double ratio, @Nullable Expiry expiry) {
-        String share =
-                ratio == null || ratio == 1 ? "" : ", " + Math.round(ratio * 100) + " % of its checks are refused";
+        String share = ratio == null || ratio == 1 ? "" : ", " + formatRatio(ratio) + " of its checks are refused";
         return app + " is throttled" + storeSuffix(store) + share + expirySuffix(expiry);
     }
 
@@ -237,6 +237,13 @@ public final class EventText {
         return value == Math.rint(value) && value < 1e15
                 ? Long.toString((long) value)
                 : String.format(Locale.ROOT, value < 10 ? "%.2f" : "%.1f", value);
+    }
+
+    /** Formats the ratio of a throttle with its decimals, because 99.9 % lets checks pass and 100 % does not. */
+    private static String formatRatio(double ratio) {
+        return BigDecimal.valueOf(Math.round(ratio * 100_000), 3)
+                        .stripTrailingZeros()
+                        .toPlainString() + " %";
     }
 
     /** Formats a metric's value for people, with its unit if the metric has one. */

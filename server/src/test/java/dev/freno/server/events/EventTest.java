@@ -86,6 +86,16 @@ class EventTest {
                 .isEqualTo("mysql/main1 refuses writes: no hosts");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.999, 99.9 %", "0.004, 0.4 %", "0.07, 7 %", "0, 0 %"})
+    void throttleEventKeepsTheDecimalsOfItsRatio(double ratio, String percent) {
+        RuleCommand command = new RuleCommand.ThrottleApp(
+                "archiver", null, ratio, Expiry.NEVER, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0));
+
+        assertThat(new Event.RuleCommandHandled(command, ANN, CommandOutcome.DONE).text())
+                .startsWith("archiver is throttled, " + percent + " of its checks are refused");
+    }
+
     @Test
     void throttleEventListsStoreRatioExpiryAuthorAndReason() {
         RuleOrigin origin = new RuleOrigin("ann", "10.4.0.17", 0, "backups are late");

@@ -428,6 +428,17 @@ class PageIT {
     }
 
     @Test
+    void pageKeepsTheDecimalsOfAThrottlesRatio() {
+        try (LocalNode node = configured().start()) {
+            open(node, "");
+            String shares = browser.evalJavaScript("""
+                import('/page/words.js').then(words => [0.999, 0.004, 0.07].map(words.share).join())
+                """).asString();
+            assertThat(shares).isEqualTo("99.9 %,0.4 %,7 %");
+        }
+    }
+
+    @Test
     void pageExplainsWhyAConfigurationHasNotBeenApplied() {
         try (LocalNode node = configured().start()) {
             open(node, "");

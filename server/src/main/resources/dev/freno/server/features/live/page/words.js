@@ -59,7 +59,7 @@ export const heldFor = ({ heldMillis, cause }) => `held for ${percent(heldMillis
 export const percent = share => `${Math.round(share * 100)} %`
 export const capital = text => text[0].toUpperCase() + text.slice(1)
 export const left = (until, now) => until ? `${span(until - now)} left` : 'until released'
-export const share = ratio => ({ 1: 'all', .75: 'three quarters', .5: 'half', .25: 'a quarter' })[ratio] ?? percent(ratio)
+export const share = ratio => ({ 1: 'all', .75: 'three quarters', .5: 'half', .25: 'a quarter' })[ratio] ?? `${+(ratio * 100).toFixed(3)} %`
 /** Who and why, as far as it was said. */
 export const origin = ({ by, reason }) => [by, reason && `“${reason}”`].filter(Boolean).join(': ')
 

@@ -3,6 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.Sql;
@@ -374,12 +375,46 @@ abstract class BusyDatabaseContract extends CheckpointContract
         }
     }
 
+    /** Regression: any type was accepted for text, and any unusual type for another unusual type. */
+    @Test
+    void moveRefusesArchiveTypesThatTrimPadOrNormalizeAValue() throws SQLException {
+        String ofThisServer = isPostgres()
+                ? "INTERVAL > INTERVAL DAY; TEXT > NAME; TEXT > \"char\"; TEXT > VARCHAR(3); JSON > JSONB; INET > CIDR;"
+                        + " TIMETZ > TIME; TIMESTAMPTZ > TIMESTAMP; INT > OID; TEXT[] > NAME[]"
+                : "FLOAT > TEXT; DOUBLE > VARCHAR(5); VARBINARY(9) > BINARY(4); BINARY(2) > BINARY(4);"
+                        + " VARCHAR(9) > ENUM('A', 'B'); ENUM('a', '1') > ENUM('a'); VARCHAR(9) > YEAR; TEXT > SET('a')";
+
+        for (String types : (ofThisServer + "; VARCHAR(9) > CHAR(9)").split("; ", -1)) {
+            assertThatIllegalArgumentException()
+                    .as(types)
+                    .isThrownBy(() -> moveBetweenTypes(types))
+                    .withMessageContaining("net of kept would round or convert");
+        }
+    }
+
+    @Test
+    void moveKeepsARowWhoseTrailingSpacesDoNotFitIntoTheArchive() throws SQLException {
+        executeSql(
+                "CREATE TABLE notes (id INT PRIMARY KEY, note VARCHAR(9))",
+                "CREATE TABLE old_notes (id INT, note VARCHAR(3))",
+                "INSERT INTO notes VALUES (1, 'ab     ')");
+
+        assertThatThrownBy(() -> runToEnd(createJob(new ChangeTask.Delete("notes", "true", "old_notes"))))
+                .hasMessageContaining("note");
+
+        assertThat(countRows("notes")).isOne();
+        assertThat(countRows("old_notes")).isZero();
+    }
+
     @Test
     void moveAcceptsArchiveTypesThatHoldEveryValue() throws SQLException {
         String ofThisServer = isPostgres()
-                ? "NUMERIC(9, 4)[] > NUMERIC[]; INTERVAL(0) > INTERVAL; DATE > TIMESTAMP; REAL > FLOAT8; UUID > TEXT"
-                : "FLOAT(9, 2) > DOUBLE; ENUM('a') > TEXT; DATE > DATETIME; TIMESTAMP NULL > DATETIME; YEAR > YEAR";
-        String ofAllServers = "INT > DOUBLE PRECISION; INT > DECIMAL(12, 2); VARCHAR(9) > TEXT; JSON > JSON";
+                ? "NUMERIC(9, 4)[] > NUMERIC[]; INTERVAL(0) > INTERVAL; DATE > TIMESTAMP; REAL > FLOAT8; UUID > TEXT;"
+                        + " TIMESTAMPTZ(3) > TIMESTAMPTZ; VARCHAR(3) > VARCHAR(9); information_schema.cardinal_number > BIGINT"
+                : "FLOAT(9, 2) > DOUBLE; ENUM('a') > TEXT; DATE > DATETIME; TIMESTAMP NULL > DATETIME; YEAR > YEAR;"
+                        + " ENUM('a)') > ENUM('a)', 'b'); BINARY(4) > BLOB; INT UNSIGNED > BIGINT; TEXT > VARCHAR(9)";
+        String ofAllServers =
+                "INT > DOUBLE PRECISION; INT > DECIMAL(12, 2); VARCHAR(9) > TEXT; JSON > JSON; CHAR(2) > CHAR(3)";
 
         for (String types : (ofThisServer + "; " + ofAllServers).split("; ", -1)) {
             moveBetweenTypes(types);

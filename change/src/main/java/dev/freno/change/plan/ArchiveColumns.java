@@ -1,11 +1,11 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.sql.DeclaredType;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.Sql.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -56,8 +56,8 @@ public final class ArchiveColumns {
                             + " from it, and would lose " + lostColumn
                             + ". Move each of these tables in a job of its own");
         }
-        Map<String, ColumnType> types = dialect.declaredColumnTypes(connection, table);
-        Map<String, ColumnType> archiveTypes = dialect.declaredColumnTypes(connection, archive);
+        Map<String, DeclaredType> types = dialect.declaredColumnTypes(connection, table);
+        Map<String, DeclaredType> archiveTypes = dialect.declaredColumnTypes(connection, archive);
         // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
         Set<String> visible = Sql.readColumnTypes(connection, table).keySet();
         List<String> stored = dialect.writableColumns(connection, table);
@@ -93,9 +93,10 @@ public final class ArchiveColumns {
     }
 
     /** Refuses the move if the catalog lacks a column's type, because the check for rounding would be impossible. */
-    private static ColumnType requireType(Dialect dialect, String table, Map<String, ColumnType> types, String column) {
+    private static DeclaredType requireType(
+            Dialect dialect, String table, Map<String, DeclaredType> types, String column) {
         String name = findColumn(dialect, types.keySet(), column);
-        ColumnType type = name == null ? null : types.get(name);
+        DeclaredType type = name == null ? null : types.get(name);
         if (type == null) {
             throw new RefusedException(
                     Reason.LOSES_DATA,
@@ -116,7 +117,7 @@ public final class ArchiveColumns {
                 .orElse(null);
     }
 
-    private static void checkConversion(String archive, String column, ColumnType source, ColumnType target) {
+    private static void checkConversion(String archive, String column, DeclaredType source, DeclaredType target) {
         if (!TypeConversions.keepsValues(source, target)) {
             throw new RefusedException(
                     Reason.LOSES_DATA,

@@ -1,75 +1,108 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.Sql.ColumnType;
-import java.sql.Types;
+import dev.freno.change.sql.DeclaredType;
 
 /**
  * Lists the conversions between column types that keep a value. Servers reject a value that is too long or too large for
- * a column, but silently round numbers and times.
+ * a column, but silently round numbers and times, pad or trim text, and normalize other values.
  */
 final class TypeConversions {
-    /** How many significant decimal digits always survive in a floating-point number of four and of eight bytes. */
-    private static final int REAL_DIGITS = 6;
+    private static final int UNLIMITED = Integer.MAX_VALUE;
 
-    private static final int DOUBLE_DIGITS = 15;
+    /** How many decimal places of a second PostgreSQL stores by default. */
+    private static final int MICROSECONDS = 6;
 
     private enum Family {
         TEXT,
-        EXACT_NUMBER,
+        PADDED_TEXT,
+        BYTES,
+        LIST_OF_VALUES,
+        INTEGER,
+        DECIMAL,
         FLOATING_POINT,
         DATE,
         TIME,
         TIMESTAMP,
+        TIMESTAMP_WITH_ZONE,
         OTHER
     }
 
     private TypeConversions() {}
 
     /** Returns whether a column of the target type either stores each value of the source type, or rejects it. */
-    static boolean keepsValues(ColumnType source, ColumnType target) {
+    static boolean keepsValues(DeclaredType source, DeclaredType target) {
+        if (source.equals(target)) {
+            return true;
+        }
         Family from = familyOf(source);
+        boolean isExact = from == Family.INTEGER || from == Family.DECIMAL;
+        boolean hasSameName = source.name().equals(target.name());
         boolean keepsFraction = decimalPlaces(target) >= decimalPlaces(source);
         return switch (familyOf(target)) {
-            case TEXT -> true;
-            case EXACT_NUMBER -> from == Family.EXACT_NUMBER && keepsFraction;
+            // As text, MySQL rounds a floating-point number, and turns bits into a decimal number.
+            case TEXT ->
+                from != Family.FLOATING_POINT && !source.name().equals("bit") && !dropsTrailingSpaces(source, target);
+            case PADDED_TEXT -> hasSameName;
+            case BYTES -> from == Family.BYTES || source.name().equals("binary");
+            case LIST_OF_VALUES -> hasSameName && target.arguments().startsWith(source.arguments() + ",");
+            case INTEGER, DECIMAL -> isExact && keepsFraction;
             case FLOATING_POINT ->
-                (from == Family.FLOATING_POINT || from == Family.EXACT_NUMBER)
+                (isExact || from == Family.FLOATING_POINT)
                         && significantDigits(target) >= significantDigits(source)
                         && keepsFraction;
             case DATE -> from == Family.DATE;
             case TIME -> from == Family.TIME && keepsFraction;
             case TIMESTAMP -> (from == Family.TIMESTAMP || from == Family.DATE) && keepsFraction;
-            case OTHER -> (from == Family.OTHER || from == Family.TEXT) && keepsFraction;
+            case TIMESTAMP_WITH_ZONE -> hasSameName && keepsFraction;
+            case OTHER -> hasSameName && target.arguments().isEmpty();
         };
     }
 
-    private static Family familyOf(ColumnType type) {
-        return switch (type.sqlType()) {
-            case Types.CHAR, Types.VARCHAR -> Family.TEXT;
-            case Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.DECIMAL, Types.NUMERIC -> Family.EXACT_NUMBER;
-            case Types.REAL, Types.DOUBLE -> Family.FLOATING_POINT;
-            case Types.DATE -> Family.DATE;
-            case Types.TIME -> Family.TIME;
-            case Types.TIMESTAMP -> Family.TIMESTAMP;
+    private static Family familyOf(DeclaredType type) {
+        return switch (type.name()) {
+            case "character varying", "citext", "varchar", "tinytext", "text", "mediumtext", "longtext" -> Family.TEXT;
+            case "character", "char" -> Family.PADDED_TEXT;
+            case "varbinary", "tinyblob", "blob", "mediumblob", "longblob" -> Family.BYTES;
+            case "enum", "set" -> Family.LIST_OF_VALUES;
+            case "tinyint", "smallint", "mediumint", "int", "integer", "bigint" -> Family.INTEGER;
+            case "decimal", "numeric" -> Family.DECIMAL;
+            case "float", "real", "double", "double precision" -> Family.FLOATING_POINT;
+            case "date" -> Family.DATE;
+            case "time", "time without time zone" -> Family.TIME;
+            case "datetime", "timestamp", "timestamp without time zone" -> Family.TIMESTAMP;
+            case "timestamp with time zone" -> Family.TIMESTAMP_WITH_ZONE;
             default -> Family.OTHER;
         };
     }
 
-    /** PostgreSQL's driver also reports the decimal places of an interval, and of the elements of an array. */
-    private static int decimalPlaces(ColumnType type) {
-        return isUnlimitedNumeric(type) ? Integer.MAX_VALUE : type.scale();
+    /** PostgreSQL silently cuts off the spaces that do not fit into a column. MySQL warns, which stops the move. */
+    private static boolean dropsTrailingSpaces(DeclaredType source, DeclaredType target) {
+        return target.name().equals("character varying")
+                && familyOf(source) == Family.TEXT
+                && target.numberAt(0, UNLIMITED) < source.numberAt(0, UNLIMITED);
     }
 
-    private static int significantDigits(ColumnType number) {
-        return switch (number.sqlType()) {
-            case Types.REAL -> REAL_DIGITS;
-            case Types.DOUBLE -> DOUBLE_DIGITS;
-            default -> isUnlimitedNumeric(number) ? Integer.MAX_VALUE : number.precision();
+    private static int decimalPlaces(DeclaredType type) {
+        return switch (familyOf(type)) {
+            case DECIMAL, FLOATING_POINT -> type.numberAt(1, UNLIMITED);
+            // Only PostgreSQL's names of these types mention the time zone.
+            case TIME, TIMESTAMP, TIMESTAMP_WITH_ZONE ->
+                type.numberAt(0, type.name().endsWith("time zone") ? MICROSECONDS : 0);
+            default -> 0;
         };
     }
 
-    /** Returns whether the type is PostgreSQL's {@code numeric} without a precision, or an array of that type. */
-    private static boolean isUnlimitedNumeric(ColumnType type) {
-        return (type.sqlType() == Types.NUMERIC || type.sqlType() == Types.ARRAY) && type.precision() == 0;
+    /** Returns how many decimal digits a number can have, or how many always survive in a floating-point number. */
+    private static int significantDigits(DeclaredType number) {
+        return switch (number.name()) {
+            case "tinyint" -> 3;
+            case "smallint" -> 5;
+            case "float", "real" -> 6;
+            case "mediumint" -> 8;
+            case "int", "integer" -> 10;
+            case "double", "double precision" -> 15;
+            case "bigint" -> 20;
+            default -> number.numberAt(0, UNLIMITED);
+        };
     }
 }

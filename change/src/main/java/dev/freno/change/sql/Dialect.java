@@ -1,6 +1,5 @@
 package dev.freno.change.sql;
 
-import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
@@ -30,10 +29,9 @@ public interface Dialect {
 
     /**
      * Returns the types of a table's columns, including invisible ones, by quoted column name. Does not need the
-     * {@code SELECT} privilege, which an account may lack on an archive table. The result is exact for numbers, times and text;
-     * other types may be reported as {@link java.sql.Types#OTHER}.
+     * {@code SELECT} privilege, which an account may lack on an archive table. A domain is reported as its base type.
      */
-    Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException;
+    Map<String, DeclaredType> declaredColumnTypes(Connection connection, String table) throws SQLException;
 
     /** Returns whether a table or view with this name is visible to the session. */
     default boolean hasTable(Connection connection, String name) throws SQLException {

@@ -1,13 +1,11 @@
 package dev.freno.change.sql;
 
-import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -82,37 +80,20 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException {
-        // FLOAT and DOUBLE have no numeric_scale unless they round to a fixed number of places, which is at most 30.
-        String select = "SELECT column_name, data_type, COALESCE(numeric_precision, 0) AS digits, COALESCE("
-                + "numeric_scale, datetime_precision, IF(data_type IN ('float', 'double'), 31, 0)) AS places"
-                + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?";
-        Map<String, ColumnType> types = new HashMap<>();
+    public Map<String, DeclaredType> declaredColumnTypes(Connection connection, String table) throws SQLException {
+        String select = "SELECT column_name, data_type, column_type FROM information_schema.columns"
+                + " WHERE table_schema = ? AND table_name = ?";
+        Map<String, DeclaredType> types = new HashMap<>();
         for (Map<String, String> column :
                 Sql.queryRows(connection, select, schemaOf(connection, table), unqualifiedName(table))) {
+            // Unlike column_type, data_type has no attributes such as UNSIGNED.
+            String arguments =
+                    DeclaredType.parse(column.getOrDefault("column_type", "")).arguments();
             types.put(
                     quoteIdentifier(column.getOrDefault("column_name", "")),
-                    new ColumnType(
-                            toJdbcType(column.getOrDefault("data_type", "")),
-                            Integer.parseInt(column.getOrDefault("digits", "")),
-                            Integer.parseInt(column.getOrDefault("places", ""))));
+                    new DeclaredType(column.getOrDefault("data_type", ""), arguments));
         }
         return types;
-    }
-
-    private static int toJdbcType(String dataType) {
-        return switch (dataType) {
-            case "tinyint", "smallint", "mediumint", "int" -> Types.INTEGER;
-            case "bigint" -> Types.BIGINT;
-            case "decimal" -> Types.DECIMAL;
-            case "float" -> Types.REAL;
-            case "double" -> Types.DOUBLE;
-            case "char", "varchar", "tinytext", "text", "mediumtext", "longtext" -> Types.VARCHAR;
-            case "date" -> Types.DATE;
-            case "time" -> Types.TIME;
-            case "datetime", "timestamp" -> Types.TIMESTAMP;
-            default -> Types.OTHER;
-        };
     }
 
     /** Runs a catalog query whose parameters are a table's schema and name, and returns the result's first column. */

@@ -1,6 +1,5 @@
 package dev.freno.change.sql;
 
-import dev.freno.change.sql.Sql.ColumnType;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
@@ -34,6 +33,15 @@ public final class PostgreSqlDialect implements Dialect {
     private static final String COLUMNS =
             "SELECT quote_ident(attname) FROM pg_attribute WHERE attrelid = to_regclass(?)"
                     + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum";
+
+    /** Lists the columns of a table with their types, and follows each domain to its base type. */
+    private static final String COLUMN_TYPES = """
+            WITH RECURSIVE typed (name, type, modifier) AS (
+              SELECT attname, atttypid, atttypmod FROM pg_attribute
+                WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped
+              UNION ALL SELECT name, typbasetype, typtypmod FROM typed JOIN pg_type ON oid = type WHERE typtype = 'd')
+            SELECT quote_ident(name) AS name, format_type(type, modifier) AS declaration
+            FROM typed JOIN pg_type ON oid = type WHERE typtype <> 'd'""";
 
     private static final String UNINDEXED = """
             SELECT conrelid::regclass || ' (' || (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
@@ -86,14 +94,13 @@ public final class PostgreSqlDialect implements Dialect {
         return Sql.queryColumn(connection, COLUMNS, regclassName(table));
     }
 
-    /** Expands a {@code NULL} of the table's row type, which needs no privilege on the table, and resolves domains. */
     @Override
-    public Map<String, ColumnType> declaredColumnTypes(Connection connection, String table) throws SQLException {
-        String rowType = Sql.queryString(
-                connection,
-                "SELECT reltype::regtype::text FROM pg_class WHERE oid = to_regclass(?)",
-                regclassName(table));
-        return Sql.readColumnTypes(connection, "(SELECT (NULL::" + rowType + ").*) empty_row");
+    public Map<String, DeclaredType> declaredColumnTypes(Connection connection, String table) throws SQLException {
+        Map<String, DeclaredType> types = new HashMap<>();
+        for (Map<String, String> column : Sql.queryRows(connection, COLUMN_TYPES, regclassName(table))) {
+            types.put(column.getOrDefault("name", ""), DeclaredType.parse(column.getOrDefault("declaration", "")));
+        }
+        return types;
     }
 
     @Override

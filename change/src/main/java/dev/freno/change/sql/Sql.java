@@ -159,7 +159,7 @@ public final class Sql {
     }
 
     /** The type of a column, as {@link ResultSetMetaData} describes it. */
-    public record ColumnType(int sqlType, int precision, int scale) {}
+    public record ColumnType(int sqlType, int scale) {}
 
     /** Returns the types of the columns that {@code SELECT *} returns from a table or view, by quoted column name. */
     public static Map<String, ColumnType> readColumnTypes(Connection connection, String table) throws SQLException {
@@ -171,7 +171,7 @@ public final class Sql {
             for (int i = 1; i <= types.getColumnCount(); i++) {
                 columns.put(
                         quote + types.getColumnLabel(i).replace(quote, quote + quote) + quote,
-                        new ColumnType(types.getColumnType(i), types.getPrecision(i), types.getScale(i)));
+                        new ColumnType(types.getColumnType(i), types.getScale(i)));
             }
         }
         return columns;

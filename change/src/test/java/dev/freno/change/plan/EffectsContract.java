@@ -167,6 +167,16 @@ abstract class EffectsContract {
         assertThat(countRows("orders")).isEqualTo(50);
     }
 
+    @Test
+    void eachArchiveTypeThatAMoveAcceptsKeepsOrRejectsAValue() throws SQLException {
+        Map<String, Boolean> survived = new TypeConversionOracle(connection).convertBetweenAcceptedTypes();
+
+        assertThat(survived).containsKeys("INT > BIGINT", "DATE > TEXT");
+        assertThat(survived.keySet())
+                .filteredOn(types -> Boolean.FALSE.equals(survived.get(types)))
+                .isEmpty();
+    }
+
     /** Regression: the comment hid the table, so the average rose with each chunk. */
     @Test
     void functionWithACommentAfterFromIsSeenToReadTheTable() throws SQLException {

@@ -97,6 +97,29 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("numbers")).isEqualTo(1_000);
     }
 
+    /** Regression: a tenant lost half of its orders, and then stopped matching. */
+    @Test
+    void childrenFirstIsRefusedIfTheAccountMayNotReadWhatAChildsTriggerChanges() throws SQLException {
+        executeSql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
+                "CREATE TABLE orders (id INT PRIMARY KEY, tenant INT, FOREIGN KEY (tenant) REFERENCES tenants (id))",
+                "CREATE TRIGGER gone AFTER DELETE ON orders FOR EACH ROW CALL count_down(OLD.tenant)",
+                "CREATE PROCEDURE count_down(tenant INT) UPDATE tenants SET placed = placed - 1 WHERE id = tenant",
+                "INSERT INTO tenants VALUES (1, 1000)",
+                "INSERT INTO orders SELECT n, 1 FROM numbers",
+                "GRANT SELECT, DELETE ON busy.* TO busy_job");
+        if (!server().queryText("SELECT VERSION()").contains("MariaDB")) {
+            executeSql("GRANT TRIGGER ON orders TO busy_job"); // Otherwise MySQL does not list the trigger.
+        }
+        ChangeTask purge = new ChangeTask.Delete("tenants", "placed > 500", null);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(purge, connectionsForAccount(JOB), true)))
+                .withMessageContaining("freno cannot see what the trigger gone changes");
+
+        assertThat(countRows("orders")).isEqualTo(1_000);
+    }
+
     /** Regression: the types of invisible columns were not compared, so a move rounded their values. */
     @Test
     void moveRefusesToRoundAnInvisibleColumn() throws SQLException {

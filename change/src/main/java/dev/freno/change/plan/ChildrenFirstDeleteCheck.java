@@ -60,7 +60,9 @@ final class ChildrenFirstDeleteCheck {
      */
     void check(ChildTableTree root) throws SQLException {
         for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
-            refuseIfConditionSeesDelete(catalog.resolveExisting(child.table()));
+            TableId childId = catalog.resolveExisting(child.table());
+            refuseIfConditionSeesDelete(childId);
+            refuseIfDeleteHasUnknownEffects(childId);
         }
         for (ChildTableTree table : root.tables()) {
             for (Routine trigger : catalog.triggers(table.table(), TriggerEvent.DELETE)) {
@@ -137,6 +139,22 @@ final class ChildrenFirstDeleteCheck {
                                 : write.cause().describe() + " can change what the condition reads when a row of "
                                         + child.displayName() + " is deleted");
             }
+        }
+    }
+
+    /** Refuses the job if deleting a child runs code that freno cannot read, because that code may change the parent. */
+    private void refuseIfDeleteHasUnknownEffects(TableId child) throws SQLException {
+        Write.Cause cause = WriteFinder.findCauseOfUnreadableChanges(catalog, syntax, child);
+        if (cause != null) {
+            throw new RefusedException(
+                    Reason.CHILDREN_FIRST_IMPOSSIBLE,
+                    "--children-first is not possible: freno cannot see what " + cause.describe()
+                            + " changes when a row of " + child.displayName()
+                            + " is deleted. A parent could stop matching when its family is half deleted. "
+                            + (syntax.isPostgres
+                                    ? "Delete"
+                                    : "Use an account that may read the trigger (the right TRIGGER) and what it calls, or delete")
+                            + " the child rows with jobs of their own");
         }
     }
 

@@ -41,6 +41,9 @@ final class WriteFinder {
 
     private final List<Cause> causesOfDynamicChanges = new ArrayList<>();
 
+    /** The routines whose source freno cannot read, and those that change a view whose definition it cannot read. */
+    private final List<Cause> causesOfUnreadableChanges = new ArrayList<>();
+
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
     /** The table that the job splits; null if the changes are not those of a chunk. */
@@ -58,6 +61,14 @@ final class WriteFinder {
         WriteFinder finder = new WriteFinder(catalog, syntax, null, false);
         finder.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
         return finder.writes;
+    }
+
+    /** Returns what runs code that freno cannot read when rows of a table are deleted; null if nothing does. */
+    static @Nullable Cause findCauseOfUnreadableChanges(Catalog catalog, SqlTokenizer syntax, TableId table)
+            throws SQLException {
+        WriteFinder finder = new WriteFinder(catalog, syntax, null, false);
+        finder.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
+        return finder.causesOfUnreadableChanges.stream().findFirst().orElse(null);
     }
 
     List<Write> writes() {
@@ -232,6 +243,7 @@ final class WriteFinder {
         ExpressionEffects definition = ExpressionEffects.behind(catalog, syntax, view);
         if (!definition.unknowns().isEmpty()) {
             writes.add(new Write(null, event, null, cause));
+            causesOfUnreadableChanges.add(cause);
         }
         for (ExpressionEffects.IndirectRead read : definition.reads()) {
             addChange(read.table(), event, null, cause);
@@ -316,6 +328,7 @@ final class WriteFinder {
     private void addDynamicChanges(Routine routine, List<String> keyInRow, Cause cause) throws SQLException {
         SqlCode body = SqlCode.ofSource(syntax, routine.source());
         if (body == null) {
+            causesOfUnreadableChanges.add(cause);
             return;
         }
         addWrittenChanges(routine, body, keyInRow, cause);

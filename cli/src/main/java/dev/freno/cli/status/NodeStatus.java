@@ -292,7 +292,8 @@ public final class NodeStatus {
             if (acceptsWrites()) {
                 return name() + " accepts writes.";
             }
-            String why = status.value() != null && !isRecovering()
+            boolean isAboveThreshold = status.value() != null && status.failure() == null && !isRecovering();
+            String why = isAboveThreshold
                     ? DisplayFormat.nullToEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
                             + formatThreshold()
                     : describeRefusalCause();

@@ -57,6 +57,17 @@ class WatchCommandTest {
                 .toList();
     }
 
+    /** Regression: the line compared the store's own, healthy value with its threshold, and named no host. */
+    @Test
+    void plainWatchNamesTheRequiredStoreThatRefusesWrites() {
+        String blocked = ALL.replace(
+                "\"Host\": \"db2:3306\", \"Value\": 2.71",
+                "\"Failure\": \"it requires c, which refuses writes\", \"Value\": 0.1");
+
+        assertThat(show(view(80, 0), blocked))
+                .anyMatch(line -> line.contains("b refuses writes: it requires c, which refuses writes."));
+    }
+
     @Test
     void throttleThatLetsFewChecksPassIsNotRoundedToAllChecks() {
         assertThat(show(view(80, 24), ALL.replace("\"Ratio\": 0.5", "\"Ratio\": 0.999")))

@@ -101,8 +101,9 @@ public final class RuleCommands {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
-                description = "How long, for example 30m; 0 for no end (default: DefaultThrottleTTLMinutes of the node,"
-                        + " usually 1h; with only --ratio, a throttle in force keeps its end).")
+                description =
+                        "How long, rounded up to minutes, for example 30m; 0 for no end (default: DefaultThrottleTTLMinutes of the node,"
+                                + " usually 1h; with only --ratio, a throttle in force keeps its end).")
         private @Nullable Duration duration;
 
         @Option(
@@ -134,7 +135,7 @@ public final class RuleCommands {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
-                description = "How long, for example 10m; at most 24h (default: 30m).")
+                description = "How long, rounded up to minutes, for example 10m; at most 24h (default: 30m).")
         private @Nullable Duration duration;
 
         @Override
@@ -158,7 +159,10 @@ public final class RuleCommands {
                 description = "Host, or HOST:PORT; HOST@STORE leaves it out of one store only.")
         private String host = "";
 
-        @Option(names = "--for", paramLabel = "TIME", description = "How long, for example 30m (default: 1h).")
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "How long, rounded up to minutes, for example 30m (default: 1h).")
         private @Nullable Duration duration;
 
         @Override

@@ -85,7 +85,7 @@ final class TypeConversions {
     private static int decimalPlaces(DeclaredType type) {
         return switch (familyOf(type)) {
             case DECIMAL, FLOATING_POINT -> type.numberAt(1, UNLIMITED);
-            // Only PostgreSQL's names of these types mention the time zone.
+            // PostgreSQL, whose type names end in "time zone", defaults to microseconds, and MySQL to whole seconds.
             case TIME, TIMESTAMP, TIMESTAMP_WITH_ZONE ->
                 type.numberAt(0, type.name().endsWith("time zone") ? MICROSECONDS : 0);
             default -> 0;

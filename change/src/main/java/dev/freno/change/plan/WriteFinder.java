@@ -41,7 +41,7 @@ final class WriteFinder {
 
     private final List<Cause> causesOfDynamicChanges = new ArrayList<>();
 
-    /** The routines whose source freno cannot read, and those that change a view whose definition it cannot read. */
+    /** The causes, such as triggers, that lead to a routine or a view with an unreadable definition. */
     private final List<Cause> causesOfUnreadableChanges = new ArrayList<>();
 
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
@@ -63,7 +63,7 @@ final class WriteFinder {
         return finder.writes;
     }
 
-    /** Returns what runs code that freno cannot read when rows of a table are deleted; null if nothing does. */
+    /** Returns the trigger or foreign key through which a delete runs unreadable code; null if all code is readable. */
     static @Nullable Cause findCauseOfUnreadableChanges(Catalog catalog, SqlTokenizer syntax, TableId table)
             throws SQLException {
         WriteFinder finder = new WriteFinder(catalog, syntax, null, false);

@@ -123,7 +123,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Limits the commit index of an AppendEntries request without a previous entry. Returns other messages as they are. */
+    /** Lowers the commit index of an AppendEntries request that has no previous entry to the request's last entry. */
     @SuppressWarnings("unchecked") // The rebuilt AppendEntries request has the type of the original.
     private static <Q> Q withProvenCommitIndex(Q message) {
         if (!(message instanceof AppendEntriesRequestProto request) || request.hasPreviousLog()) {

@@ -1,6 +1,9 @@
 package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
+import static dev.freno.server.group.raft.RatisInternals.callMethod;
+import static dev.freno.server.group.raft.RatisInternals.readField;
+import static dev.freno.server.group.raft.RatisInternals.serverOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
@@ -19,7 +22,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,8 +61,8 @@ class StuckLeaderIT {
 
     /** Blocks the thread that writes the raft log after its next write. */
     private static void hangDisk(RaftGroup group, CountDownLatch repaired) throws Exception {
-        Object log = call(server(group).getDivision(ConfiguredMembers.GROUP), "getRaftLog");
-        Object writer = get(log, "fileLogWorker");
+        Object log = callMethod(serverOf(group).getDivision(ConfiguredMembers.GROUP), "getRaftLog");
+        Object writer = readField(log, "fileLogWorker");
         Field afterWrite = writer.getClass().getDeclaredField("traceIndexChange");
         afterWrite.setAccessible(true);
         Consumer<Object> hang = index -> {
@@ -71,16 +73,6 @@ class StuckLeaderIT {
             }
         };
         afterWrite.set(writer, hang);
-    }
-
-    private static RaftServer server(RaftGroup group) throws ReflectiveOperationException {
-        return (RaftServer) call(get(group, "node"), "server");
-    }
-
-    private static Object get(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
     }
 
     /**
@@ -109,7 +101,7 @@ class StuckLeaderIT {
     }
 
     private static long currentTerm(RaftGroup group) throws Exception {
-        return server(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
+        return serverOf(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
     }
 
     private static void remove(RaftNodes nodes, int lost, int leader) throws Exception {
@@ -121,20 +113,10 @@ class StuckLeaderIT {
 
     /** Starts a log appender for the removed node, as Ratis does when it restarts one. */
     private static void sendTo(RaftGroup leader, InstanceKey removed) throws Exception {
-        Object division = server(leader).getDivision(ConfiguredMembers.GROUP);
-        Object state = call(call(division, "getRole"), "getLeaderStateNonNull");
+        Object division = serverOf(leader).getDivision(ConfiguredMembers.GROUP);
+        Object state = callMethod(callMethod(division, "getRole"), "getLeaderStateNonNull");
         Method start = state.getClass().getDeclaredMethod("addAndStartSenders", Collection.class);
         start.setAccessible(true);
         start.invoke(state, List.of(ConfiguredMembers.toRaftPeer(removed)));
-    }
-
-    private static Object call(Object owner, String name, Object... arguments) throws ReflectiveOperationException {
-        for (Method method : owner.getClass().getDeclaredMethods()) {
-            if (method.getName().equals(name) && method.getParameterCount() == arguments.length) {
-                method.setAccessible(true);
-                return method.invoke(owner, arguments);
-            }
-        }
-        throw new NoSuchMethodException(name);
     }
 }

@@ -6,11 +6,15 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reconnects to raft members that do not respond. TCP retransmits less and less often to a machine that has vanished,
  * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address. The leader
  * can also have a dead connection to a node that is being added to the group, for example after the loss of a disk.
+ *
+ * <p>Heartbeats and log entries use separate connections, and either can die alone. So a follower also counts as
+ * unresponsive if it answers heartbeats but keeps waiting for a log entry.
  *
  * <p>Not thread-safe.
  */
@@ -49,10 +53,7 @@ public final class PeerReconnector {
         Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : node.members()) {
             String name = member.toString();
-            QuorumTracker.FollowerProgress follower = followers.get(name);
-            boolean answered =
-                    leads && follower != null && follower.sinceAnswer().compareTo(INTERVAL) < 0;
-            if (answered || member.equals(self)) {
+            if (member.equals(self) || (leads && isResponsive(followers.get(name)))) {
                 continue;
             }
             if (before.contains(name)) {
@@ -61,6 +62,10 @@ public final class PeerReconnector {
                 unresponsive.add(name);
             }
         }
+    }
+
+    private static boolean isResponsive(QuorumTracker.@Nullable FollowerProgress follower) {
+        return follower != null && follower.sinceAnswer().compareTo(INTERVAL) < 0 && !follower.awaitsEntry();
     }
 
     /**

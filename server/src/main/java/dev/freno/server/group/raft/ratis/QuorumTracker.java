@@ -17,6 +17,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,9 +70,10 @@ public final class QuorumTracker {
      *
      * @param sinceAnswer the time since the follower's last reply
      * @param entriesBehind the number of committed entries that the follower lacks; null until it reports its position
+     * @param awaitsEntry whether the follower has reported a missing log entry, and has not acknowledged that entry since
      */
     public record FollowerProgress(
-            Duration sinceAnswer, @Nullable Long entriesBehind) {
+            Duration sinceAnswer, @Nullable Long entriesBehind, boolean awaitsEntry) {
         public boolean isReachable() {
             return sinceAnswer.compareTo(UNREACHABLE_AFTER) <= 0;
         }
@@ -91,6 +93,9 @@ public final class QuorumTracker {
         private long confirmedNanos = LeaderLease.DISTANT_PAST;
         private boolean reportedUnreachable;
 
+        /** The index of the log entry that the follower last reported as missing. */
+        private long missingIndex = RaftLog.INVALID_LOG_INDEX;
+
         Follower(LogAppender appender, long term) {
             this.appender = appender;
             this.term = term;
@@ -102,7 +107,17 @@ public final class QuorumTracker {
             long matchIndex = follower.getMatchIndex();
             return new FollowerProgress(
                     Duration.ofMillis(follower.getLastRpcResponseTime().elapsedTimeMs()),
-                    matchIndex < 0 ? null : Math.max(0, committed - matchIndex));
+                    matchIndex < 0 ? null : Math.max(0, committed - matchIndex),
+                    missingIndex > matchIndex);
+        }
+
+        void recordMissingEntry(AppendEntriesReplyProto answer) {
+            if (answer.getResult() == AppendResult.INCONSISTENCY) {
+                // A follower that has the whole log also replies like this, if the leader resends a committed entry.
+                boolean lacksEntry =
+                        answer.getNextIndex() <= appender.getRaftLog().getFlushIndex();
+                missingIndex = lacksEntry ? answer.getNextIndex() : RaftLog.INVALID_LOG_INDEX;
+            }
         }
     }
 
@@ -211,6 +226,7 @@ public final class QuorumTracker {
                 // Ignore a follower's reply that belongs to an earlier raft term.
                 return;
             }
+            follower.recordMissingEntry(answer);
             var request =
                     follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
             if (request == null

@@ -1,0 +1,26 @@
+package dev.freno.server.group.raft;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import org.apache.ratis.server.RaftServer;
+
+/** Reaches into the Ratis server of a running node, for faults that a test cannot cause from outside. */
+final class RatisInternals {
+    private RatisInternals() {}
+
+    static RaftServer serverOf(RaftGroup group) throws ReflectiveOperationException {
+        return (RaftServer) callMethod(readField(group, "node"), "server");
+    }
+
+    static Object readField(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    static Object callMethod(Object owner, String name) throws ReflectiveOperationException {
+        Method method = owner.getClass().getDeclaredMethod(name);
+        method.setAccessible(true);
+        return method.invoke(owner);
+    }
+}

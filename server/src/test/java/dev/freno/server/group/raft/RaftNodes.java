@@ -168,6 +168,10 @@ final class RaftNodes implements AutoCloseable {
         return Objects.requireNonNull(group, "node " + node + " is closed");
     }
 
+    RaftGroup runningNodeAt(String raftAddress) {
+        return runningNode(addresses.indexOf(raftAddress));
+    }
+
     List<Integer> open() {
         return IntStream.range(0, groups.length)
                 .filter(node -> groups[node] != null)

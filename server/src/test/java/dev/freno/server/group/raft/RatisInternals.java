@@ -1,5 +1,7 @@
 package dev.freno.server.group.raft;
 
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import org.apache.ratis.server.RaftServer;
@@ -10,6 +12,10 @@ final class RatisInternals {
 
     static RaftServer serverOf(RaftGroup group) throws ReflectiveOperationException {
         return (RaftServer) callMethod(readField(group, "node"), "server");
+    }
+
+    static long currentTermOf(RaftGroup group) throws ReflectiveOperationException, IOException {
+        return serverOf(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
     }
 
     static Object readField(Object owner, String name) throws ReflectiveOperationException {

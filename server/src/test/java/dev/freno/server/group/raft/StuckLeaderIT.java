@@ -2,6 +2,7 @@ package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.group.raft.RatisInternals.callMethod;
+import static dev.freno.server.group.raft.RatisInternals.currentTermOf;
 import static dev.freno.server.group.raft.RatisInternals.readField;
 import static dev.freno.server.group.raft.RatisInternals.serverOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,18 +91,14 @@ class StuckLeaderIT {
             FileUtils.deleteFully(nodes.dataDirectory(lost));
             Path joining = Files.createDirectories(nodes.dataDirectory(lost)).resolve("joining");
             Files.writeString(joining, "returns\n");
-            long stuckTerm = currentTerm(nodes.runningNode(leader));
+            long stuckTerm = currentTermOf(nodes.runningNode(leader));
 
             nodes.open(lost);
 
             eventually("the returning node has a vote", () -> !Files.exists(joining));
             // The same node may win a later election, because each term starts with new log appenders.
-            assertThat(currentTerm(nodes.runningNode(nodes.awaitLeader()))).isGreaterThan(stuckTerm);
+            assertThat(currentTermOf(nodes.runningNode(nodes.awaitLeader()))).isGreaterThan(stuckTerm);
         }
-    }
-
-    private static long currentTerm(RaftGroup group) throws Exception {
-        return serverOf(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
     }
 
     private static void remove(RaftNodes nodes, int lost, int leader) throws Exception {

@@ -44,16 +44,15 @@ public final class PeerReconnector {
         reconnectAfterFailedAdditions();
         Set<String> before = unresponsive;
         unresponsive = new HashSet<>();
-        boolean leads = node.isLeaderReady();
-        if (!leads && node.leaderName() != null) {
+        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
+        if (followers.isEmpty() && node.leaderName() != null) {
             // A raft follower communicates only with its leader, so while it has one, it need not reconnect to other
             // members.
             return;
         }
-        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : node.members()) {
             String name = member.toString();
-            if (member.equals(self) || (leads && isResponsive(followers.get(name)))) {
+            if (member.equals(self) || isResponsive(followers.get(name))) {
                 continue;
             }
             if (before.contains(name)) {

@@ -14,6 +14,7 @@ import dev.freno.change.sql.TableRowCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,7 @@ final class StepwiseJobRunner implements AutoCloseable {
         } catch (JobStoppedException stop) {
             return new JobStepResult.Stopped(String.valueOf(stop.getMessage()));
         } catch (RuntimeException crash) {
-            return new JobStepResult.Crashed(crash + " at " + crash.getStackTrace()[0]);
+            return new JobStepResult.Crashed(crash + " at " + Arrays.toString(crash.getStackTrace()));
         }
     }
 

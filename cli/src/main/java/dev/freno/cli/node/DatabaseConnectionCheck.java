@@ -4,6 +4,7 @@ import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
+import dev.freno.core.store.MetricSpec;
 import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** {@code freno config check --connect}: tests the login to all database servers with a temporary in-process node. */
 final class DatabaseConnectionCheck {
@@ -69,12 +71,32 @@ final class DatabaseConnectionCheck {
                     + (store.inventory().isFailing() ? ": " + store.inventory().failure() : ""));
         }
         failures.forEach((host, why) -> out.println("error: " + name + ": " + host + ": " + why));
-        if (hosts > 0 && failures.isEmpty()) {
+        String unread = findMetricWithoutPrimary(store);
+        if (unread != null) {
+            out.println("error: " + name + ": no server has returned the metric '" + unread + "', because freno cannot"
+                    + " tell which server is the primary. List one primary, alone or with its replicas.");
+        }
+        boolean isFine = hosts > 0 && failures.isEmpty() && unread == null;
+        if (isFine) {
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
         if (store.unlistedReplicasWarning() != null) {
             out.println("warning: " + name + ": " + store.unlistedReplicasWarning());
         }
-        return hosts > 0 && failures.isEmpty();
+        return isFine;
+    }
+
+    /** Returns the name of a metric that is read from the primary, but was not probed on any server; otherwise null. */
+    private static @Nullable String findMetricWithoutPrimary(StoreReport store) {
+        List<MetricSpec> metrics = store.state().spec().metrics();
+        for (int metric = 0; metric < metrics.size(); metric++) {
+            List<HostReading> hosts = store.hosts().get(metric);
+            if (metrics.get(metric).probeTarget() == MetricSpec.ProbeTarget.PRIMARY
+                    && !hosts.isEmpty()
+                    && hosts.stream().allMatch(host -> host.reading() == null)) {
+                return metrics.get(metric).name();
+            }
+        }
+        return null;
     }
 }

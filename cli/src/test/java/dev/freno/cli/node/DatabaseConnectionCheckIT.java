@@ -6,6 +6,7 @@ import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import java.io.PrintWriter;
@@ -13,6 +14,7 @@ import java.io.StringWriter;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code freno config check --connect}, which finds a wrong password before jobs have to wait because of it. */
@@ -42,6 +44,37 @@ class DatabaseConnectionCheckIT {
                         && line.contains("Correct 'User' and 'Password'"))
                 .anyMatch(line -> line.startsWith("error: mysql/misspelt: no-such-name.invalid:3306")
                         && line.contains("unknown name"));
+    }
+
+    /** Regression: the check said that both servers answer, although a node refuses all writes to such a store. */
+    @Test
+    @Tag("slow")
+    void metricOfAnUnknownPrimaryIsAnError() throws InterruptedException {
+        try (MariaDbCluster other =
+                MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withSetting("server-id", "9"))) {
+            MariaDbCluster lab = SharedTestCluster.reset();
+            other.primary()
+                    .execute("alter user %s identified by '%s'"
+                            .formatted(other.probeUser().name(), lab.probeUser().password()));
+            String stores = """
+                    {"MySQL": {"User": "%s", "Password": "%s", "Clusters": {"shop": {
+                      "StaticHostsSettings": {"Hosts": ["%s", "%s"]},
+                      "Metrics": {"load": {"MetricQuery": "threads-running", "Ask": "primary", "ThrottleThreshold": 40}}
+                    }}}}""".formatted(
+                            lab.probeUser().name(),
+                            lab.probeUser().password(),
+                            lab.primary().address(),
+                            other.primary().address());
+            StringWriter out = new StringWriter();
+
+            boolean isFine = DatabaseConnectionCheck.run(
+                    ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+
+            assertThat(isFine).isFalse();
+            assertThat(out.toString())
+                    .startsWith("error: mysql/shop: no server has returned the metric 'load'")
+                    .contains("which server is the primary");
+        }
     }
 
     private static String checkHosts(DatabaseAccount account, DatabaseServer... hosts) throws InterruptedException {

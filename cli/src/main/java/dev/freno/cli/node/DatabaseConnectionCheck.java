@@ -11,9 +11,12 @@ import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code freno config check --connect}: tests the login to all database servers with a temporary in-process node. */
@@ -45,8 +48,8 @@ final class DatabaseConnectionCheck {
     private static boolean haveAllHostsReported(StoreReport store) {
         return store.inventory().hosts() > 0
                 && store.hosts().stream().noneMatch(List::isEmpty)
-                && store.hosts().stream()
-                        .flatMap(List::stream)
+                && allReadings(store)
+                        .filter(host -> !isIgnoredAndUnread(host))
                         // A MySQL primary has no lag, so there is no value to wait for.
                         .filter(host -> host.status() != HostStatus.PRIMARY || host.reading() != null)
                         .allMatch(host -> host.reading() instanceof MetricReading.Value);
@@ -54,8 +57,49 @@ final class DatabaseConnectionCheck {
 
     private static boolean printProbeResults(StoreReport store, PrintWriter out) {
         String name = store.state().spec().key().toString();
+        List<String> errors = new ArrayList<>();
+        if (store.inventory().hosts() == 0) {
+            errors.add(name + " has no servers"
+                    + (store.inventory().isFailing() ? ": " + store.inventory().failure() : ""));
+        } else if (allReadings(store).allMatch(DatabaseConnectionCheck::isIgnoredAndUnread)) {
+            errors.add(name + " has only servers that are in IgnoreHosts");
+        }
+        describeFailures(store).forEach((host, why) -> errors.add(name + ": " + host + ": " + why));
+        String unread = findMetricWithoutPrimary(store);
+        if (unread != null) {
+            errors.add(name + ": no server has returned the metric '" + unread + "', because freno cannot tell which"
+                    + " server is the primary. List one primary, alone or with its replicas.");
+        }
+
+        errors.forEach(error -> out.println("error: " + error));
+        if (errors.isEmpty()) {
+            long hosts = store.inventory().hosts() - countIgnoredServers(store);
+            out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
+        }
+        if (store.unlistedReplicasWarning() != null) {
+            out.println("warning: " + name + ": " + store.unlistedReplicasWarning());
+        }
+        return errors.isEmpty();
+    }
+
+    private static Stream<HostReading> allReadings(StoreReport store) {
+        return store.hosts().stream().flatMap(List::stream);
+    }
+
+    private static boolean isIgnoredAndUnread(HostReading host) {
+        return host.status() == HostStatus.IGNORED && host.reading() == null;
+    }
+
+    private static long countIgnoredServers(StoreReport store) {
+        return allReadings(store).collect(Collectors.groupingBy(HostReading::host)).values().stream()
+                .filter(readings -> readings.stream().allMatch(DatabaseConnectionCheck::isIgnoredAndUnread))
+                .count();
+    }
+
+    /** Returns the cause and the remedy of each server's first failed probe, sorted by server. */
+    private static Map<String, String> describeFailures(StoreReport store) {
         Map<String, String> failures = new TreeMap<>();
-        for (HostReading host : store.hosts().stream().flatMap(List::stream).toList()) {
+        for (HostReading host : allReadings(store).toList()) {
             if (host.reading() instanceof Failure failure) {
                 RefusalCauseAndRemedy advice = failure.cause() == null
                         ? RefusalCauseAndRemedy.of(failure.kind())
@@ -65,25 +109,7 @@ final class DatabaseConnectionCheck {
                         failure.kind().description() + " (" + failure.detail() + "). " + advice.remedyAsPlainText());
             }
         }
-        int hosts = store.inventory().hosts();
-        if (hosts == 0) {
-            out.println("error: " + name + " has no servers"
-                    + (store.inventory().isFailing() ? ": " + store.inventory().failure() : ""));
-        }
-        failures.forEach((host, why) -> out.println("error: " + name + ": " + host + ": " + why));
-        String unread = findMetricWithoutPrimary(store);
-        if (unread != null) {
-            out.println("error: " + name + ": no server has returned the metric '" + unread + "', because freno cannot"
-                    + " tell which server is the primary. List one primary, alone or with its replicas.");
-        }
-        boolean isFine = hosts > 0 && failures.isEmpty() && unread == null;
-        if (isFine) {
-            out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
-        }
-        if (store.unlistedReplicasWarning() != null) {
-            out.println("warning: " + name + ": " + store.unlistedReplicasWarning());
-        }
-        return isFine;
+        return failures;
     }
 
     /** Returns the name of a metric that is read from the primary, but was not probed on any server; otherwise null. */

@@ -46,6 +46,27 @@ class DatabaseConnectionCheckIT {
                         && line.contains("unknown name"));
     }
 
+    @Test
+    void ignoredServersAreNotReportedAsAnswering() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        String stores = """
+                {"MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 60, "IgnoreHosts": ["=retired.invalid"],
+                  "Clusters": {
+                    "shop": {"StaticHostsSettings": {"Hosts": ["%s", "retired.invalid"]}},
+                    "old": {"StaticHostsSettings": {"Hosts": ["retired.invalid"]}}}}}""".formatted(
+                        lab.probeUser().name(),
+                        lab.probeUser().password(),
+                        lab.replica(0).address());
+        StringWriter out = new StringWriter();
+
+        boolean isFine = DatabaseConnectionCheck.run(
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+
+        assertThat(isFine).isFalse();
+        assertThat(out.toString().lines())
+                .contains("mysql/shop: 1 server answers", "error: mysql/old has only servers that are in IgnoreHosts");
+    }
+
     /** Regression: the check said that both servers answer, although a node refuses all writes to such a store. */
     @Test
     @Tag("slow")

@@ -86,7 +86,8 @@ class StatementsPageTest {
                     "Moves",
                     """
                     An `INSERT … SELECT` that is directly followed by a `DELETE` with the same condition is a move, if both name the same
-                    table and have no join. Each chunk copies and deletes its rows in one transaction.
+                    table and have no join. Write the table and the condition in the same way in both statements. Each chunk copies and
+                    deletes its rows in one transaction.
                     """,
                     "INSERT INTO copies SELECT * FROM orders WHERE state = 'old'; DELETE FROM orders WHERE state = 'old'",
                     "WITH gone AS (DELETE FROM orders WHERE state = 'old' RETURNING *) INSERT INTO copies SELECT * FROM gone"),

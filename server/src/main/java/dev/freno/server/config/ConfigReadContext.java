@@ -89,7 +89,8 @@ final class ConfigReadContext {
         for (ConfigProblem problem : added) {
             problems.remove(problem);
             tolerated.add(problem);
-            reportIgnoredSetting(problem.place(), problem.text() + ". " + consequence);
+            String separator = problem.text().endsWith("?") ? " " : ". ";
+            reportIgnoredSetting(problem.place(), problem.text() + separator + consequence);
         }
         return added.isEmpty() ? result : null;
     }

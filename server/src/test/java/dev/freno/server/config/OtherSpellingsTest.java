@@ -83,6 +83,12 @@ class OtherSpellingsTest {
         assertThat(result.ignoredSettings()).isNotEmpty();
     }
 
+    @Test
+    void warningHasNoPeriodAfterASuggestionsQuestionMark() {
+        ConfigResult result = fixture.load(stores("\"MariaDB\": {\"ThrottelThreshold\": 1, " + ONE_CLUSTER + "}"));
+        assertThat(result.ignoredSettings()).asString().contains("did you mean ThrottleThreshold? So all stores");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"\"AccessLog\": 1", "\"CacheTTLSecs\": 1", "\"_SSLMode\": \"require\"", "\"SSL\": false"})
     void harmlessUnknownKeyOnlyWarns(String key) {

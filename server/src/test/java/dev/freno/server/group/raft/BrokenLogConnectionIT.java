@@ -1,18 +1,26 @@
 package dev.freno.server.group.raft;
 
 import static dev.freno.lab.Eventually.eventually;
+import static dev.freno.server.group.raft.RatisInternals.callMethod;
 import static dev.freno.server.group.raft.RatisInternals.currentTermOf;
+import static dev.freno.server.group.raft.RatisInternals.leaderStateOf;
 import static dev.freno.server.group.raft.RatisInternals.readField;
 import static dev.freno.server.group.raft.RatisInternals.serverOf;
+import static dev.freno.server.group.raft.RatisInternals.writeField;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,12 +50,26 @@ final class BrokenLogConnectionIT {
         }
     }
 
+    /** While entries are in flight, heartbeats name no previous entry, so the follower never rejects a heartbeat. */
+    @Test
+    void followerCatchesUpIfEntriesAreLostWithoutAnErrorWhileRulesKeepChanging() throws Exception {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            int follower = nodes.findFollower();
+            loseEntries(nodes.runningNode(nodes.awaitLeader()), nodes.raftAddressOf(follower));
+
+            eventually("the follower has the rule", () -> {
+                nodes.commitThrottle("archiver");
+                return !nodes.runningNode(follower).rules().throttles().isEmpty();
+            });
+        }
+    }
+
     /**
      * Regression: a new leader replaced no connection before its first entry was committed. If its only follower could
      * not get that entry, no node acted as leader.
      */
     @Test
-    void newLeaderTakesOfficeAfterItsConnectionToTheOnlyFollowerBreaks() throws Exception {
+    void newLeaderCommitsARuleAfterItsConnectionToTheOnlyFollowerBreaks() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory)) {
             int oldLeader = nodes.awaitLeader();
             long oldTerm = currentTermOf(nodes.runningNode(oldLeader));
@@ -79,5 +101,50 @@ final class BrokenLogConnectionIT {
         } catch (ReflectiveOperationException | IOException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Makes the leader's current stream of entries to a follower discard its messages. A new stream works again. */
+    private static void loseEntries(RaftGroup leader, String follower)
+            throws ReflectiveOperationException, IOException {
+        LogAppender appender = ((Stream<?>) callMethod(leaderStateOf(leader), "getLogAppenders"))
+                .map(LogAppender.class::cast)
+                .filter(each -> each.getFollowerId().toString().equals(follower))
+                .findFirst()
+                .orElseThrow();
+        Object streams = eventually(
+                        "the leader has streams to the follower",
+                        Eventually.DEFAULT_TIMEOUT,
+                        () -> Optional.ofNullable(readField(appender, "appendLogRequestObserver")),
+                        Optional::isPresent)
+                .orElseThrow();
+        writeField(streams, "appendLog", new DiscardingStream());
+    }
+
+    private static final class DiscardingStream extends CallStreamObserver<AppendEntriesRequestProto> {
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void onNext(AppendEntriesRequestProto request) {}
+
+        @Override
+        public void onError(Throwable error) {}
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {}
+
+        @Override
+        public void disableAutoInboundFlowControl() {}
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void setMessageCompression(boolean enable) {}
     }
 }

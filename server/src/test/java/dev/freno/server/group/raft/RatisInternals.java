@@ -18,10 +18,21 @@ final class RatisInternals {
         return serverOf(group).getDivision(ConfiguredMembers.GROUP).getInfo().getCurrentTerm();
     }
 
+    static Object leaderStateOf(RaftGroup leader) throws ReflectiveOperationException, IOException {
+        Object division = serverOf(leader).getDivision(ConfiguredMembers.GROUP);
+        return callMethod(callMethod(division, "getRole"), "getLeaderStateNonNull");
+    }
+
     static Object readField(Object owner, String name) throws ReflectiveOperationException {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field.get(owner);
+    }
+
+    static void writeField(Object owner, String name, Object value) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        field.set(owner, value);
     }
 
     static Object callMethod(Object owner, String name) throws ReflectiveOperationException {

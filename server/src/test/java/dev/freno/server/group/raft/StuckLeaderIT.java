@@ -3,15 +3,16 @@ package dev.freno.server.group.raft;
 import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.group.raft.RatisInternals.callMethod;
 import static dev.freno.server.group.raft.RatisInternals.currentTermOf;
+import static dev.freno.server.group.raft.RatisInternals.leaderStateOf;
 import static dev.freno.server.group.raft.RatisInternals.readField;
 import static dev.freno.server.group.raft.RatisInternals.serverOf;
+import static dev.freno.server.group.raft.RatisInternals.writeField;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +65,6 @@ class StuckLeaderIT {
     private static void hangDisk(RaftGroup group, CountDownLatch repaired) throws Exception {
         Object log = callMethod(serverOf(group).getDivision(ConfiguredMembers.GROUP), "getRaftLog");
         Object writer = readField(log, "fileLogWorker");
-        Field afterWrite = writer.getClass().getDeclaredField("traceIndexChange");
-        afterWrite.setAccessible(true);
         Consumer<Object> hang = index -> {
             try {
                 repaired.await();
@@ -73,7 +72,7 @@ class StuckLeaderIT {
                 Thread.currentThread().interrupt();
             }
         };
-        afterWrite.set(writer, hang);
+        writeField(writer, "traceIndexChange", hang);
     }
 
     /**
@@ -110,8 +109,7 @@ class StuckLeaderIT {
 
     /** Starts a log appender for the removed node, as Ratis does when it restarts one. */
     private static void sendTo(RaftGroup leader, InstanceKey removed) throws Exception {
-        Object division = serverOf(leader).getDivision(ConfiguredMembers.GROUP);
-        Object state = callMethod(callMethod(division, "getRole"), "getLeaderStateNonNull");
+        Object state = leaderStateOf(leader);
         Method start = state.getClass().getDeclaredMethod("addAndStartSenders", Collection.class);
         start.setAccessible(true);
         start.invoke(state, List.of(ConfiguredMembers.toRaftPeer(removed)));

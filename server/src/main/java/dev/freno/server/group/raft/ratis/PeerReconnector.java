@@ -1,6 +1,7 @@
 package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.group.raft.ratis.QuorumTracker.FollowerProgress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * can also have a dead connection to a node that is being added to the group, for example after the loss of a disk.
  *
  * <p>Heartbeats and log entries use separate connections, and either can die alone. So a follower also counts as
- * unresponsive if it answers heartbeats but keeps waiting for a log entry.
+ * unresponsive if it answers heartbeats but lacks the same log entry as a second before.
  *
  * <p>Not thread-safe.
  */
@@ -25,6 +26,7 @@ public final class PeerReconnector {
     private final RaftNode node;
     private final QuorumTracker quorum;
     private Set<String> unresponsive = Set.of();
+    private Map<String, FollowerProgress> previousProgress = Map.of();
     private Set<String> nodesBeingAdded = Set.of();
 
     public PeerReconnector(InstanceKey self, RaftNode node, QuorumTracker quorum) {
@@ -44,7 +46,9 @@ public final class PeerReconnector {
         reconnectAfterFailedAdditions();
         Set<String> before = unresponsive;
         unresponsive = new HashSet<>();
-        Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
+        Map<String, FollowerProgress> previous = previousProgress;
+        Map<String, FollowerProgress> followers = quorum.replicationProgress();
+        previousProgress = followers;
         if (followers.isEmpty() && node.leaderName() != null) {
             // A raft follower communicates only with its leader, so while it has one, it need not reconnect to other
             // members.
@@ -52,7 +56,7 @@ public final class PeerReconnector {
         }
         for (InstanceKey member : node.members()) {
             String name = member.toString();
-            if (member.equals(self) || isResponsive(followers.get(name))) {
+            if (member.equals(self) || isResponsive(followers.get(name), previous.get(name))) {
                 continue;
             }
             if (before.contains(name)) {
@@ -63,8 +67,12 @@ public final class PeerReconnector {
         }
     }
 
-    private static boolean isResponsive(QuorumTracker.@Nullable FollowerProgress follower) {
-        return follower != null && follower.sinceAnswer().compareTo(INTERVAL) < 0 && !follower.awaitsEntry();
+    private static boolean isResponsive(@Nullable FollowerProgress now, @Nullable FollowerProgress previous) {
+        if (now == null || now.sinceAnswer().compareTo(INTERVAL) >= 0) {
+            return false;
+        }
+        Long missingIndex = now.missingIndex();
+        return missingIndex == null || previous == null || !missingIndex.equals(previous.missingIndex());
     }
 
     /**

@@ -70,10 +70,12 @@ public final class QuorumTracker {
      *
      * @param sinceAnswer the time since the follower's last reply
      * @param entriesBehind the number of committed entries that the follower lacks; null until it reports its position
-     * @param awaitsEntry whether the follower has reported a missing log entry, and has not acknowledged that entry since
+     * @param missingIndex the index of the first log entry that the follower has not received; null if it has them all
      */
     public record FollowerProgress(
-            Duration sinceAnswer, @Nullable Long entriesBehind, boolean awaitsEntry) {
+            Duration sinceAnswer,
+            @Nullable Long entriesBehind,
+            @Nullable Long missingIndex) {
         public boolean isReachable() {
             return sinceAnswer.compareTo(UNREACHABLE_AFTER) <= 0;
         }
@@ -93,8 +95,8 @@ public final class QuorumTracker {
         private long confirmedNanos = LeaderLease.DISTANT_PAST;
         private boolean reportedUnreachable;
 
-        /** The index of the log entry that the follower last reported as missing. */
-        private long missingIndex = RaftLog.INVALID_LOG_INDEX;
+        /** The index of the log entry that the follower expects next, according to its latest reply. */
+        private long expectedIndex = Long.MAX_VALUE;
 
         Follower(LogAppender appender, long term) {
             this.appender = appender;
@@ -103,21 +105,12 @@ public final class QuorumTracker {
 
         FollowerProgress replicationProgress() {
             FollowerInfo follower = appender.getFollower();
-            long committed = appender.getServer().getRaftLog().getLastCommittedIndex();
+            RaftLog log = appender.getServer().getRaftLog();
             long matchIndex = follower.getMatchIndex();
             return new FollowerProgress(
                     Duration.ofMillis(follower.getLastRpcResponseTime().elapsedTimeMs()),
-                    matchIndex < 0 ? null : Math.max(0, committed - matchIndex),
-                    missingIndex > matchIndex);
-        }
-
-        void recordMissingEntry(AppendEntriesReplyProto answer) {
-            if (answer.getResult() == AppendResult.INCONSISTENCY) {
-                // A follower that has the whole log also replies like this, if the leader resends a committed entry.
-                boolean lacksEntry =
-                        answer.getNextIndex() <= appender.getRaftLog().getFlushIndex();
-                missingIndex = lacksEntry ? answer.getNextIndex() : RaftLog.INVALID_LOG_INDEX;
-            }
+                    matchIndex < 0 ? null : Math.max(0, log.getLastCommittedIndex() - matchIndex),
+                    expectedIndex <= log.getFlushIndex() ? expectedIndex : null);
         }
     }
 
@@ -226,7 +219,7 @@ public final class QuorumTracker {
                 // Ignore a follower's reply that belongs to an earlier raft term.
                 return;
             }
-            follower.recordMissingEntry(answer);
+            follower.expectedIndex = answer.getNextIndex();
             var request =
                     follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
             if (request == null

@@ -41,6 +41,12 @@ final class QuorumTrackerTest {
         quorum.onAppendEntriesReply(sender, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM));
     }
 
+    private void answerWithNextIndex(LogAppender sender, long nextIndex) {
+        var reply = ScriptedFollowers.appendEntriesReply(followers.simulateSend(sender), AppendResult.SUCCESS, TERM);
+        quorum.onAppendEntriesReply(
+                sender, reply.toBuilder().setNextIndex(nextIndex).build());
+    }
+
     @Test
     void replyFromOneOfTwoFollowersRenewsTheLeaseFromTheRequestTime() {
         followers.setMembers(SELF, "a", "b");
@@ -261,6 +267,19 @@ final class QuorumTrackerTest {
 
         followers.setMatchIndex("b", 1);
         assertThat(quorum.isMajorityAheadOfLeader()).isTrue();
+    }
+
+    /** The last entry of the leader's log has the index 0. */
+    @Test
+    void followerLacksAnEntryOnlyWhileItExpectsOneThatTheLeaderHas() {
+        LogAppender a = joined("a");
+        assertThat(quorum.replicationProgress().get("a").missingIndex()).isNull();
+
+        answerWithNextIndex(a, 0);
+        assertThat(quorum.replicationProgress().get("a").missingIndex()).isZero();
+
+        answerWithNextIndex(a, 1);
+        assertThat(quorum.replicationProgress().get("a").missingIndex()).isNull();
     }
 
     @Test

@@ -33,47 +33,48 @@ final class DatabaseConnectionCheck {
             while (System.nanoTime() < endNanos
                     && !stores.stream()
                             .allMatch(store -> haveAllHostsReported(
-                                    node.storeReport(store.spec().key())))) {
+                                    store, node.storeReport(store.spec().key())))) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
             }
             boolean isFine = true;
             for (StoreConfig store : stores) {
-                isFine &= printProbeResults(node.storeReport(store.spec().key()), out);
+                isFine &= printProbeResults(store, node.storeReport(store.spec().key()), out);
             }
             return isFine;
         }
     }
 
-    /** Whether all servers of the store have returned a metric value. A server without one may only be slow. */
-    private static boolean haveAllHostsReported(StoreReport store) {
+    /** Whether each server that is not ignored has returned a metric value. A server without one may only be slow. */
+    private static boolean haveAllHostsReported(StoreConfig config, StoreReport store) {
         return store.inventory().hosts() > 0
                 && store.hosts().stream().noneMatch(List::isEmpty)
                 && allReadings(store)
-                        .filter(host -> !isIgnoredAndUnread(host))
+                        .filter(host -> !isIgnoredAndUnread(config, host))
                         // A MySQL primary has no lag, so there is no value to wait for.
                         .filter(host -> host.status() != HostStatus.PRIMARY || host.reading() != null)
                         .allMatch(host -> host.reading() instanceof MetricReading.Value);
     }
 
-    private static boolean printProbeResults(StoreReport store, PrintWriter out) {
+    private static boolean printProbeResults(StoreConfig config, StoreReport store, PrintWriter out) {
         String name = store.state().spec().key().toString();
+        long hosts = store.inventory().hosts() - countIgnoredServers(config, store);
         List<String> errors = new ArrayList<>();
         if (store.inventory().hosts() == 0) {
             errors.add(name + " has no servers"
                     + (store.inventory().isFailing() ? ": " + store.inventory().failure() : ""));
-        } else if (allReadings(store).allMatch(DatabaseConnectionCheck::isIgnoredAndUnread)) {
+        } else if (hosts <= 0) {
             errors.add(name + " has only servers that are in IgnoreHosts");
         }
         describeFailures(store).forEach((host, why) -> errors.add(name + ": " + host + ": " + why));
         String unread = findMetricWithoutPrimary(store);
-        if (unread != null) {
+        if (unread != null && errors.isEmpty()) {
             errors.add(name + ": no server has returned the metric '" + unread + "', because freno cannot tell which"
-                    + " server is the primary. List one primary, alone or with its replicas.");
+                    + " server is the primary. Check that freno can reach the servers and log in to them, and that"
+                    + " the store lists only one primary.");
         }
 
         errors.forEach(error -> out.println("error: " + error));
         if (errors.isEmpty()) {
-            long hosts = store.inventory().hosts() - countIgnoredServers(store);
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
         if (store.unlistedReplicasWarning() != null) {
@@ -86,13 +87,13 @@ final class DatabaseConnectionCheck {
         return store.hosts().stream().flatMap(List::stream);
     }
 
-    private static boolean isIgnoredAndUnread(HostReading host) {
-        return host.status() == HostStatus.IGNORED && host.reading() == null;
+    private static boolean isIgnoredAndUnread(StoreConfig config, HostReading host) {
+        return config.ignoresHost(host.host()) && host.reading() == null;
     }
 
-    private static long countIgnoredServers(StoreReport store) {
+    private static long countIgnoredServers(StoreConfig config, StoreReport store) {
         return allReadings(store).collect(Collectors.groupingBy(HostReading::host)).values().stream()
-                .filter(readings -> readings.stream().allMatch(DatabaseConnectionCheck::isIgnoredAndUnread))
+                .filter(readings -> readings.stream().allMatch(host -> isIgnoredAndUnread(config, host)))
                 .count();
     }
 

@@ -98,6 +98,27 @@ class DatabaseConnectionCheckIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void failedLoginIsNotBlamedOnAnUnknownPrimary() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        String stores = """
+                {"MySQL": {"User": "%s", "Password": "another", "Clusters": {"shop": {
+                  "StaticHostsSettings": {"Hosts": ["%s", "%s"]},
+                  "Metrics": {
+                    "lag": {"ThrottleThreshold": 60},
+                    "load": {"MetricQuery": "threads-running", "Ask": "primary", "ThrottleThreshold": 40}}
+                }}}}""".formatted(
+                lab.probeUser().name(), lab.primary().address(), lab.replica(0).address());
+        StringWriter out = new StringWriter();
+
+        boolean isFine = DatabaseConnectionCheck.run(
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+
+        assertThat(isFine).isFalse();
+        assertThat(out.toString().lines()).hasSize(2).allMatch(line -> line.contains("access denied"));
+    }
+
     private static String checkHosts(DatabaseAccount account, DatabaseServer... hosts) throws InterruptedException {
         String stores = """
                 {"MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 60,

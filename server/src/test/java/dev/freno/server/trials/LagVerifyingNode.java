@@ -43,13 +43,19 @@ final class LagVerifyingNode implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration WAIT = Duration.ofSeconds(30);
-    /** freno must have detected any lag that existed for this long before a response. */
+    /**
+     * freno must have detected any lag that existed for this long before a response arrived. Pauses of the JVM do not
+     * count, because they also hold up a response that the node has already sent.
+     */
     private static final Duration KNOWN = Duration.ofMillis(500);
 
     private static final int SOME = 20;
     private static final Duration PAUSE = Duration.ofMillis(5);
 
     private final TrueLagMonitor truth;
+    private final JvmPauses pauses = new JvmPauses();
+    private final Thread pauseWatcher =
+            Thread.ofPlatform().daemon().name("jvm pauses").start(pauses::watch);
     private final FrenoServer node;
     private final List<Store> stores;
     private volatile boolean running = true;
@@ -220,7 +226,7 @@ final class LagVerifyingNode implements AutoCloseable {
         List<String> wrong = new ArrayList<>();
         for (Seen answer :
                 Stream.concat(store.seen.stream(), store.waited.stream()).toList()) {
-            long fromNanos = Math.max(answer.sentNanos, answer.answeredNanos - KNOWN.toNanos());
+            long fromNanos = Math.max(answer.sentNanos, pauses.subtractRunningTime(answer.answeredNanos, KNOWN));
             Duration lag = truth.lagLowerBound(store.hosts, fromNanos, answer.answeredNanos);
             if (answer.isAllowed() && lag.compareTo(THRESHOLD) > 0) {
                 wrong.add(store.name + " at " + lag + ": " + answer.body);
@@ -236,6 +242,7 @@ final class LagVerifyingNode implements AutoCloseable {
         running = false;
         node.close();
         truth.close();
+        pauseWatcher.interrupt();
         SharedTestCluster.cluster().heartbeatWriter().setInterval(SharedTestCluster.HEARTBEAT_INTERVAL);
     }
 }

@@ -13,7 +13,6 @@ import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowSelection;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.Alias;
 import dev.freno.change.syntax.TableSource.Table;
@@ -92,7 +91,7 @@ public final class MatchingRowCounter {
             return null;
         }
         SqlTemplate sql = plan.statements().get(0);
-        SqlStatement statement = SqlParser.parse(sql);
+        SqlStatement statement = sql.tree();
         if (!statement.descendants(With.class).isEmpty()) {
             return null;
         }

@@ -13,7 +13,6 @@ import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowSelection;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
@@ -114,7 +113,7 @@ public final class ChunkCostProbe {
     /** Describes the first probe that has read too many rows; empty if there is none. */
     private String probe(ChunkSql chunks, SqlTemplate statement) throws SQLException {
         TableKey key = plan.key();
-        SqlStatement parsed = SqlParser.parse(statement);
+        SqlStatement parsed = statement.tree();
         long rowsOfAllTables = 0;
         for (String table : parsed.descendants(Table.class).stream()
                 .map(table -> table.name().text())

@@ -12,7 +12,6 @@ import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.QueryBody.Select;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.Connection;
@@ -73,7 +72,7 @@ public final class ChunkSql {
         if (statement.tokenEquals(0, "SET")) {
             return false;
         }
-        SqlStatement parsed = SqlParser.parse(statement);
+        SqlStatement parsed = statement.tree();
         return parsed.descendants(Table.class).size() > (parsed instanceof SqlStatement.Insert ? 2 : 1);
     }
 

@@ -6,7 +6,6 @@ import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
@@ -33,7 +32,7 @@ record ChunkedQuery(Scope scope, Table table, Definition definition) {
         int at = placeholders.get(0);
         List<String> prefix =
                 statement.of(statement.tokens.get(at).tableAliasPrefix()).qualifiedNameAt(0);
-        SqlStatement parsed = SqlParser.parse(statement);
+        SqlStatement parsed = statement.tree();
         // A WITH query with the table's name would hide the table from the limits that are added to the statement.
         String name = statement.unquoteIdentifier(key.table());
         if (parsed.descendants(With.Cte.class).stream()

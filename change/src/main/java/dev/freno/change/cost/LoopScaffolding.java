@@ -11,7 +11,6 @@ import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Derived;
@@ -70,9 +69,7 @@ public final class LoopScaffolding {
             return statement.toString();
         }
         Scope scope = new Scope(
-                new TableDefinitions(connection, Dialect.of(connection)),
-                (RowSelection) SqlParser.parse(statement),
-                null);
+                new TableDefinitions(connection, Dialect.of(connection)), (RowSelection) statement.tree(), null);
         Definition definition = scope.definitionOf(scope.factors.get(0));
         String simple = definition == null
                 ? null

@@ -9,7 +9,6 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
@@ -42,7 +41,7 @@ public final class ReversedJoin {
         if (matching == null
                 || matching.hasChildren()
                 || !usual.canRestartFromFirstRow()
-                || !(SqlParser.parse(statement) instanceof SqlStatement.Delete delete)
+                || !(statement.tree() instanceof SqlStatement.Delete delete)
                 || delete.targets().size() != 1
                 || delete.with() != null) {
             return List.of();

@@ -9,7 +9,6 @@ import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.With;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,7 +69,7 @@ final class AggregateFinder {
     private boolean returnsRowWithoutInput(Expression value) throws SQLException {
         String from =
                 select.from().stream().map(Node::text).collect(Collectors.joining(", ", " FROM ", " WHERE FALSE"));
-        String with = SqlParser.parse(sql).descendants(With.class).stream()
+        String with = sql.tree().descendants(With.class).stream()
                 .limit(1)
                 .map(Node::text)
                 .collect(Collectors.joining());

@@ -4,7 +4,6 @@ import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
@@ -40,7 +39,7 @@ public final class HiddenAssignments {
             return List.of();
         }
         WriteFinder writes = new WriteFinder(catalog, statement.syntax, null, false);
-        SqlStatement root = SqlParser.parse(statement);
+        SqlStatement root = statement.tree();
         List<Table> targets = root instanceof SqlStatement.Insert insert
                 ? List.of(insert.target())
                 : root instanceof SqlStatement.Delete delete

@@ -11,7 +11,6 @@ import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.RowSelection;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Derived;
@@ -54,7 +53,7 @@ final class Scopes {
     Scopes(Catalog catalog, SqlTemplate sql) {
         this.catalog = catalog;
         this.sql = sql;
-        this.root = SqlParser.parse(sql);
+        this.root = sql.tree();
         for (Node node : root.descendants(Node.class)) {
             node.children().stream()
                     .filter(child -> !isSame(child, node))

@@ -6,7 +6,6 @@ import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.ParsedQuery;
 import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.RowSelection;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +85,9 @@ public record SingleTableChange(
     public static boolean isCopyThenDelete(SqlTemplate copy, SqlTemplate delete) {
         return (copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE"))
                 && delete.tokenEquals(0, "DELETE")
-                && SqlParser.parse(copy) instanceof SqlStatement.Insert insert
+                && copy.tree() instanceof SqlStatement.Insert insert
                 && insert.upsert() == null
-                && selectsSameRows(insert, SqlParser.parse(delete));
+                && selectsSameRows(insert, delete.tree());
     }
 
     /** Whether an {@code INSERT … SELECT} and a {@code DELETE} have the same text from their tables to the end of the condition. */

@@ -14,7 +14,6 @@ import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SetOperation;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource.CteReference;
@@ -48,7 +47,7 @@ final class UnchunkableClauseCheck {
 
     private UnchunkableClauseCheck(SqlTemplate sql, TableKey key) {
         this.sql = sql;
-        this.statement = SqlParser.parse(sql);
+        this.statement = sql.tree();
         this.key = key;
         this.placeholders = sql.chunkPlaceholderIndexes();
         // With RECURSIVE, a query can read a later one, so search until nothing is added.
@@ -92,7 +91,7 @@ final class UnchunkableClauseCheck {
     /** Returns whether the select list of the {@code SELECT} at a token has no {@code DISTINCT}, window or aggregate. */
     static boolean worksRowByRow(Connection connection, Dialect dialect, SqlTemplate sql, int token)
             throws SQLException {
-        for (Select select : SqlParser.parse(sql).descendants(Select.class)) {
+        for (Select select : sql.tree().descendants(Select.class)) {
             if (select.span().start() == token) {
                 return !select.isDistinct()
                         && !callsWindowFunction(select)

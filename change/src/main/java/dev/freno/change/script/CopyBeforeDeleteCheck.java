@@ -9,7 +9,6 @@ import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.Expression;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import java.sql.Connection;
@@ -80,7 +79,7 @@ final class CopyBeforeDeleteCheck {
             Connection connection, Dialect dialect, SqlTemplate statement, TableSource.Table target, CopiedRows copy)
             throws SQLException {
         List<String> key = findKey(connection, dialect, copy.source());
-        Expression where = SqlParser.parse(statement) instanceof SqlStatement.Delete delete ? delete.where() : null;
+        Expression where = statement.tree() instanceof SqlStatement.Delete delete ? delete.where() : null;
         if (where == null
                 || key.isEmpty()
                 || !copy.comparableColumns().values().containsAll(key)

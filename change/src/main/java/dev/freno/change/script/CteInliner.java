@@ -11,7 +11,6 @@ import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource.CteReference;
 import dev.freno.change.syntax.TableSource.Table;
@@ -57,7 +56,7 @@ final class CteInliner {
         if (!sql.isKeyword(0, Set.of("WITH", "INSERT", "REPLACE")) || sql.findKeyword(0, "WITH") == sql.tokens.size()) {
             return null;
         }
-        SqlStatement statement = SqlParser.parse(sql);
+        SqlStatement statement = sql.tree();
         With with = statement.with() == null && statement instanceof SqlStatement.Insert insert
                 ? insert.source().with()
                 : statement.with();

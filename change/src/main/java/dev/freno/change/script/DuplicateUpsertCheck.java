@@ -13,7 +13,6 @@ import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.QueryBody.SelectItem;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource;
@@ -34,9 +33,7 @@ final class DuplicateUpsertCheck {
 
     /** Refuses such an upsert. Searches for duplicates with a query, unless the key of the source rules them out. */
     static void check(Connection connection, SqlTemplate statement) throws SQLException {
-        if (!statement.isPostgres()
-                || !(SqlParser.parse(statement) instanceof Insert insert)
-                || insert.with() != null) {
+        if (!statement.isPostgres() || !(statement.tree() instanceof Insert insert) || insert.with() != null) {
             return;
         }
         SqlStatement.Upsert upsert = insert.upsert();

@@ -8,7 +8,6 @@ import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.RowSelection;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.TableSource;
@@ -38,9 +37,9 @@ record HelperTable(String name, List<String> create, String change, String cavea
     /** Returns a table for each change of the statement, in the order in which to run them; none if freno cannot divide it. */
     static List<HelperTable> of(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        SqlStatement parsed = SqlParser.parse(CteInliner.inline(statement));
+        SqlStatement parsed = CteInliner.inline(statement).tree();
         if (parsed.with() != null) {
-            return ofSeveralChanges(connection, dialect, SqlParser.parse(statement));
+            return ofSeveralChanges(connection, dialect, statement.tree());
         }
         String name = findUnusedName(connection, dialect, "freno_rows", List.of());
         HelperTable helper = parsed instanceof SqlStatement.Update update

@@ -5,7 +5,6 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Query;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.With;
 import java.sql.SQLException;
@@ -155,7 +154,7 @@ final class ScriptCheck {
     /** Parses a statement. If it is not in freno's grammar, the server's error is more helpful, if there is one. */
     private SqlStatement parse(int index) throws SQLException {
         try {
-            return SqlParser.parse(script.written().get(index));
+            return script.written().get(index).tree();
         } catch (RefusedException unknown) {
             if (unknown.reason() == Reason.UNSUPPORTED_SYNTAX) {
                 askServer(index);

@@ -4,7 +4,6 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.With;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,7 +50,7 @@ final class ServerCheck {
 
     /** Checks the {@code WITH} queries on their own. The rest of the statement is checked once they are inlined. */
     private static void requireValidWithQueries(Connection connection, SqlTemplate statement) throws SQLException {
-        With with = Objects.requireNonNull(SqlParser.parse(statement).with());
+        With with = Objects.requireNonNull(statement.tree().with());
         String uses = with.queries().stream()
                 .map(query -> " SELECT 1 FROM " + query.name().text())
                 .collect(Collectors.joining(" UNION ALL"));

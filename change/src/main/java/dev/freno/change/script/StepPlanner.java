@@ -5,7 +5,6 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer.Token;
-import dev.freno.change.syntax.SqlParser;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.TableSource;
 import java.sql.SQLException;
@@ -180,7 +179,7 @@ final class StepPlanner {
 
     /** Nobody else uses such a table, and its rows are often chosen in a way that freno would refuse. */
     private boolean changesTemporaryTable(SqlTemplate statement) {
-        SqlStatement parsed = SqlParser.parse(statement);
+        SqlStatement parsed = statement.tree();
         List<? extends TableSource> targets = parsed instanceof SqlStatement.Insert insert
                 ? List.of(insert.target())
                 : parsed instanceof SqlStatement.Delete delete

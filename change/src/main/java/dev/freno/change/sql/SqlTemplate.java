@@ -2,6 +2,8 @@ package dev.freno.change.sql;
 
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.syntax.SqlParser;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -10,11 +12,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A tokenized SQL statement, which can contain the placeholder {@code {chunk}} for the condition that limits the
  * statement to one chunk. Inside a string, a quoted identifier or a comment, {@code {chunk}} is ordinary text. All
  * positions are indexes into {@link #tokens}.
+ * <p>A statement carries its {@link #tree}, so code that passes the statement on, instead of its text, never causes
+ * another parse.
  *
  * <p>Immutable.
  */
@@ -43,6 +48,9 @@ public final class SqlTemplate {
     /** For each token, the result of {@link #enclosingQueryStart}. */
     private final int[] enclosingQueries;
 
+    /** Null until the tree is needed: many templates are only a condition, or a statement such as {@code SET}. */
+    private volatile @Nullable SqlStatement tree;
+
     public SqlTemplate(SqlTokenizer syntax, String sql) {
         this(syntax, sql, 1);
     }
@@ -65,6 +73,20 @@ public final class SqlTemplate {
             enclosingQueries[i] = query;
             query = beginsQuery(i) ? i : query;
         }
+    }
+
+    /**
+     * Returns the parsed statement.
+     *
+     * @throws RefusedException with the line of the first token for which the grammar has no place
+     */
+    public SqlStatement tree() {
+        SqlStatement parsed = tree;
+        if (parsed == null) {
+            parsed = SqlParser.parse(this);
+            tree = parsed;
+        }
+        return parsed;
     }
 
     /** Returns the line of the script in which a token begins. The index after the last token counts as that token. */
@@ -245,7 +267,8 @@ public final class SqlTemplate {
 
     /** Returns this statement without comments, and with each run of whitespace collapsed to one space. */
     public SqlTemplate withoutCommentsAndIndent() {
-        return new SqlTemplate(syntax, syntax.compact(sql), lineOf(0));
+        String compact = syntax.compact(sql);
+        return compact.equals(sql) ? this : new SqlTemplate(syntax, compact, lineOf(0));
     }
 
     /** Normalizes a range of tokens for comparison: without whitespace, and with unquoted words in upper case. */

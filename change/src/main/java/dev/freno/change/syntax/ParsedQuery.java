@@ -89,7 +89,7 @@ public final class ParsedQuery {
      * @throws RefusedException if the statement is not in the grammar, or if no such query begins at the token
      */
     public ParsedQuery(SqlTemplate sql, int verb) {
-        this(SqlParser.parse(sql).descendants(RowSelection.class).stream()
+        this(sql.tree().descendants(RowSelection.class).stream()
                 .filter(query -> verbOf(query) == verb)
                 .findFirst()
                 .orElseThrow(() -> RefusedException.ofStatement(
@@ -132,7 +132,7 @@ public final class ParsedQuery {
 
     /** Returns all queries of a statement, including subqueries, in the order in which they begin. */
     public static List<ParsedQuery> findAllQueries(SqlTemplate statement) {
-        return SqlParser.parse(statement).descendants(RowSelection.class).stream()
+        return statement.tree().descendants(RowSelection.class).stream()
                 .map(ParsedQuery::new)
                 .filter(query -> !query.startsWithKeyword("TABLE"))
                 .sorted(Comparator.comparingInt(query -> query.verb))
@@ -142,7 +142,7 @@ public final class ParsedQuery {
     /** Returns the names, as written, of the tables in which a statement updates or deletes rows. */
     public static List<String> findChangedTables(SqlTemplate statement) {
         List<String> tables = new ArrayList<>();
-        for (SqlStatement part : SqlParser.parse(statement).descendants(SqlStatement.class)) {
+        for (SqlStatement part : statement.tree().descendants(SqlStatement.class)) {
             if (part instanceof SqlStatement.Merge merge) {
                 tables.add(merge.target().name().text());
             } else if (part instanceof SqlStatement.Delete delete) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How {@code freno change} stops, and what it reports, on each kind of database. */
 @ExtendWith(LogsOnFailure.class)
@@ -152,6 +154,33 @@ abstract class ChangeRunContract {
                     .startsWith("{\"Finished\":false,\"StoppedBy\":\"deadline\",\"Error\":null,\"DryRun\":true,");
         }
         awaitSleepingStatement(false);
+    }
+
+    /**
+     * Regression: a migration waited for freno's count or search, and all reads of the table waited behind the migration.
+     * The condition sleeps for ten minutes unless it is cancelled, and is quick after the migration.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "--at-most=2, 'Done: 2 rows deleted', 2",
+        "--gentle, 'Done: 2 rows deleted', 2",
+        "--dry-run, '2 rows match', 4"
+    })
+    void slowReadGivesWayToAMigrationAndIsRepeated(String flag, String result, int rowsLeft, @TempDir Path directory)
+            throws SQLException {
+        execute("alter table orders add pause int default 600");
+        String condition = "total < 25 and " + slowCondition().replace("600", "pause");
+        try (FrenoProcess job = startChangeCommand(directory, flag, "--delete-from=orders", "--where", condition)) {
+            awaitSleepingStatement(true);
+            execute(
+                    kind == TwinDatabases.ServerProduct.POSTGRESQL
+                            ? "set lock_timeout = '60s'"
+                            : "set lock_wait_timeout = 60");
+            execute("alter table orders drop pause, add pause int default 0");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains(result);
+        }
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(rowsLeft);
     }
 
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */

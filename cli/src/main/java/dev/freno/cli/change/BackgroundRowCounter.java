@@ -2,14 +2,15 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.MatchingRowCounter;
+import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the rows that match a job's condition on a second connection, while the job runs. The count is repeated after
- * 10, 20, 40 … minutes, since the application may add rows. If a count fails, the job continues, and its progress is
- * estimated from the rows read.
+ * 10, 20, 40 … minutes, since the application may add rows. A count that has met a migration is repeated after
+ * 5, 10, 20 … seconds. If a count fails otherwise, the job's progress is estimated from the rows read.
  *
  * <p>Not thread-safe: only the job's thread may call this class.
  */
@@ -18,11 +19,14 @@ final class BackgroundRowCounter implements AutoCloseable {
     private static final Duration COUNT_WAIT = Duration.ofMillis(500);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
+    private static final Duration FIRST_RETRY_PAUSE = Duration.ofSeconds(5);
 
     private final ChangeJob job;
     private final ProgressPrinter view;
     private final StatementCanceller canceller;
     private Duration interval = FIRST_INTERVAL;
+    private Duration retryPause = FIRST_RETRY_PAUSE;
+    private volatile boolean hasMetLock;
     private long startedNanos;
     private @Nullable Thread thread;
     private volatile boolean isClosed;
@@ -36,6 +40,7 @@ final class BackgroundRowCounter implements AutoCloseable {
     /** Starts counting the matching rows in the background. Call it only between two chunks of the job. */
     void start() {
         startedNanos = System.nanoTime();
+        hasMetLock = false;
         long changedBefore = view.changedRows();
         try {
             MatchingRowCounter count = job.startRowCount();
@@ -45,6 +50,7 @@ final class BackgroundRowCounter implements AutoCloseable {
             }
         } catch (SQLException uncounted) {
             thread = null;
+            recordFailure(uncounted);
         }
     }
 
@@ -55,8 +61,12 @@ final class BackgroundRowCounter implements AutoCloseable {
                 view.onRowsCounted(rows, changedBefore, "");
             }
         } catch (SQLException uncounted) {
-            // A failed count is not an error: progress is then estimated from the rows read.
+            recordFailure(uncounted);
         }
+    }
+
+    private void recordFailure(SQLException failure) {
+        hasMetLock = SqlFailure.of(failure).kind() == SqlFailure.Kind.BUSY;
     }
 
     /**
@@ -70,7 +80,11 @@ final class BackgroundRowCounter implements AutoCloseable {
 
     /** Counts the matching rows again if the interval has passed. Call it only between two chunks of the job. */
     void recountIfDue() {
-        if (thread != null && !thread.isAlive() && System.nanoTime() - startedNanos > interval.toNanos()) {
+        long ageNanos = System.nanoTime() - startedNanos;
+        if (hasMetLock && ageNanos > retryPause.toNanos()) {
+            retryPause = retryPause.multipliedBy(2);
+            start();
+        } else if (thread != null && !thread.isAlive() && ageNanos > interval.toNanos()) {
             interval = interval.multipliedBy(2);
             start();
         }

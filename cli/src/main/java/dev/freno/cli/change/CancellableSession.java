@@ -6,12 +6,17 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -31,52 +36,88 @@ import org.postgresql.PGConnection;
  * <p>Thread-safe.
  */
 final class CancellableSession implements InvocationHandler {
-    /** Selects the backend's pid and the transaction's start time, which identify a session to cancel on PostgreSQL. */
-    static final String POSTGRES_IDENTITY = "pg_backend_pid() AS pid, extract(epoch FROM now()) AS began";
-
-    /**
-     * Identifies a MySQL server before {@code KILL QUERY}. After a failover, the same host name leads to another
-     * server, on which the connection id belongs to another session.
-     */
-    private static final String MYSQL_SERVER = "CONCAT_WS(':', @@hostname, @@port, @@server_id)";
-
     private static final String TRANSACTION_ROLLBACK = "40000";
 
-    /** A session on the database server, whose running statement can be cancelled through a second connection. */
-    private interface ServerSession {
-        void cancel(Connection other) throws SQLException;
+    /**
+     * A transaction that has begun to hold locks, or a running statement in auto-commit mode.
+     *
+     * @param purpose null if the transaction has no timeouts of its own, as during the checks of a script
+     * @param database the session's default database
+     */
+    record OpenTransaction(
+            CancellableSession session,
+            ServerSession backend,
+            @Nullable TransactionPurpose purpose,
+            long beganNanos,
+            String database,
+            List<String> statements) {
+        boolean isOlderThan(Duration age) {
+            return System.nanoTime() - beganNanos > age.toNanos();
+        }
     }
 
     private final Connection connection;
 
-    /**
-     * The server process that serves this connection for its whole life. Null behind a PostgreSQL pooler, which assigns
-     * a process to each transaction.
-     */
-    private final @Nullable ServerSession sessionBackend;
+    /** The server process that serves this connection outside of the transactions that a pooler has assigned. */
+    private final ServerSession sessionBackend;
 
-    private @Nullable ServerSession backend;
+    /**
+     * The comment by which a statement is found behind a PostgreSQL pooler while its backend is unknown, as in
+     * auto-commit mode. Empty for a direct connection.
+     */
+    private final String marker;
+
+    private ServerSession backend;
+    private volatile String database = "";
     private @Nullable TransactionPurpose purpose;
+
+    /** The statements of the open transaction, and when the first of them began. */
+    private final Set<String> statements = new LinkedHashSet<>();
+
+    private long beganNanos;
+
+    /** Whether auto-commit is off. */
+    private boolean isInTransaction;
+
     private boolean isEndingTransaction;
     private boolean isCancelled;
+    private volatile boolean isGivingWay;
     private volatile boolean isClosed;
 
-    private CancellableSession(Connection connection, @Nullable ServerSession sessionBackend) {
+    private CancellableSession(Connection connection, ServerSession sessionBackend, String marker) {
         this.connection = connection;
         this.sessionBackend = sessionBackend;
+        this.marker = marker;
         this.backend = sessionBackend;
     }
 
     /** Wraps a new connection, which must be in autocommit mode. Closes the connection if the wrapping fails. */
     static CancellableSession of(Connection connection, boolean isPostgres) throws SQLException {
         try {
-            return new CancellableSession(
-                    connection,
-                    isPostgres ? postgresSessionUnlessPooled(connection) : identifyMySqlSession(connection));
+            if (isPostgres) {
+                return ofPostgres(connection);
+            }
+            CancellableSession session = new CancellableSession(connection, ServerSession.MySql.of(connection), "");
+            session.readDefaultDatabase();
+            return session;
         } catch (SQLException failure) {
             connection.close();
             throw failure;
         }
+    }
+
+    /** A pooler such as PgBouncer is detected by the process id that it sends at login, which is not the backend's. */
+    private static CancellableSession ofPostgres(Connection connection) throws SQLException {
+        Map<String, String> identity = Sql.queryRows(connection, "SELECT " + ServerSession.PostgreSql.IDENTITY)
+                .getFirst();
+        String pidAtLogin =
+                Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
+        if (pidAtLogin.equals(identity.get("pid"))) {
+            return new CancellableSession(connection, ServerSession.PostgreSql.byPid(identity, "backend_start"), "");
+        }
+        String marker =
+                "/* freno " + Long.toHexString(ThreadLocalRandom.current().nextLong()) + " */ ";
+        return new CancellableSession(connection, ServerSession.PostgreSql.byComment(marker), marker);
     }
 
     /** Returns the cancellable session of a connection that {@link #proxyConnection} created; null for any other connection. */
@@ -85,43 +126,6 @@ final class CancellableSession implements InvocationHandler {
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
                 ? session
                 : null;
-    }
-
-    private static ServerSession identifyMySqlSession(Connection connection) throws SQLException {
-        Map<String, String> row = Sql.queryRows(
-                        connection, "SELECT CONNECTION_ID() AS id, " + MYSQL_SERVER + " AS server")
-                .getFirst();
-        long id = Long.parseLong(Objects.requireNonNull(row.get("id")));
-        return other -> {
-            if (Sql.queryString(other, "SELECT " + MYSQL_SERVER).equals(row.get("server"))) {
-                Sql.execute(other, "KILL QUERY " + id);
-            }
-        };
-    }
-
-    /**
-     * Returns the PostgreSQL backend of a direct connection, or null behind a pooler. A pooler such as PgBouncer is
-     * detected by the process id that it sends at login, which differs from {@code pg_backend_pid()}.
-     */
-    private static @Nullable ServerSession postgresSessionUnlessPooled(Connection connection) throws SQLException {
-        Map<String, String> identity =
-                Sql.queryRows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
-        String pidAtLogin =
-                Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
-        return pidAtLogin.equals(identity.get("pid")) ? identifyPostgresSession(identity, "backend_start") : null;
-    }
-
-    /**
-     * Identifies a backend for {@code pg_cancel_backend} by its pid and start time, so that a later user of that pid is
-     * not cancelled.
-     */
-    private static ServerSession identifyPostgresSession(Map<String, String> identity, String startColumn) {
-        return other -> Sql.queryString(
-                other,
-                "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = ? AND usename = session_user"
-                        + " AND extract(epoch FROM " + startColumn + ") < ? + 0.001",
-                Integer.valueOf(Objects.requireNonNull(identity.get("pid"))),
-                new BigDecimal(Objects.requireNonNull(identity.get("began"))));
     }
 
     /** Returns the connection that the job must use: a proxy that keeps commits and cancellations from overlapping. */
@@ -133,12 +137,70 @@ final class CancellableSession implements InvocationHandler {
     /**
      * Records that a transaction has begun, and which backend serves the transaction behind a PostgreSQL pooler.
      *
-     * @param postgresIdentity a row with {@link #POSTGRES_IDENTITY} from this transaction; empty on MySQL
+     * @param postgresIdentity a row with {@link ServerSession.PostgreSql#IDENTITY} from this transaction; empty on MySQL
      */
     synchronized void onTransactionBegun(TransactionPurpose transactionPurpose, Map<String, String> postgresIdentity) {
         purpose = transactionPurpose;
-        if (sessionBackend == null) {
-            backend = identifyPostgresSession(postgresIdentity, "xact_start");
+        if (!marker.isEmpty() && isInTransaction) {
+            backend = ServerSession.PostgreSql.byPid(postgresIdentity, "xact_start");
+        }
+    }
+
+    /** Returns the text to send for a statement, so that its backend can be found behind a pooler. */
+    synchronized String markStatement(String sql) {
+        return marker.isEmpty() || !backend.equals(sessionBackend) ? sql : marker + sql;
+    }
+
+    /** Must be called after {@code USE}, because the names in later statements refer to another database. */
+    void readDefaultDatabase() throws SQLException {
+        database = Objects.requireNonNullElse(connection.getCatalog(), "");
+    }
+
+    synchronized void onStatementBegun(String sql) throws GaveWayException {
+        throwIfGivingWay(null);
+        beganNanos = statements.isEmpty() ? System.nanoTime() : beganNanos;
+        statements.add(sql);
+    }
+
+    /**
+     * Records the end of a statement, which in auto-commit mode also releases its locks.
+     *
+     * @throws SQLException the statement's failure, or a {@link GaveWayException} in its place
+     */
+    synchronized void onStatementEnded(@Nullable SQLException failure) throws SQLException {
+        try {
+            throwIfGivingWay(failure);
+            if (failure != null) {
+                throw failure;
+            }
+        } finally {
+            if (!isInTransaction) {
+                statements.clear();
+                isGivingWay = false;
+            }
+        }
+    }
+
+    void throwIfGivingWay(@Nullable SQLException cause) throws GaveWayException {
+        if (isGivingWay) {
+            throw new GaveWayException(cause);
+        }
+    }
+
+    synchronized @Nullable OpenTransaction openTransaction() {
+        return statements.isEmpty() || isClosed
+                ? null
+                : new OpenTransaction(this, backend, purpose, beganNanos, database, List.copyOf(statements));
+    }
+
+    /**
+     * Cancels the running statement through the connection {@code other}, and makes the transaction's further
+     * statements fail, so that the job rolls back. Does nothing if that transaction has ended meanwhile.
+     */
+    synchronized void giveWay(OpenTransaction transaction, Connection other) throws SQLException {
+        if (!statements.isEmpty() && beganNanos == transaction.beganNanos() && !isEndingTransaction) {
+            isGivingWay = true;
+            backend.cancel(other);
         }
     }
 
@@ -156,7 +218,7 @@ final class CancellableSession implements InvocationHandler {
      * fail. Does nothing during a commit or rollback.
      */
     synchronized void cancel(Connection other) throws SQLException {
-        if (!isEndingTransaction && !isClosed && backend != null) {
+        if (!isEndingTransaction && !isClosed) {
             isCancelled = true;
             backend.cancel(other);
         }
@@ -192,13 +254,29 @@ final class CancellableSession implements InvocationHandler {
                 arguments != null && arguments[0] instanceof Connection other && equals(fromProxiedConnection(other));
             case "commit", "close" -> endTransaction(method, arguments);
             case "rollback" ->
-                arguments == null ? endTransaction(method, arguments) : invokeOnConnection(method, arguments);
-            case "setAutoCommit" ->
-                arguments != null && Objects.equals(arguments[0], true)
-                        ? endTransaction(method, arguments)
-                        : invokeOnConnection(method, arguments);
-            default -> invokeOnConnection(method, arguments);
+                arguments == null ? endTransaction(method, arguments) : invokeOn(connection, method, arguments);
+            case "setAutoCommit" -> setAutoCommit(method, Objects.requireNonNull(arguments));
+            case "createStatement", "prepareStatement" -> createStatement(method, arguments);
+            default -> invokeOn(connection, method, arguments);
         };
+    }
+
+    private @Nullable Object setAutoCommit(Method method, @Nullable Object[] arguments) throws Throwable {
+        boolean isOn = Objects.equals(arguments[0], true);
+        synchronized (this) {
+            isInTransaction = !isOn;
+        }
+        return isOn ? endTransaction(method, arguments) : invokeOn(connection, method, arguments);
+    }
+
+    private Object createStatement(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        String sql = null;
+        if (arguments != null && arguments[0] instanceof String text) {
+            sql = markStatement(text);
+            arguments[0] = sql;
+        }
+        Statement statement = (Statement) Objects.requireNonNull(invokeOn(connection, method, arguments));
+        return WatchedStatement.wrap(this, statement, method.getReturnType(), sql);
     }
 
     private @Nullable Object endTransaction(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
@@ -206,24 +284,29 @@ final class CancellableSession implements InvocationHandler {
             if (isCancelled && method.getName().equals("commit")) {
                 throw new SQLTransactionRollbackException("the job was stopped", TRANSACTION_ROLLBACK);
             }
+            if (method.getName().equals("commit")) {
+                throwIfGivingWay(null);
+            }
             isEndingTransaction = true;
             isClosed |= method.getName().equals("close");
         }
         try {
-            return invokeOnConnection(method, arguments);
+            return invokeOn(connection, method, arguments);
         } finally {
             synchronized (this) {
                 isEndingTransaction = false;
                 purpose = null;
+                statements.clear();
+                isGivingWay = false;
                 backend = sessionBackend;
             }
         }
     }
 
-    private @Nullable Object invokeOnConnection(Method method, @Nullable Object @Nullable [] arguments)
+    static @Nullable Object invokeOn(Object target, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         try {
-            return method.invoke(connection, arguments);
+            return method.invoke(target, arguments);
         } catch (InvocationTargetException failure) {
             throw Objects.requireNonNull(failure.getCause());
         }

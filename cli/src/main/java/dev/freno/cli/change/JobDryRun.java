@@ -6,6 +6,7 @@ import dev.freno.change.RetryPolicy;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** The dry run of one job: changes a few chunks, rolls them back, and prints what a real run would do. Not thread-safe. */
 final class JobDryRun {
@@ -49,7 +50,7 @@ final class JobDryRun {
                 run.pauseBeforeRetry(
                         retries,
                         failure,
-                        failure.kind() == SqlFailure.Kind.BUSY
+                        failure.kind() == SqlFailure.Kind.BUSY && !(failed instanceof GaveWayException)
                                 ? "waiting: another session has locked rows of this chunk"
                                 : "trying again: " + failure.message());
             }
@@ -59,9 +60,8 @@ final class JobDryRun {
     private void printMatchCount(ChangeJob.DryRunResult trial) throws InterruptedException {
         run.stop().throwIfStopRequested();
         try {
-            MatchingRowCounter count = job.startRowCount();
-            if (count != null) {
-                long rows = count.countRows();
+            Long rows = countRowsDespiteLocks();
+            if (rows != null) {
                 // Do not print the row count after a stop request: on MySQL, a cancelled count can return a wrong
                 // number.
                 run.stop().throwIfStopRequested();
@@ -73,6 +73,23 @@ final class JobDryRun {
             run.stop().throwIfStopRequested();
             view.printLine("The rows that match cannot be counted, so the time is unknown: "
                     + SqlFailure.of(failed).message());
+        }
+    }
+
+    /** Counts the matching rows, and begins again after a migration. Returns null if no query can count them. */
+    private @Nullable Long countRowsDespiteLocks() throws SQLException, InterruptedException {
+        RetryPolicy retries = new RetryPolicy();
+        while (true) {
+            try {
+                MatchingRowCounter count = job.startRowCount();
+                return count == null ? null : count.countRows();
+            } catch (SQLException failed) {
+                SqlFailure failure = SqlFailure.of(failed);
+                if (failure.kind() != SqlFailure.Kind.BUSY) {
+                    throw failed;
+                }
+                run.pauseBeforeRetry(retries, failure, "counting again: " + failure.message());
+            }
         }
     }
 

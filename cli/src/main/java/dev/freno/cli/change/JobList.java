@@ -148,7 +148,7 @@ final class JobList {
                 if (!statement.isQuery()) {
                     run.stop().runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
                 }
-                scriptRun.runSideStatement(statement, run.sessions());
+                runDespiteMigrations(statement);
             } catch (SQLException failed) {
                 run.stop().throwIfStopRequested();
                 SqlFailure failure = SqlFailure.of(failed);
@@ -156,6 +156,25 @@ final class JobList {
                     throw failed;
                 }
                 run.view().printLine("Warning: this statement has failed: " + failure.message());
+            }
+        }
+    }
+
+    /** Repeats a side statement that has given way to a migration, and has then had to wait for its locks. */
+    private void runDespiteMigrations(SideStatement statement) throws SQLException, InterruptedException {
+        RetryPolicy retries = new RetryPolicy();
+        boolean hasGivenWay = false;
+        while (true) {
+            try {
+                scriptRun.runSideStatement(statement, run.sessions());
+                return;
+            } catch (SQLException failed) {
+                SqlFailure failure = SqlFailure.of(failed);
+                hasGivenWay |= failed instanceof GaveWayException;
+                if (!hasGivenWay || failure.kind() != SqlFailure.Kind.BUSY) {
+                    throw failed;
+                }
+                run.pauseBeforeRetry(retries, failure, "trying again: " + failure.message());
             }
         }
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the database connections of a run, and gives each transaction limits that protect the application: a lock
- * timeout, a statement timeout, and a timeout for idle transactions.
+ * timeout, a statement timeout, and a timeout for idle transactions. A {@link TableLockWatcher} ends any long
+ * transaction on these connections for which a migration waits.
  *
  * <p>After a chunk has hit the statement timeout, the next chunk gets twice the time, since it may have to read past
  * millions of deleted rows. The timeout shrinks again when chunks succeed.
@@ -64,6 +65,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private final Database database;
     private final ChangeSettings.TimingOptions pace;
     private final StatementCanceller canceller;
+    private final TableLockWatcher tableLocks;
     private @Nullable SlowStatementKiller statementLimit;
 
     /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
@@ -79,6 +81,8 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
         this.database = database;
         this.pace = pace;
         this.canceller = new StatementCanceller(database, warnings);
+        this.tableLocks =
+                new TableLockWatcher(database, canceller::findOpenTransactions, pace.statementTimeout(), warnings);
     }
 
     @Override
@@ -129,7 +133,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
                         "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
                                 + " set_config('idle_in_transaction_session_timeout', ?, true),"
                                 + " set_config('extra_float_digits', '3', true), " + CHECK_CLIENT_CONNECTION + ", "
-                                + CancellableSession.POSTGRES_IDENTITY,
+                                + ServerSession.PostgreSql.IDENTITY,
                         Long.toString(hasLockTimeout ? lockTimeout().toMillis() : 0),
                         Long.toString(statementTimeout.toMillis()),
                         Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()))
@@ -204,6 +208,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     @Override
     public void close() {
         canceller.stopCancelling();
+        tableLocks.close();
         if (statementLimit != null) {
             statementLimit.close();
         }

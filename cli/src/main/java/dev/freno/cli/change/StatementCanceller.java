@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -47,6 +48,14 @@ final class StatementCanceller {
         sessions.removeIf(CancellableSession::isClosed);
         sessions.add(session);
         return session.proxyConnection();
+    }
+
+    /** Returns the transactions that hold locks on any of the connections. */
+    List<CancellableSession.OpenTransaction> findOpenTransactions() {
+        return sessions.stream()
+                .map(CancellableSession::openTransaction)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /**

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
@@ -147,6 +148,39 @@ class DatabaseIT {
             }
             assertThat(pooler.isAlive()).isTrue();
             assertThat(warnings).isEmpty();
+        }
+    }
+
+    /** The checks of a script run in auto-commit mode, in which a pooler does not reveal the statement's backend. */
+    @Test
+    @EnabledIf("isPoolerInstalled")
+    void queryOfAnOrdinaryRoleBehindPgBouncerGivesWayToAMigration() throws IOException, SQLException {
+        int port = FreePorts.allocate();
+        Database database = job("127.0.0.1:" + port, "");
+        try (ChildProcess pooler = startPooler(port, 2);
+                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+            Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
+            assertThat(pooler.isAlive()).isTrue();
+            try (Connection session = sessions.open();
+                    Connection migration = job(lab.primary().address(), "").connect()) {
+                Sql.execute(session, "CREATE TABLE migrated AS SELECT 1 AS id");
+                FutureTask<String> query =
+                        new FutureTask<>(() -> Sql.queryString(session, "SELECT pg_sleep(60) FROM migrated"));
+                Thread.ofVirtual().start(query);
+                String sleeping = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+                Eventually.eventually(
+                        "the query sleeps",
+                        Duration.ofSeconds(20),
+                        () -> lab.primary().queryLong(sleeping) == 1);
+
+                Sql.execute(migration, "ALTER TABLE migrated ADD note text");
+
+                assertThatExceptionOfType(ExecutionException.class)
+                        .isThrownBy(query::get)
+                        .withCauseInstanceOf(GaveWayException.class);
+                assertThat(Sql.queryString(session, "SELECT count(note) FROM migrated"))
+                        .isEqualTo("0");
+            }
         }
     }
 

@@ -1,0 +1,98 @@
+package dev.freno.cli.change;
+
+import dev.freno.change.sql.Sql;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Identifies one of freno's sessions on the database server, so that a second connection can examine the session, and
+ * cancel its statement.
+ *
+ * <p>Immutable.
+ */
+sealed interface ServerSession {
+    void cancel(Connection other) throws SQLException;
+
+    /**
+     * A session on MySQL or MariaDB.
+     *
+     * @param server identifies the server. After a failover, the same host name leads to another server, on which the
+     *     connection id belongs to another session
+     */
+    record MySql(long id, String server) implements ServerSession {
+        private static final String SERVER = "CONCAT_WS(':', @@hostname, @@port, @@server_id)";
+        private static final int NOT_OWNER = 1095;
+        private static final int MAX_KILL_ATTEMPTS = 2_000;
+
+        static MySql of(Connection connection) throws SQLException {
+            Map<String, String> row = Sql.queryRows(
+                            connection, "SELECT CONNECTION_ID() AS id, " + SERVER + " AS server")
+                    .getFirst();
+            return new MySql(Long.parseLong(row.getOrDefault("id", "")), row.getOrDefault("server", ""));
+        }
+
+        @Override
+        public void cancel(Connection other) throws SQLException {
+            if (!Sql.queryString(other, "SELECT " + SERVER).equals(server)) {
+                return;
+            }
+            // During each call of a stored function, the session belongs to the function's definer.
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    Sql.execute(other, "KILL QUERY " + id);
+                    return;
+                } catch (SQLException refused) {
+                    if (refused.getErrorCode() != NOT_OWNER || attempt == MAX_KILL_ATTEMPTS) {
+                        throw refused;
+                    }
+                }
+            }
+        }
+    }
+
+    /** A backend of PostgreSQL, which is found by a condition on {@code pg_stat_activity}. */
+    record PostgreSql(String condition, List<Object> values) implements ServerSession {
+        /** Selects the backend's pid and the start time of its transaction. */
+        static final String IDENTITY = "pg_backend_pid() AS pid, extract(epoch FROM now()) AS began";
+
+        /**
+         * Identifies a backend by its pid and a start time, so that a later user of that pid is not cancelled.
+         *
+         * @param identity a row with {@link #IDENTITY}
+         */
+        static PostgreSql byPid(Map<String, String> identity, String startColumn) {
+            return new PostgreSql(
+                    "pid = ? AND extract(epoch FROM " + startColumn + ") < ? + 0.001",
+                    List.of(
+                            Integer.valueOf(Objects.requireNonNull(identity.get("pid"))),
+                            new BigDecimal(Objects.requireNonNull(identity.get("began")))));
+        }
+
+        /** Identifies whichever backend runs a statement that begins with this comment. */
+        static PostgreSql byComment(String comment) {
+            return new PostgreSql("state = 'active' AND starts_with(query, ?)", List.of(comment));
+        }
+
+        @Override
+        public void cancel(Connection other) throws SQLException {
+            Sql.queryString(other, "SELECT pg_cancel_backend(pid)" + fromActivity(), values.toArray());
+        }
+
+        /** Returns whether another session waits for a lock on a table because of this backend. Needs no privilege. */
+        boolean blocksTableLock(Connection other) throws SQLException {
+            String blockers = "SELECT unnest(pg_blocking_pids(waiter.pid)) FROM pg_locks waiter"
+                    + " WHERE locktype = 'relation' AND NOT granted";
+            return !Sql.queryString(
+                            other, "SELECT pid" + fromActivity() + " AND pid IN (" + blockers + ")", values.toArray())
+                    .isEmpty();
+        }
+
+        private String fromActivity() {
+            return " FROM pg_stat_activity WHERE usename = session_user AND " + condition;
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package dev.freno.cli.change;
+
+import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.CancellableSession.OpenTransaction;
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Cancels a long transaction of freno when a migration waits for one of its tables. Even a {@code SELECT} keeps its table
+ * locked until its transaction ends. An {@code ALTER TABLE} would wait for that lock, and all the application's reads
+ * would wait behind the {@code ALTER TABLE}.
+ *
+ * <p>The watcher has its own thread, and connects only while some transaction is long.
+ */
+final class TableLockWatcher implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** A transaction is watched from this age on. */
+    private static final Duration LONG_TRANSACTION = Duration.ofMillis(250);
+
+    /** The watcher's connection is closed after this many polls without a long transaction. */
+    private static final int IDLE_POLLS = 100;
+
+    private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+
+    /** The user is warned after this many failures in a row. A single one is normal during a failover. */
+    private static final int FAILURES_BEFORE_WARNING = 3;
+
+    private final Database database;
+    private final Supplier<List<OpenTransaction>> transactions;
+    private final Duration chunkGrace;
+    private final Consumer<String> warnings;
+    private final Thread thread;
+    private int failures;
+
+    /** The probes for each statement of the transactions that are watched now. Only for MySQL and MariaDB. */
+    private Map<String, Set<String>> probesByStatement = Map.of();
+
+    /**
+     * Starts the watcher's thread.
+     *
+     * @param chunkGrace how long a chunk may run before it is cancelled, because it will usually commit by then
+     */
+    TableLockWatcher(
+            Database database,
+            Supplier<List<OpenTransaction>> transactions,
+            Duration chunkGrace,
+            Consumer<String> warnings) {
+        this.database = database;
+        this.transactions = transactions;
+        this.chunkGrace = chunkGrace;
+        this.warnings = warnings;
+        this.thread = Thread.ofVirtual().name("freno-table-locks").start(this::watch);
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(POLL);
+                if (!findLongTransactions().isEmpty()) {
+                    connectAndPoll();
+                }
+            }
+        } catch (InterruptedException closed) {
+            // The run has ended, and close() has interrupted this thread.
+        }
+    }
+
+    private List<OpenTransaction> findLongTransactions() {
+        return transactions.get().stream()
+                .filter(transaction -> transaction.isOlderThan(LONG_TRANSACTION))
+                .toList();
+    }
+
+    private void connectAndPoll() throws InterruptedException {
+        try (Connection other = database.connect()) {
+            other.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
+            boolean isPostgres = database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
+            other.setAutoCommit(!isPostgres);
+            MetadataLockProbes probes = isPostgres ? null : new MetadataLockProbes(other);
+            for (int idlePolls = 0; idlePolls < IDLE_POLLS; Thread.sleep(POLL)) {
+                List<OpenTransaction> watched = findLongTransactions();
+                idlePolls = watched.isEmpty() ? idlePolls + 1 : 0;
+                if (probes == null) {
+                    pollPostgres(other, watched);
+                } else {
+                    pollMySql(other, probes, watched);
+                }
+                failures = 0;
+            }
+        } catch (SQLException failed) {
+            Thread.sleep(PAUSE_AFTER_FAILURE);
+            if (++failures == FAILURES_BEFORE_WARNING && !findLongTransactions().isEmpty()) {
+                warnings.accept(
+                        "Warning: a migration could wait behind freno's queries, because the connection that watches and"
+                                + " cancels them has failed: "
+                                + SqlFailure.of(failed).message());
+            }
+        }
+    }
+
+    private void pollPostgres(Connection other, List<OpenTransaction> watched) throws SQLException {
+        for (OpenTransaction transaction : watched) {
+            // Only the role that has logged in may see and cancel its other sessions.
+            Sql.execute(other, "SET LOCAL ROLE NONE");
+            if (transaction.backend() instanceof ServerSession.PostgreSql backend && backend.blocksTableLock(other)) {
+                cancelUnlessYoungChunk(other, transaction);
+            }
+            other.rollback();
+        }
+    }
+
+    private void pollMySql(Connection other, MetadataLockProbes probes, List<OpenTransaction> watched)
+            throws SQLException {
+        Map<OpenTransaction, Set<String>> probesByTransaction = buildProbes(probes, watched);
+        Set<String> distinctProbes = new LinkedHashSet<>();
+        probesByTransaction.values().forEach(distinctProbes::addAll);
+        for (String probe : distinctProbes) {
+            if (probes.isBlocked(probe)) {
+                for (Map.Entry<OpenTransaction, Set<String>> transaction : probesByTransaction.entrySet()) {
+                    if (transaction.getValue().contains(probe)) {
+                        cancelUnlessYoungChunk(other, transaction.getKey());
+                    }
+                }
+            }
+        }
+    }
+
+    private Map<OpenTransaction, Set<String>> buildProbes(MetadataLockProbes probes, List<OpenTransaction> watched)
+            throws SQLException {
+        Map<String, Set<String>> current = new HashMap<>();
+        Map<OpenTransaction, Set<String>> probesByTransaction = new LinkedHashMap<>();
+        for (OpenTransaction transaction : watched) {
+            Set<String> all = new LinkedHashSet<>();
+            for (String statement : transaction.statements()) {
+                Set<String> earlier = probesByStatement.get(statement);
+                Set<String> ofStatement =
+                        earlier != null ? earlier : probes.buildProbes(transaction.database(), statement);
+                current.put(statement, ofStatement);
+                all.addAll(ofStatement);
+            }
+            probesByTransaction.put(transaction, all);
+        }
+        probesByStatement = current;
+        return probesByTransaction;
+    }
+
+    private void cancelUnlessYoungChunk(Connection other, OpenTransaction transaction) throws SQLException {
+        boolean isChunk = transaction.purpose() == TransactionPurpose.CHANGE
+                || transaction.purpose() == TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
+        if (!isChunk || transaction.isOlderThan(chunkGrace)) {
+            transaction.session().giveWay(transaction, other);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

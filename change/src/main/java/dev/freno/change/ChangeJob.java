@@ -496,6 +496,20 @@ public final class ChangeJob implements AutoCloseable {
         return transactions;
     }
 
+    /**
+     * Lends the job's session to the caller until the next step, for short queries that would otherwise need a login. The
+     * session may have no open connection, and the caller must leave no transaction open.
+     */
+    public TransactionRunner sessionBetweenSteps() {
+        return transactions;
+    }
+
+    /** Reduces the size of the next chunk to at most this number of rows, and returns that chunk's size. */
+    int limitNextChunk(int maxRows) {
+        size.limitNextChunk(maxRows);
+        return size.rowsPerChunk();
+    }
+
     /** Sets the finished jobs of the same command. The caller adds this job to the list when it has finished, too. */
     void setEarlierJobs(List<FinishedJob> jobs) {
         earlierJobs = jobs;

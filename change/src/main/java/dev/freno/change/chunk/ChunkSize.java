@@ -66,6 +66,11 @@ public final class ChunkSize {
         rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, targetTime.toNanos() / nanos)));
     }
 
+    /** Reduces the size of the next chunk to at most this number of rows. Later chunks grow from there. */
+    public void limitNextChunk(int maxRows) {
+        rows = Math.max(1, Math.min(rows, maxRows));
+    }
+
     /** Halves the chunk size after a chunk has failed. */
     public void halveAfterFailure() {
         rows = Math.max(1, rows / 2);

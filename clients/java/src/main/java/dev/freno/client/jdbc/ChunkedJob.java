@@ -2,6 +2,7 @@ package dev.freno.client.jdbc;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
+import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.SqlFailure;
@@ -11,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,7 @@ public final class ChunkedJob {
     private final Throttler throttler;
     private final @Nullable String name;
     private final Duration chunkTime;
+    private final @Nullable Long maxRate;
     private final @Nullable Consumer<Progress> listener;
 
     private ChunkedJob(
@@ -46,12 +49,14 @@ public final class ChunkedJob {
             Throttler throttler,
             @Nullable String name,
             Duration chunkTime,
+            @Nullable Long maxRate,
             @Nullable Consumer<Progress> listener) {
         this.table = table;
         this.connections = connections;
         this.throttler = throttler;
         this.name = name;
         this.chunkTime = chunkTime;
+        this.maxRate = maxRate;
         this.listener = listener;
     }
 
@@ -63,7 +68,7 @@ public final class ChunkedJob {
      *     whose columns are {@code NOT NULL}
      */
     public static ChunkedJob on(String table, ConnectionSource connections, Throttler throttler) {
-        return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null);
+        return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null, null);
     }
 
     /**
@@ -77,7 +82,7 @@ public final class ChunkedJob {
      * @param other the job's name, of up to 128 characters
      */
     public ChunkedJob withName(String other) {
-        return new ChunkedJob(table, connections, throttler, other, chunkTime, listener);
+        return new ChunkedJob(table, connections, throttler, other, chunkTime, maxRate, listener);
     }
 
     /**
@@ -88,7 +93,18 @@ public final class ChunkedJob {
         if (other.isNegative() || other.isZero()) {
             throw new IllegalArgumentException("the chunk time must be positive: " + other);
         }
-        return new ChunkedJob(table, connections, throttler, name, other, listener);
+        return new ChunkedJob(table, connections, throttler, name, other, maxRate, listener);
+    }
+
+    /**
+     * Returns a job that changes at most this many rows a second on average; by default, there is no limit. The rows of
+     * all statements count, and a moved row counts once. Chunks shrink to fit a low rate.
+     */
+    public ChunkedJob withMaxRate(long rowsPerSecond) {
+        if (rowsPerSecond < 1) {
+            throw new IllegalArgumentException("the rate must be at least 1 row a second: " + rowsPerSecond);
+        }
+        return new ChunkedJob(table, connections, throttler, name, chunkTime, rowsPerSecond, listener);
     }
 
     /**
@@ -96,7 +112,7 @@ public final class ChunkedJob {
      * 30 seconds.
      */
     public ChunkedJob withListener(Consumer<Progress> other) {
-        return new ChunkedJob(table, connections, throttler, name, chunkTime, other);
+        return new ChunkedJob(table, connections, throttler, name, chunkTime, maxRate, other);
     }
 
     /**
@@ -181,6 +197,7 @@ public final class ChunkedJob {
     private final class ProgressReporter implements ChangeRunner.Listener {
         private final long began = System.nanoTime();
         private final Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
+        private final @Nullable RowRateLimit rateLimit = maxRate == null ? null : new RowRateLimit(maxRate, began);
         private final String job;
         private Progress latest;
 
@@ -191,6 +208,9 @@ public final class ChunkedJob {
 
         @Override
         public void onStep(ChangeJob run, StepResult step) {
+            if (rateLimit != null) {
+                rateLimit.recordStep(run, step, System.nanoTime());
+            }
             Duration time = Duration.ofNanos(System.nanoTime() - began);
             if (step instanceof StepResult.JobReady ready && ready.isDone()) {
                 LOG.log(
@@ -217,6 +237,10 @@ public final class ChunkedJob {
 
         @Override
         public void awaitPermission(Duration lastChunkTime) throws InterruptedException {
+            if (rateLimit != null) {
+                TimeUnit.NANOSECONDS.sleep(
+                        rateLimit.remainingPause(System.nanoTime()).toNanos());
+            }
             throttler.awaitPermission(lastChunkTime);
         }
     }

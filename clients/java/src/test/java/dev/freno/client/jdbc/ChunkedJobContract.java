@@ -108,6 +108,14 @@ abstract class ChunkedJobContract {
     }
 
     @Test
+    void chunksShrinkToFitALowRate() throws Exception {
+        fillTable(12);
+        Progress done = newJob().withMaxRate(10).run(ONCE_MORE);
+        assertThat(done.chunks()).isGreaterThan(2);
+        assertEachRowWasChangedOnce(12);
+    }
+
+    @Test
     void abortedJobResumesFromItsCheckpoint() throws Exception {
         fillTable(5000);
         for (int abort = 1; abort <= 3; abort++) {

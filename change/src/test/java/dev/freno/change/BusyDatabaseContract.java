@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests jobs on tables that an application changes between the jobs' chunks. */
 abstract class BusyDatabaseContract extends CheckpointContract
         implements KeylessTableContract,
+                EveryFormContract,
                 ChildRowsContract,
                 OpenTransactionContract,
                 MigrationContract,

@@ -12,6 +12,7 @@ import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
@@ -43,16 +44,20 @@ public final class ChangeJob implements AutoCloseable {
      *     was reported as finished before that time, a new job starts. Null if a finished job is never started again
      * @param chunkTime the target duration of one chunk
      * @param fixedChunkRows a fixed number of rows per chunk, for repeatable tests; 0 to adapt the chunk size
-     * @param childrenFirst whether a delete follows the foreign keys, and also deletes the child rows in chunks
      */
     public record Options(
-            @Nullable String name,
-            @Nullable Long typedNanos,
-            Duration chunkTime,
-            int fixedChunkRows,
-            boolean childrenFirst) {
+            @Nullable String name, @Nullable Long typedNanos, Duration chunkTime, int fixedChunkRows, JobFlags flags) {
+        public Options(
+                @Nullable String name,
+                @Nullable Long typedNanos,
+                Duration chunkTime,
+                int fixedChunkRows,
+                boolean childrenFirst) {
+            this(name, typedNanos, chunkTime, fixedChunkRows, new JobFlags(childrenFirst, false));
+        }
+
         public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunkTime, int fixedChunkRows) {
-            this(name, typedNanos, chunkTime, fixedChunkRows, false);
+            this(name, typedNanos, chunkTime, fixedChunkRows, JobFlags.NONE);
         }
 
         public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunkTime) {
@@ -182,7 +187,7 @@ public final class ChangeJob implements AutoCloseable {
         Connection connection = transactions.connection();
         serverIdentity = transactions.dialect().serverIdentity(connection);
         transactions.requireWritableServer();
-        CheckpointSetup opened = CheckpointSetup.open(transactions, task, plan, options, notices);
+        CheckpointSetup opened = CheckpointSetup.open(transactions, plan, options, notices);
         if (!plan.repeatSafety().givesSameResult()) {
             planned = first.withPlan(transactions.runReadOnly(
                     TransactionPurpose.CHANGE,
@@ -235,15 +240,14 @@ public final class ChangeJob implements AutoCloseable {
         transactions.connect();
         confirmEarlierJobs(false);
         if (planned == null) {
-            planned = PlannedJob.create(transactions, task, options.childrenFirst(), notices);
+            planned = PlannedJob.create(transactions, task, options.flags(), notices);
         }
         transactions.connection().setAutoCommit(true);
         return planned;
     }
 
     private void planAgain() throws SQLException {
-        PlannedJob next =
-                Objects.requireNonNull(planned).planAgain(transactions, task, options.childrenFirst(), notices);
+        PlannedJob next = Objects.requireNonNull(planned).planAgain(transactions, options.flags(), notices);
         if (detector != null) {
             transactions.connection().setAutoCommit(true);
             detector = new TableReloadDetector(transactions.connection(), transactions.dialect(), next.plan());

@@ -3,10 +3,10 @@ package dev.freno.change;
 import dev.freno.change.StepResult.RestartBehavior;
 import dev.freno.change.checkpoint.CheckpointStore;
 import dev.freno.change.checkpoint.InMemoryCheckpointStore;
+import dev.freno.change.checkpoint.JobText;
 import dev.freno.change.checkpoint.JobsTable;
 import dev.freno.change.checkpoint.TableCheckpointStore;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.plan.TenantScope;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
@@ -33,11 +33,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
      *     twice
      */
     static CheckpointSetup open(
-            TransactionRunner transactions,
-            ChangeTask task,
-            ChangePlan plan,
-            ChangeJob.Options options,
-            Consumer<String> notices)
+            TransactionRunner transactions, ChangePlan plan, ChangeJob.Options options, Consumer<String> notices)
             throws SQLException {
         String name = options.name();
         if (name == null) {
@@ -59,7 +55,7 @@ record CheckpointSetup(CheckpointStore store, String name, RestartBehavior after
             transactions.rollback();
             return withoutCheckpoint(plan, SqlFailure.of(refused).message(), notices);
         }
-        String work = String.join(";\n", task.checkpointText());
+        JobText work = new JobText(plan.job(), plan.key().table());
         String tenant = transactions.runReadOnly(
                 TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
         if (tenant.isEmpty()) {

@@ -4,6 +4,7 @@ import dev.freno.change.family.CascadeReport;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
@@ -21,17 +22,16 @@ import java.util.function.Consumer;
  */
 record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
     /** Plans a job, and warns of cascades and of tables that cannot roll back. */
-    static PlannedJob create(
-            TransactionRunner transactions, ChangeTask task, boolean childrenFirst, Consumer<String> notices)
+    static PlannedJob create(TransactionRunner transactions, ChangeTask task, JobFlags flags, Consumer<String> notices)
             throws SQLException {
         Connection connection = transactions.connection();
         Dialect dialect = transactions.dialect();
         connection.setAutoCommit(true);
-        ChangePlan plan = planTask(connection, dialect, task, childrenFirst);
+        ChangePlan plan = ChangePlan.of(connection, dialect, task, flags);
         SchemaGuard schema = new SchemaGuard(connection, dialect, plan);
-        if (SchemaGuard.copiesAndDeletes(plan)) {
+        if (plan.copying().copiesAndDeletes()) {
             // The guard cannot notice a migration that ended just before its creation. A move would then lose data.
-            plan = planTask(connection, dialect, task, childrenFirst);
+            plan = ChangePlan.of(connection, dialect, plan.job(), flags);
         }
         boolean canRollBack = true;
         for (String table : plan.tables()) {
@@ -44,12 +44,6 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
         }
         describeCascades(transactions, plan).forEach(notices);
         return new PlannedJob(plan, schema, canRollBack);
-    }
-
-    private static ChangePlan planTask(Connection connection, Dialect dialect, ChangeTask task, boolean childrenFirst)
-            throws SQLException {
-        ChangePlan plan = ChangePlan.of(connection, dialect, task);
-        return childrenFirst ? plan.withChildRowsDeletedFirst(connection, dialect) : plan;
     }
 
     private static List<String> describeCascades(TransactionRunner transactions, ChangePlan plan) throws SQLException {
@@ -75,15 +69,13 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
      *
      * @throws JobStoppedException if the job is no longer possible, or would now have to find its rows in another way
      */
-    PlannedJob planAgain(
-            TransactionRunner transactions, ChangeTask task, boolean childrenFirst, Consumer<String> notices)
-            throws SQLException {
+    PlannedJob planAgain(TransactionRunner transactions, JobFlags flags, Consumer<String> notices) throws SQLException {
         String changed = "the columns, triggers or foreign keys of "
                 + plan.key().table().replace("`", "") + " or of another table of the job have changed";
         String stopped = changed + ", so freno has rolled back the last chunk, and cannot continue: ";
         PlannedJob next;
         try {
-            next = create(transactions, task, childrenFirst, notices);
+            next = create(transactions, plan.job(), flags, notices);
         } catch (RefusedException refusal) {
             throw new JobStoppedException(stopped + refusal.getMessage(), refusal);
         }

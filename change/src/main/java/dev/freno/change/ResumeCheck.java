@@ -13,6 +13,7 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -127,6 +128,13 @@ final class ResumeCheck {
             Checkpoint checkpoint)
             throws SQLException {
         String table = plan.key().table().replace("`", "");
+        if (!hasPositionFor(connection, dialect, saved, plan)) {
+            return "it was split into chunks of " + saved.table().replace("`", "") + ", and would now be split by "
+                    + table;
+        }
+        if (checkpoint.list() != null && plan.matching() == null) {
+            return "it has a key list, which is no longer possible for its statement";
+        }
         if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
@@ -161,6 +169,26 @@ final class ResumeCheck {
                         "its changes are no longer in " + table
                                 + ", which was either emptied and loaded again, or updated by others");
         };
+    }
+
+    /**
+     * Returns whether the saved position has a meaning in the table that the plan splits. freno can choose another table of
+     * a join in a later run. A delete that also visits the rows before its position only needs a key of the same type.
+     */
+    private static boolean hasPositionFor(
+            Connection connection, Dialect dialect, SavedCheckpoint saved, ChangePlan plan) throws SQLException {
+        if (saved.table().isEmpty() || saved.table().equals(plan.key().table())) {
+            return true;
+        }
+        Catalog catalog = Catalog.of(connection, dialect);
+        TableId earlier = catalog.resolve(saved.table());
+        return earlier != null
+                && (earlier.equals(catalog.resolve(plan.key().table()))
+                        || (plan.canRestartFromFirstRow()
+                                && saved.checkpoint().list() == null
+                                && TableKey.of(connection, dialect, saved.table())
+                                        .columns()
+                                        .equals(plan.key().columns())));
     }
 
     /**

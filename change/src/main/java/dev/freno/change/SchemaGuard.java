@@ -66,18 +66,13 @@ final class SchemaGuard {
             family.childTables().tables().forEach(member -> names.add(member.table()));
         }
         this.tables = List.copyOf(names);
-        this.isMove = copiesAndDeletes(plan);
+        this.isMove = plan.copying().copiesAndDeletes();
         this.isPlainPurge = plan.kind() instanceof JobKind.Delete delete
                 && !delete.rows().analysis().readsOtherRows();
         this.watchesForeignKeys = plan.isDelete() && !(dialect instanceof PostgreSqlDialect);
         this.definitions = TableDefinitions.describe(connection, dialect, tables);
         this.columns = isMove ? dialect.writableColumns(connection, table) : List.of();
         this.foreignKeys = watchesForeignKeys ? readForeignKeys(connection) : List.of();
-    }
-
-    /** Returns whether a job deletes rows that it also inserts elsewhere, however its statements are written. */
-    static boolean copiesAndDeletes(ChangePlan plan) {
-        return plan.isDelete() && plan.statements().stream().anyMatch(sql -> sql.containsKeyword(Set.of("INTO")));
     }
 
     /**

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.freno.change.chunk.MatchingKeys;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.ParsedJob;
+import dev.freno.change.script.Script;
 import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TransactionRunner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -73,6 +76,58 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
                 new ChangeTask.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"),
                 connectionsForAccount(JOB)));
         assertThat(countRows("counters WHERE n = 1500 - id")).isEqualTo(1_000);
+    }
+
+    @Test
+    void checkpointHasTheUsersTextAndIsResumedAfterAnotherRewrite() throws SQLException {
+        createCounters();
+        String sql = "UPDATE counters c SET n = c.n + 1 WHERE c.id IN (SELECT n FROM numbers)";
+        ParsedJob rewritten = Script.validate(new ChangeTask.Statements(null, List.of(sql + " -- once")), this::connect)
+                .jobs()
+                .get(0)
+                .task();
+        runOneChunk(createNamedJob(rewritten));
+        SqlTemplate otherRewrite = rewritten.statements().get(0).of("UPDATE counters SET n = n + 1 WHERE id <= 1000");
+
+        runToEnd(createNamedJob(ParsedJob.ofChange(rewritten.userText(), otherRewrite)));
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(countRows("freno_jobs WHERE work LIKE '-- format 3%\n" + sql + "'"))
+                .isEqualTo(1);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createNamedJob(INCREMENT)))
+                .withMessageEndingWith("different SQL, so give this job another name: " + sql);
+    }
+
+    /** Both tables have a key named {@code id}, but a position in one of them says nothing about the other. */
+    @Test
+    void copyIsNotResumedAtThePositionOfAnotherTable() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE mirrored (id INT PRIMARY KEY, counter INT)",
+                "INSERT INTO mirrored SELECT n, 1001 - n FROM numbers",
+                "CREATE TABLE copies (id INT)");
+        String copy = "INSERT INTO copies SELECT c.id FROM counters c JOIN mirrored m ON m.counter = c.id WHERE ";
+        ParsedJob byCounters = Script.validate(new ChangeTask.Statements(null, List.of(copy + "true")), this::connect)
+                .jobs()
+                .get(0)
+                .task();
+        runOneChunk(createNamedJob(byCounters));
+        ParsedJob byMirrored = new ParsedJob(
+                byCounters.userText(),
+                "mirrored",
+                List.of(byCounters.statements().get(0).of(copy + "m.{chunk}")),
+                null);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createNamedJob(byMirrored)))
+                .withMessageContaining("it was split into chunks of counters");
+
+        assertThat(countRows("copies")).isEqualTo(CHUNK_ROWS);
+    }
+
+    private ChangeJob createNamedJob(ChangeTask task) {
+        return createJob("named", task, this::connect, false);
     }
 
     /** Regression: after a table rewrite, the job refused to resume, and the advised restart updated rows twice. */

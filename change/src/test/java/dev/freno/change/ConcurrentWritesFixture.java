@@ -102,8 +102,12 @@ abstract class ConcurrentWritesFixture {
     }
 
     ChangeJob createJob(ChangeTask task, JobConnectionFactory sessions, boolean childrenFirst) {
-        ChangeJob.Options options = new ChangeJob.Options(
-                "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS, childrenFirst);
+        return createJob("job " + task.hashCode(), task, sessions, childrenFirst);
+    }
+
+    ChangeJob createJob(String name, ChangeTask task, JobConnectionFactory sessions, boolean childrenFirst) {
+        ChangeJob.Options options =
+                new ChangeJob.Options(name, System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS, childrenFirst);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
         jobs.add(job);
         return job;

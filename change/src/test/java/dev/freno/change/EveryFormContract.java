@@ -108,4 +108,27 @@ interface EveryFormContract {
 
         assertThat(database().countRows("customers")).isZero();
     }
+
+    /** Regression: with {@code {chunk}}, an upsert that PostgreSQL rejects as one statement overwrote its own rows. */
+    @Test
+    default void upsertWithDuplicateKeysHasTheSameOutcomeInEveryForm() throws SQLException {
+        createOrders();
+        String rows = "SELECT customer, total FROM orders WHERE true AND {chunk}";
+        if (!database().isPostgres()) {
+            String upsert = "INSERT INTO customers " + rows + " ON DUPLICATE KEY UPDATE total = VALUES(total)";
+            ConcurrentWritesFixture.runToEnd(
+                    database().createJob(new ChangeTask.Statements("orders", List.of(upsert))));
+            assertThat(database().countRows("customers")).isEqualTo(999);
+            return;
+        }
+        String conflict = " ON CONFLICT (id) DO UPDATE SET total = excluded.total";
+
+        assertStatementsAreRefused(Reason.CHANGES_ROW_TWICE, "orders", "INSERT INTO customers " + rows + conflict);
+        assertStatementsAreRefused(
+                Reason.CHANGES_ROW_TWICE,
+                "orders",
+                "WITH found AS (" + rows + ") INSERT INTO customers SELECT * FROM found" + conflict);
+
+        assertThat(database().countRows("customers")).isZero();
+    }
 }

@@ -21,15 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The table still has the columns of release 1.1, because accounts that use the table often lack the {@code ALTER}
  * privilege, and because a new column would stop logical replication. Newer fields are stored in the column
- * {@code ends_at} as named values, such as {@code state=RUNNING&run=k3x&end=400000}.
+ * {@code ends_at} as named values, such as {@code state=RUNNING&run=k3x&end=400000}. {@link JobText} has the
+ * column {@code work}, and the number of the format.
  */
 final class CheckpointFormat {
-    /**
-     * The format marker at the start of the column {@code work}, which holds the job's SQL. To older releases, the
-     * checkpoint then seems to belong to different SQL, so they refuse to resume it.
-     */
-    static final String VERSION = "-- format 2\n";
-
     private static final String FIRST_VALUE = "state=";
 
     /**

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface CheckpointStore {
     /**
      * A checkpoint that was read from the store, with its timestamps.
-     *
+     * @param table the table whose keys the position refers to; empty if the checkpoint does not name it
      * @param savedAt when the checkpoint was last written, formatted for messages
      * @param nowMicros the server's clock at the time of reading
      */
-    record SavedCheckpoint(Checkpoint checkpoint, String savedAt, long nowMicros) {}
+    record SavedCheckpoint(Checkpoint checkpoint, String table, String savedAt, long nowMicros) {}
 
     /** Returns whether saved checkpoints survive the end of this process. */
     boolean isDurable();

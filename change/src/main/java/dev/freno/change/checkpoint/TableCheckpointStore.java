@@ -33,18 +33,19 @@ public final class TableCheckpointStore implements CheckpointStore {
     /** The class of SQLSTATEs for violated constraints, such as a duplicate key. */
     private static final String CONSTRAINT = "23";
 
-    private static final int LONGEST_WORK = 16_000;
-
     private final Dialect dialect;
     private final String name;
-    private final String work;
+    private final JobText work;
     private final String table;
 
     /** The checkpoint's row as this run last read or wrote it; null if the job has no checkpoint. */
     private @Nullable Row stored;
 
-    /** The run id in the stored checkpoint; null if an older release wrote the checkpoint. */
+    /** The run id in the stored checkpoint; null if release 1.1 or 1.2 wrote the checkpoint. */
     private @Nullable String storedRun;
+
+    /** Whether the next save must also write the column {@code work}, which an older release may have written. */
+    private boolean isWorkOutdated;
 
     /**
      * The {@code ctid} of the checkpoint's row on PostgreSQL. Each chunk updates that row, so during a long transaction
@@ -54,21 +55,13 @@ public final class TableCheckpointStore implements CheckpointStore {
 
     /**
      * Creates the checkpoint store for one job, without accessing the database.
-     *
-     * @param work the job's SQL statements, which are saved so that a different job cannot resume under the same name
+     * @param work is saved so that a different job cannot resume under the same name
      */
-    public TableCheckpointStore(Dialect dialect, String name, String work) {
-        this(
-                dialect,
-                name,
-                work.length() <= LONGEST_WORK
-                        ? work
-                        : String.format(
-                                Locale.ROOT, "%.1000s … (%d letters, %08x)", work, work.length(), work.hashCode()),
-                "freno_jobs");
+    public TableCheckpointStore(Dialect dialect, String name, JobText work) {
+        this(dialect, name, work, "freno_jobs");
     }
 
-    private TableCheckpointStore(Dialect dialect, String name, String work, String table) {
+    private TableCheckpointStore(Dialect dialect, String name, JobText work, String table) {
         this.dialect = dialect;
         this.name = name;
         this.work = work;
@@ -98,6 +91,7 @@ public final class TableCheckpointStore implements CheckpointStore {
     public @Nullable SavedCheckpoint read(Connection connection) throws SQLException {
         stored = null;
         storedRun = null;
+        isWorkOutdated = false;
         ctid = null;
         String select = "SELECT " + COLUMNS + ", work, updated_at, " + dialect.nowMicrosExpression()
                 + " AS now_micros FROM " + table + " WHERE name = ?";
@@ -107,17 +101,17 @@ public final class TableCheckpointStore implements CheckpointStore {
                 return null;
             }
             String storedWork = result.getString("work");
-            boolean isOld = storedWork.equals(work);
-            if (!isOld && !storedWork.equals(CheckpointFormat.VERSION + work)) {
+            if (!work.matches(storedWork)) {
                 throw new JobStoppedException("the job '" + name + "' has a checkpoint for different SQL, so give"
-                        + " this job another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
+                        + " this job another name: " + JobText.readSql(storedWork));
             }
             Row row = readRow(result);
             Checkpoint checkpoint = CheckpointFormat.decode(row);
             stored = row;
-            storedRun = isOld ? null : checkpoint.runId();
+            isWorkOutdated = !storedWork.equals(work.encode());
+            storedRun = JobText.isFormat1(storedWork) ? null : checkpoint.runId();
             String since = String.valueOf(result.getString("updated_at")).replaceFirst("\\..*", "");
-            return new SavedCheckpoint(checkpoint, since, result.getLong("now_micros"));
+            return new SavedCheckpoint(checkpoint, JobText.readTable(storedWork), since, result.getLong("now_micros"));
         }
     }
 
@@ -149,7 +143,7 @@ public final class TableCheckpointStore implements CheckpointStore {
 
     private void insertCheckpoint(Connection connection, Row row) throws SQLException {
         try {
-            Sql.execute(connection, INSERT, bindValuesForRow(row, CheckpointFormat.VERSION + work, name));
+            Sql.execute(connection, INSERT, bindValuesForRow(row, work.encode(), name));
         } catch (SQLException failed) {
             throw String.valueOf(failed.getSQLState()).startsWith(CONSTRAINT) ? concurrentRunException(failed) : failed;
         }
@@ -163,10 +157,10 @@ public final class TableCheckpointStore implements CheckpointStore {
         }
         String sql = "UPDATE " + table + " SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
                 + " finished = ?, updated_at = CURRENT_TIMESTAMP"
-                + (isNewRun ? ", work = ?, started_at = CURRENT_TIMESTAMP" : "")
+                + (isNewRun ? ", started_at = CURRENT_TIMESTAMP" : "") + (isWorkOutdated ? ", work = ?" : "")
                 + " WHERE name = ? AND ends_at = ? AND chunks = ?";
-        @Nullable Object[] values = isNewRun
-                ? bindValuesForRow(row, CheckpointFormat.VERSION + work, name, before.endsAt(), before.chunks())
+        @Nullable Object[] values = isWorkOutdated
+                ? bindValuesForRow(row, work.encode(), name, before.endsAt(), before.chunks())
                 : bindValuesForRow(row, name, before.endsAt(), before.chunks());
         try (PreparedStatement statement = Sql.prepare(connection, dialect.addCtidLookupToUpdate(sql, ctid), values)) {
             boolean returnsAddress = statement.execute();
@@ -179,6 +173,7 @@ public final class TableCheckpointStore implements CheckpointStore {
                 throw concurrentRunException(null);
             }
         }
+        isWorkOutdated = false;
     }
 
     private static @Nullable Object[] bindValuesForRow(Row row, Object... more) {

@@ -2,7 +2,6 @@ package dev.freno.change.chunk;
 
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.JobKind;
-import dev.freno.change.plan.SingleTableChange;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
@@ -93,7 +92,7 @@ public final class StatementChunkWriter implements ChunkWriter {
                 rollBackOversizedChunk(connection, statement, request.rows(), changed);
             }
             long copied = counts.isEmpty() ? changed : counts.get(0).rows();
-            if (copied < changed && SingleTableChange.isCopyThenDelete(statements.get(0), statement)) {
+            if (copied < changed && plan.copying().deletesOfCopiedRows().contains(i)) {
                 throw new JobStoppedException("rolled back: of " + changed + " rows that would be deleted, only "
                         + copied + " were copied. The others are in the new table already, or it does not accept them");
             }
@@ -110,7 +109,8 @@ public final class StatementChunkWriter implements ChunkWriter {
             throws SQLException {
         if (!targetCounts.containsKey(statement)) {
             SqlTemplate sql = statements.get(statement);
-            boolean hasSeveralTargets = (sql.tokenEquals(0, "DELETE") || sql.tokenEquals(0, "UPDATE"))
+            boolean hasSeveralTargets = plan.kind() instanceof JobKind.Statements
+                    && (sql.tokenEquals(0, "DELETE") || sql.tokenEquals(0, "UPDATE"))
                     && new ParsedQuery(sql, 0).changedTables().size() > 1;
             targetCounts.put(statement, hasSeveralTargets ? new MultiTableRowCounter(connection, sql) : null);
         }

@@ -4,7 +4,7 @@ import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
@@ -35,7 +35,7 @@ public final class ReversedJoin {
     private ReversedJoin() {}
 
     /** Returns the tasks that split a statement by another table; none unless the preconditions on the statement hold. */
-    public static List<ChangeTask> findTasks(Connection connection, SqlTemplate statement, ChangePlan usual)
+    public static List<ParsedJob> findTasks(Connection connection, SqlTemplate statement, ChangePlan usual)
             throws SQLException {
         ChangeWithWhereClause matching = usual.matching();
         if (matching == null
@@ -57,7 +57,7 @@ public final class ReversedJoin {
             return List.of();
         }
         List<List<Column>> keys = scope.tables.uniqueKeys(definition);
-        List<ChangeTask> tasks = new ArrayList<>();
+        List<ParsedJob> tasks = new ArrayList<>();
         for (Factor other : scope.factors) {
             List<String> pointedTo = scope.links().stream()
                     .filter(link -> link.from().factor().equals(other)
@@ -69,8 +69,11 @@ public final class ReversedJoin {
                             .anyMatch(key -> key.stream().allMatch(column -> pointedTo.contains(column.name())))) {
                 String chunked = "(" + where.text() + ") AND " + Scope.qualifierAsWritten((Table) other) + "."
                         + SqlTemplate.CHUNK;
-                tasks.add(new ChangeTask.Statements(
-                        ((Table) other).name().text(), List.of(where.span().replaceWith(chunked))));
+                tasks.add(new ParsedJob(
+                        usual.job().userText(),
+                        ((Table) other).name().text(),
+                        List.of(statement.of(where.span().replaceWith(chunked))),
+                        null));
             }
         }
         return tasks;

@@ -3,7 +3,6 @@ package dev.freno.change.plan;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.ForeignKey;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.TableKey;
@@ -17,7 +16,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution plan of a {@link ChangeTask}: the statements to run for each chunk, and what they read and change.
+ * The execution plan of a job: the statements to run for each chunk, and what they read and change.
  *
  * <p>Immutable.
  *
@@ -27,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @param readsOtherRows whether the condition or the new values depend on other rows than the changed or copied row
  */
 public record ChangePlan(
+        ParsedJob job,
         TableKey key,
         List<SqlTemplate> statements,
         List<String> tables,
         JobKind kind,
+        Copying copying,
         RepeatSafety repeatSafety,
         boolean readsOtherRows) {
 
@@ -62,71 +63,43 @@ public record ChangePlan(
     }
 
     /**
-     * Builds the plan for a task, using the database's catalog and {@code EXPLAIN}. Changes no row.
+     * How the deletes of a job depend on its inserts.
      *
-     * @throws IllegalArgumentException if the task cannot be done in chunks
+     * @param copiesAndDeletes whether the job deletes rows that it also inserts elsewhere, however that is written
+     * @param deletesOfCopiedRows the indexes of the statements that may only delete as many rows as the first statement
+     *     has inserted
      */
-    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
-        ChangePlan plan = planTask(connection, dialect, task);
-        if (!plan.key.isUnique()) {
-            new KeylessTableCheck(connection, dialect, plan).check();
-        }
-        return plan;
-    }
+    public record Copying(boolean copiesAndDeletes, Set<Integer> deletesOfCopiedRows) {}
 
-    private static ChangePlan planTask(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
-        if (task instanceof ChangeTask.Statements statementsTask) {
-            return StatementPlanner.plan(connection, dialect, statementsTask);
-        }
-        if (task instanceof ChangeTask.Update update) {
-            TableKey key = TableKey.of(connection, dialect, update.table());
-            String change = "UPDATE " + key.table() + " SET " + SqlTemplate.validateCondition(connection, update.set());
-            SingleTableChange rows = new SingleTableChange(change, key.table(), "", update.where(), update.set());
-            return ConditionPlanner.plan(Planning.of(connection, dialect, key), null, List.of(key.table()), rows);
-        }
-        ChangeTask.Delete delete = (ChangeTask.Delete) task;
-        TableKey key = TableKey.of(connection, dialect, delete.table());
-        String table = key.table();
-        String archive = delete.archive();
-        SingleTableChange rows = new SingleTableChange("DELETE FROM " + table, table, "", delete.where(), null);
-        if (archive == null) {
-            return ConditionPlanner.plan(Planning.of(connection, dialect, key), null, List.of(table), rows);
-        }
-        String copy = ArchiveColumns.buildInsertSelect(connection, dialect, table, archive);
-        return ConditionPlanner.plan(
-                Planning.of(connection, dialect, key),
-                new ConditionPlanner.Copy(copy, "", false),
-                List.of(dialect.quotedTableName(connection, archive), table),
-                rows);
+    /** Builds the plan for a job without flags. */
+    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
+        return of(connection, dialect, task, JobFlags.NONE);
     }
 
     /**
-     * Returns the plan for this job with {@code --children-first}; this plan itself if the job deletes no rows that can
-     * have children.
-     *
-     * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
+     * Checks a job and builds its plan, using the database's catalog and {@code EXPLAIN}. Changes no row.
+     * @throws RefusedException if the job cannot be done in chunks
      */
-    public ChangePlan withChildRowsDeletedFirst(Connection connection, Dialect dialect) throws SQLException {
-        Planning planning = Planning.of(connection, dialect, key);
-        boolean hasChildren = isDelete()
-                && planning.catalog().foreignKeysTo(key.table()).stream()
-                        .anyMatch(foreignKey -> foreignKey.onDelete() != ForeignKey.ReferentialAction.SET_NULL);
-        return hasChildren ? ConditionPlanner.planChildrenFirst(planning, this) : this;
+    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task, JobFlags flags)
+            throws SQLException {
+        return JobPlanner.plan(connection, dialect, task.parse(connection), flags);
     }
 
     /** Describes the rows to change; null if the statements have no single condition, as in an {@code UPDATE} with a join. */
     public @Nullable ChangeWithWhereClause matching() {
-        return kind instanceof JobKind.WithCondition job ? job.rows() : null;
+        return kind instanceof JobKind.WithCondition change ? change.rows() : null;
     }
 
     /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
     public String reasonToCollectKeysFirst() {
-        return kind instanceof JobKind.WithCondition job ? job.rows().analysis().keyListReason() : "";
+        return kind instanceof JobKind.WithCondition change
+                ? change.rows().analysis().keyListReason()
+                : "";
     }
 
     /** Returns this plan for another unique key of the same table. */
     public ChangePlan withKey(TableKey otherKey) {
-        return new ChangePlan(otherKey, statements, tables, kind, repeatSafety, readsOtherRows);
+        return new ChangePlan(job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows);
     }
 
     /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */
@@ -136,7 +109,9 @@ public record ChangePlan(
 
     /** Whether the job's last statement deletes rows. */
     public boolean isDelete() {
-        return kind instanceof JobKind.Statements job ? job.endsWithDelete() : !(kind instanceof JobKind.Update);
+        return kind instanceof JobKind.Statements written
+                ? written.endsWithDelete()
+                : !(kind instanceof JobKind.Update);
     }
 
     /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */
@@ -183,8 +158,8 @@ public record ChangePlan(
      */
     public List<String> columnsToDetectProcessedRows(List<String> columns) {
         Set<String> mentioned = new HashSet<>();
-        if (kind instanceof JobKind.WithCondition job) {
-            mentioned.addAll(job.rows().assignedColumns());
+        if (kind instanceof JobKind.WithCondition change) {
+            mentioned.addAll(change.rows().assignedColumns());
         } else if (statements.stream().anyMatch(statement -> new SqlCode(statement).selectsAllColumns())) {
             return columns;
         } else {

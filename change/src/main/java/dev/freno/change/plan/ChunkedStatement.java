@@ -82,6 +82,11 @@ final class ChunkedStatement {
             }
         }
         findTargets();
+        if (sql.chunkPlaceholderIndexes().isEmpty()) {
+            // The statement changes a single table, and the plan will add the {chunk} of that table.
+            limitedTables.add(targets.get(0).table());
+            pathsFromChunk.put(targets.get(0).table().span().start(), Set.of());
+        }
         for (int known = -1; known < pathsFromChunk.size(); ) {
             known = pathsFromChunk.size();
             for (Equality equality : equalities) {
@@ -256,6 +261,12 @@ final class ChunkedStatement {
 
     List<Target> targets() {
         return targets;
+    }
+
+    /** Whether the statement deletes rows, and updates none. */
+    boolean onlyDeletes() {
+        return !targets.isEmpty()
+                && targets.stream().allMatch(target -> target.statement() instanceof SqlStatement.Delete);
     }
 
     boolean isTarget(Table table) {

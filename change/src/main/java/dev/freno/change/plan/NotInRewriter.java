@@ -1,10 +1,13 @@
 package dev.freno.change.plan;
 
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlParser;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites {@code x NOT IN (SELECT …)} for PostgreSQL as {@code NOT EXISTS} conditions that can use an index. PostgreSQL
@@ -19,50 +22,48 @@ public final class NotInRewriter {
 
     /** Rewrites a condition whose subqueries are deterministic. */
     public static String rewriteCondition(SqlTemplate condition) {
-        if (!condition.isPostgres()) {
+        if (!condition.isPostgres()
+                || !condition.containsKeyword(Set.of("NOT"))
+                || !condition.containsKeyword(Set.of("SELECT"))) {
             return condition.toString();
         }
-        ParsedQuery query = new ParsedQuery(condition.of("SELECT 1 WHERE " + condition), 0);
-        ParsedQuery rewritten = rewrite(
-                query,
-                inner -> inner.findKeyword(inner.tail, inner.end, "LIMIT", "FETCH", "OFFSET", "FOR") == inner.end
-                        // A subquery with {chunk} is already limited to the rows that one chunk needs.
-                        && inner.sql.chunkPlaceholderIndexes().stream()
-                                .noneMatch(at -> inner.verb < at && at < inner.end));
-        return rewritten.equals(query) ? condition.toString() : rewritten.whereCondition();
-    }
-
-    /** Rewrites the subqueries that end with their {@code WHERE} clause, as in the checkpoints of release 1.3.0. */
-    public static ParsedQuery rewriteAsInCheckpoint(ParsedQuery query) {
-        return rewrite(query, inner -> inner.tail == inner.end);
-    }
-
-    private static ParsedQuery rewrite(ParsedQuery query, Predicate<ParsedQuery> isRewritable) {
-        SqlTemplate sql = query.sql;
-        SqlTemplate rewritten = sql;
-        List<TokenRange> parts = sql.isPostgres() ? query.conjuncts(query.where + 1, query.tail) : List.of();
+        List<Expression> terms = SqlParser.parseExpression(condition).conjuncts();
+        SqlTemplate rewritten = condition;
         // Replace from the end, so that the indexes of earlier tokens stay valid.
-        for (int i = parts.size() - 1; i >= 0; i--) {
-            TokenRange part = parts.get(i);
-            int not = part.start() + 2 * sql.qualifiedNameAt(part.start()).size() - 1;
-            if (not <= part.start()
-                    || !sql.tokenEquals(not, "NOT")
-                    || !sql.tokenEquals(not + 1, "IN")
-                    || !sql.tokenEquals(not + 3, "SELECT")) {
-                continue;
-            }
-            ParsedQuery inner = new ParsedQuery(sql, not + 3);
-            if (inner.end == part.end() - 1 && isRewritable.test(inner)) {
-                String column = sql.textOfTokenRange(part.start(), not);
-                String none = "NOT EXISTS (SELECT 1 FROM " + sql.textOfTokenRange(not + 2, part.end())
-                        + " AS freno_in (freno_value)";
-                rewritten = sql.of(rewritten.replaceTokens(
-                        part.start(),
-                        part.end(),
-                        none + " WHERE " + column + " = freno_value) AND " + none + " WHERE freno_value IS NULL) AND ("
-                                + column + " IS NOT NULL OR " + none + "))"));
+        for (int i = terms.size() - 1; i >= 0; i--) {
+            Span term = terms.get(i).span();
+            String replacement = rewriteTerm(terms.get(i));
+            if (replacement != null) {
+                rewritten = condition.of(rewritten.replaceTokens(term.start(), term.end(), replacement));
             }
         }
-        return rewritten.equals(sql) ? query : new ParsedQuery(rewritten, query.verb);
+        return rewritten.toString();
+    }
+
+    /** Returns null unless the term is such a test, and the preconditions hold. */
+    private static @Nullable String rewriteTerm(Expression term) {
+        if (term.subqueries().size() != 1) {
+            return null;
+        }
+        SqlTemplate sql = term.span().source();
+        Query subquery = term.subqueries().get(0);
+        int start = term.span().start();
+        int not = start + 2 * sql.qualifiedNameAt(start).size() - 1;
+        boolean isTest = not > start
+                && sql.normalizedTokens(not, Math.min(not + 4, term.span().end()))
+                        .equals(List.of("NOT", "IN", "(", "SELECT"))
+                && subquery.span().end() == term.span().end() - 1;
+        // A subquery with {chunk} is already limited to the rows that one chunk needs.
+        if (!isTest
+                || subquery.limit() != null
+                || subquery.locking() != null
+                || subquery.span().containsChunkPlaceholder()) {
+            return null;
+        }
+        String column = sql.textOfTokenRange(start, not);
+        String none = "NOT EXISTS (SELECT 1 FROM "
+                + sql.textOfTokenRange(not + 2, term.span().end()) + " AS freno_in (freno_value)";
+        return none + " WHERE " + column + " = freno_value) AND " + none + " WHERE freno_value IS NULL) AND (" + column
+                + " IS NOT NULL OR " + none + "))";
     }
 }

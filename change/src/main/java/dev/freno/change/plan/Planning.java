@@ -12,15 +12,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** What all steps in the planning of one job share: the session, its catalog, and the table that is split into chunks. */
-record Planning(Connection connection, Dialect dialect, Catalog catalog, TableKey key, ChunkedTable table) {
-    static Planning of(Connection connection, Dialect dialect, TableKey key) throws SQLException {
+/** What all steps in the planning of one job share: the session, its catalog, the table that is split into chunks, and the flags. */
+record Planning(
+        Connection connection, Dialect dialect, Catalog catalog, TableKey key, ChunkedTable table, JobFlags flags) {
+    static Planning of(Connection connection, Dialect dialect, TableKey key, JobFlags flags) throws SQLException {
         Catalog catalog = Catalog.of(connection, dialect);
         List<String> keyColumns = key.isUnique()
                 ? key.columnNames().stream().map(Names::normalize).toList()
                 : List.of();
         TableId table = catalog.resolveExisting(key.table());
-        Planning planning = new Planning(connection, dialect, catalog, key, new ChunkedTable(table, keyColumns));
+        Planning planning = new Planning(connection, dialect, catalog, key, new ChunkedTable(table, keyColumns), flags);
         planning.requireExactKeys();
         return planning;
     }

@@ -4,10 +4,10 @@ import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlStatement;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param statementHead the statement up to its {@code WHERE}
  * @param from the table, with its alias if it has one
  * @param alias the prefix of the {@code {chunk}}, such as {@code o.}; can be empty
- * @param where the condition without the {@code {chunk}}
- * @param set the assignments of an {@code UPDATE}; null for a {@code DELETE}
+ * @param where the condition without the {@code {chunk}}, escaped for the JDBC driver
  */
-public record SingleTableChange(
-        String statementHead,
-        String from,
-        String alias,
-        String where,
-        @Nullable String set) {
+record SingleTableChange(String statementHead, String from, String alias, String where) {
     private static final String[] UNSUPPORTED_CLAUSES = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
 
     /**
@@ -35,7 +29,7 @@ public record SingleTableChange(
      *
      * @return null for other statements, such as an {@code UPDATE} with a join
      */
-    public static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
+    static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
         int tokenCount = statement.tokens.size();
         int where = statement.findKeyword(0, "WHERE");
         int set = statement.findKeyword(0, "SET");
@@ -54,21 +48,21 @@ public record SingleTableChange(
                 statement.of(statement.textOfTokenRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
         boolean isJoin = from.contains("(") || new ParsedQuery(statement, 0).sources.size() > 1;
         if (!isJoin) {
-            String values = isDelete ? null : statement.textOfTokenRange(set + 1, where);
-            return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition, values);
+
+            return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition);
         }
         List<String> aliasedKeyColumns = key.of(alias).columnNames();
         String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
                 + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
         String verb = statement.textOfTokenRange(0, new ParsedQuery(statement, 0).tokenIndexAfterModifiers());
-        return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
+        return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys) : null;
     }
 
     /**
      * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
      * SELECT}.
      */
-    public static String buildFromClause(SqlTemplate statement) {
+    static String buildFromClause(SqlTemplate statement) {
         int start = new ParsedQuery(statement, 0).sources.get(0).start();
         int first = statement.isPostgres() && statement.tokenEquals(start, "ONLY") ? start + 1 : start;
         int end = statement.findKeyword(first, statement.tokenEquals(0, "DELETE") ? "WHERE" : "SET");
@@ -78,34 +72,27 @@ public record SingleTableChange(
                 : statement.textOfTokenRange(first, end);
     }
 
-    /**
-     * Whether the second statement deletes the rows that the first one copies, and each of them must be inserted. With
-     * {@code ON CONFLICT} or {@code ON DUPLICATE KEY UPDATE}, the user has said what happens to an existing copy.
-     */
-    public static boolean isCopyThenDelete(SqlTemplate copy, SqlTemplate delete) {
-        return (copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE"))
-                && delete.tokenEquals(0, "DELETE")
-                && copy.tree() instanceof SqlStatement.Insert insert
-                && insert.upsert() == null
-                && selectsSameRows(insert, delete.tree());
+    /** Splits a statement without an alias, a join or {@code {chunk}}, and gives its table the quoted name. */
+    static SingleTableChange ofSimpleStatement(SqlTemplate statement, String table) {
+        Expression where = Objects.requireNonNull(((RowSelection) statement.tree()).where());
+        String head = statement.tree() instanceof SqlStatement.Update update
+                ? "UPDATE " + table + " SET "
+                        + statement.textOfTokenRange(
+                                update.assignments().get(0).span().start(),
+                                where.span().start() - 1)
+                : "DELETE FROM " + table;
+        return new SingleTableChange(head, table, "", where.text());
     }
 
-    /** Whether an {@code INSERT … SELECT} and a {@code DELETE} have the same text from their tables to the end of the condition. */
-    static boolean selectsSameRows(SqlStatement.Insert insert, SqlStatement other) {
-        QueryBody.Select select = insert.source().select();
-        return select != null
-                && other instanceof SqlStatement.Delete delete
-                && !tablesAndCondition(delete).isEmpty()
-                && tablesAndCondition(select).equals(tablesAndCondition(delete));
+    String chunkPlaceholder() {
+        return alias + SqlTemplate.CHUNK;
     }
 
-    private static List<String> tablesAndCondition(RowSelection query) {
-        Expression where = query.where();
-        return where == null || query.from().isEmpty()
-                ? List.of()
-                : where.span()
-                        .source()
-                        .normalizedTokens(
-                                query.from().get(0).span().start(), where.span().end());
+    String limitToChunk(String condition) {
+        return "(" + condition + ") AND " + chunkPlaceholder();
+    }
+
+    String withWhere(String condition) {
+        return statementHead + " WHERE " + condition;
     }
 }

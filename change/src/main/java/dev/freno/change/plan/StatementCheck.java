@@ -93,9 +93,7 @@ final class StatementCheck {
 
     private void checkLimitedToChunk(SqlTemplate statement) throws SQLException {
         int chunks = statement.chunkPlaceholderIndexes().size();
-        if (chunks == 0) {
-            throw refusal(Reason.NOT_LIMITED_TO_CHUNK, statement, "without {chunk} this would change all rows at once");
-        }
+
         UnchunkableClauseCheck.check(connection, dialect, statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
         if (explainer.queryPlanReadsRows(statement, -1)) {
@@ -136,7 +134,7 @@ final class StatementCheck {
                     statement.of(statement.textOfTokenRange(0, where) + " WHERE (" + condition + ") AND " + chunk);
 
             try {
-                StatementPlanner.planStatements(planning, List.of(other), true);
+                JobPlanner.checkAdvice(planning, other);
                 return "\nWrite " + other;
             } catch (SQLException | IllegalArgumentException refused) {
                 // The rewritten statement is refused too, for example because its outermost query has no table with the
@@ -266,7 +264,7 @@ final class StatementCheck {
         return true;
     }
 
-    static RefusedException refusal(Reason reason, Object statement, String explanation) {
+    private static RefusedException refusal(Reason reason, Object statement, String explanation) {
         return RefusedException.ofStatement(reason, explanation, statement);
     }
 }

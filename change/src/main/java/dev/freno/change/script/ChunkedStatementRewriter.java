@@ -3,8 +3,8 @@ package dev.freno.change.script;
 import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.cost.ReversedJoin;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.NotInRewriter;
+import dev.freno.change.plan.JobFlags;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
@@ -40,13 +40,16 @@ import org.jspecify.annotations.Nullable;
 final class ChunkedStatementRewriter {
     private final Connection connection;
     private final Dialect dialect;
-    private final boolean childrenFirst;
+    private final JobFlags flags;
+    private final ParsedJob.UserText userText;
 
-    /** A task that can run in chunks, together with its plan and the warnings about its cost. */
-    record PlannedTask(ChangeTask task, ChangePlan plan, List<String> warnings) {}
+    /** The plan of a job that can run in chunks, and the warnings about its cost. */
+    record PlannedTask(ChangePlan plan, List<String> warnings) {}
 
-    ChunkedStatementRewriter(Connection connection, boolean childrenFirst) throws SQLException {
-        this.childrenFirst = childrenFirst;
+    /** Prepares the rewrite of one job, given its statements as the user has written them. */
+    ChunkedStatementRewriter(Connection connection, List<SqlTemplate> written, JobFlags flags) throws SQLException {
+        this.userText = ParsedJob.UserText.ofPlainStatements(written);
+        this.flags = flags;
         this.connection = connection;
         this.dialect = Dialect.of(connection);
     }
@@ -58,9 +61,9 @@ final class ChunkedStatementRewriter {
      * @throws RefusedException if the statement cannot be split into chunks
      * @throws SQLException if the database rejects the statement itself
      */
-    List<ChangeTask> findChunkingCandidates(SqlTemplate statement) throws SQLException {
+    List<ParsedJob> findChunkingCandidates(SqlTemplate statement) throws SQLException {
         validate(statement);
-        List<ChangeTask> tasks = candidatesForValidatedStatement(statement);
+        List<ParsedJob> tasks = candidatesForValidatedStatement(statement);
         if (tasks.isEmpty()) {
             throw new RefusedException(
                     Reason.UNSUPPORTED_STATEMENT,
@@ -69,19 +72,10 @@ final class ChunkedStatementRewriter {
         return tasks;
     }
 
-    private List<ChangeTask> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
+    private List<ParsedJob> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
         if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
             ParsedQuery change = qualifyAssignments(new ParsedQuery(statement, 0));
-            ParsedQuery exact = mayDropJoins(change) ? withoutAntiJoins(change, true) : change;
-            List<ChangeTask> tasks = candidatesForDeleteOrUpdate(exact);
-            // Release 1.3.0 rewrote anti-joins on date columns, too, and saved its checkpoints under that text.
-            ParsedQuery earlier = withoutAntiJoins(change, false);
-            List<ChangeTask> earlierTasks = earlier.sql.toString().equals(exact.sql.toString())
-                    ? List.of()
-                    : candidatesForDeleteOrUpdate(earlier);
-            return tasks.stream()
-                    .map(task -> earlierTasks.isEmpty() ? task : task.withCheckpointOf(earlierTasks.get(0)))
-                    .toList();
+            return candidatesForDeleteOrUpdate(mayDropJoins(change) ? withoutAntiJoins(change) : change);
         }
         ParsedQuery query = findMainQuery(statement);
         if (query == null) {
@@ -90,7 +84,7 @@ final class ChunkedStatementRewriter {
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
 
-        List<ChangeTask> tasks = new ArrayList<>(chunkingCandidatesPerTable(
+        List<ParsedJob> tasks = new ArrayList<>(chunkingCandidatesPerTable(
                 query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
         // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
         ParsedQuery inner = query.startsWithKeyword("SELECT") ? query.subquery(query.sources.get(0)) : null;
@@ -105,7 +99,7 @@ final class ChunkedStatementRewriter {
      * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
      * executes both statements in one transaction.
      */
-    ChangeTask createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
+    ParsedJob createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
         validate(copy);
         validate(delete);
         ParsedQuery deleted = singleTableQuery(delete);
@@ -118,8 +112,11 @@ final class ChunkedStatementRewriter {
         String rows = deleted.sql.textOfTokenRange(source.start(), deleted.tail);
         copied = new ParsedQuery(
                 copy.of(copied.sql.replaceTokens(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
-        return new ChangeTask.Statements(
-                null, List.of(copied.withChunkPlaceholder(source), deleted.withChunkPlaceholder(source)));
+        return new ParsedJob(
+                userText,
+                null,
+                List.of(copy.of(copied.withChunkPlaceholder(source)), delete.of(deleted.withChunkPlaceholder(source))),
+                null);
     }
 
     /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
@@ -172,7 +169,7 @@ final class ChunkedStatementRewriter {
         ServerCheck.requireValid(connection, statement);
     }
 
-    private List<ChangeTask> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {
+    private List<ParsedJob> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {
         List<FromItem> targets = query.changedTables();
         if (query.tail < query.end
                 || targets.stream().anyMatch(target -> target.table().isEmpty())) {
@@ -181,25 +178,18 @@ final class ChunkedStatementRewriter {
         if (targets.size() != 1) {
             return targets.isEmpty() ? List.of() : chunkingCandidatesPerTable(query, query.sources);
         }
-        List<ChangeTask> tasks = new ArrayList<>();
+        List<ParsedJob> tasks = new ArrayList<>();
         ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
         boolean isUpdateWithJoin = query.sources.size() > 1 && query.startsWithKeyword("UPDATE");
         if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin(single))) {
-            ParsedQuery flattened = single.sql.containsKeyword(Set.of("SELECT"))
+            boolean mayFlatten = single.sql.containsKeyword(Set.of("SELECT")) && isIdentifiedByKeyName(targets.get(0));
+            ParsedQuery simple = mayFlatten
                     ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
                     : single;
-            ParsedQuery simple = flattened.equals(single) || isIdentifiedByKeyName(targets.get(0)) ? flattened : single;
-            tasks.add(SingleTableRewriter.toChangeTask(simple)
-                    .withCheckpointOf(
-                            SingleTableRewriter.toChangeTask(NotInRewriter.rewriteAsInCheckpoint(flattened))));
+            tasks.add(ParsedJob.ofChange(userText, simple.sql));
         }
         if (query.sources.size() > 1) {
-            // Release 1.3.0 ran a MySQL UPDATE with several assignments only as a join. That form stays the first
-            // choice, so that such jobs keep their checkpoints.
-            boolean prefersJoin = isUpdateWithJoin
-                    && !query.sql.isPostgres()
-                    && query.splitAtCommas(query.assignments()).size() > 1;
-            tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
+            tasks.addAll(chunkingCandidatesPerTable(query, targets));
         }
         return tasks;
     }
@@ -217,7 +207,7 @@ final class ChunkedStatementRewriter {
     /**
      * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
      */
-    private ParsedQuery withoutAntiJoins(ParsedQuery query, boolean skipsDateColumns) throws SQLException {
+    private ParsedQuery withoutAntiJoins(ParsedQuery query) throws SQLException {
         ParsedQuery result = query;
         for (int i = query.sources.size() - 1;
                 i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
@@ -229,7 +219,7 @@ final class ChunkedStatementRewriter {
                         result,
                         source,
                         UniqueKeyFinder.findColumns(connection, dialect, source.table()),
-                        skipsDateColumns ? findDateColumns(result, source) : List.of());
+                        findDateColumns(result, source));
                 // Validate the rewritten statement. The rewrite moves the left-joined table into a NOT EXISTS subquery,
                 // so an unqualified column of that table elsewhere in the statement no longer resolves.
                 result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
@@ -321,11 +311,11 @@ final class ChunkedStatementRewriter {
         }
     }
 
-    private static List<ChangeTask> chunkingCandidatesPerTable(ParsedQuery query, List<FromItem> sources) {
+    private List<ParsedJob> chunkingCandidatesPerTable(ParsedQuery query, List<FromItem> sources) {
         return sources.stream()
                 .filter(source -> !source.table().isEmpty())
-                .<ChangeTask>map(source ->
-                        new ChangeTask.Statements(source.table(), List.of(query.withChunkPlaceholder(source))))
+                .map(source -> new ParsedJob(
+                        userText, source.table(), List.of(query.sql.of(query.withChunkPlaceholder(source))), null))
                 .toList();
     }
 
@@ -361,11 +351,11 @@ final class ChunkedStatementRewriter {
      * Returns the first task that can be planned, or a cheaper form of it. If none can be planned, throws the error of
      * the first task.
      */
-    PlannedTask planFirstUsableCandidate(SqlTemplate statement, List<ChangeTask> tasks) throws SQLException {
+    PlannedTask planFirstUsableCandidate(SqlTemplate statement, List<ParsedJob> tasks) throws SQLException {
         RefusedException firstRefusal = null;
-        for (ChangeTask task : tasks) {
+        for (ParsedJob task : tasks) {
             try {
-                return chooseDirectionOfJoin(statement, task, planTask(task));
+                return chooseDirectionOfJoin(statement, ChangePlan.of(connection, dialect, task, flags));
             } catch (RefusedException refused) {
                 firstRefusal = firstRefusal == null ? refused : firstRefusal;
             }
@@ -374,30 +364,23 @@ final class ChunkedStatementRewriter {
     }
 
     /** Replaces a task whose chunks read too many rows by a {@link ReversedJoin}, if that one's chunks do not. */
-    private PlannedTask chooseDirectionOfJoin(SqlTemplate statement, ChangeTask task, ChangePlan plan)
-            throws SQLException {
-        PlannedTask usual = new PlannedTask(task, plan, ChunkCostProbe.findWarnings(connection, plan));
+    private PlannedTask chooseDirectionOfJoin(SqlTemplate statement, ChangePlan plan) throws SQLException {
+        PlannedTask usual = new PlannedTask(plan, ChunkCostProbe.findWarnings(connection, plan));
         if (usual.warnings().isEmpty() || plan.statements().size() > 1) {
             return usual;
         }
-        for (ChangeTask reversed : ReversedJoin.findTasks(connection, statement, plan)) {
+        for (ParsedJob reversed : ReversedJoin.findTasks(connection, statement, plan)) {
             try {
-                ChangePlan other = planTask(reversed);
+                ChangePlan other = ChangePlan.of(connection, dialect, reversed, flags);
                 if (ReversedJoin.canShareCheckpoint(plan, other)
                         && ChunkCostProbe.findWarnings(connection, other).isEmpty()) {
-                    return new PlannedTask(reversed.withCheckpointOf(task), other, List.of());
+                    return new PlannedTask(other, List.of());
                 }
             } catch (RefusedException refused) {
                 // This form would have another result, for example because a trigger changes the other table.
             }
         }
         return usual;
-    }
-
-    /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */
-    ChangePlan planTask(ChangeTask task) throws SQLException {
-        ChangePlan plan = ChangePlan.of(connection, dialect, task);
-        return childrenFirst ? plan.withChildRowsDeletedFirst(connection, dialect) : plan;
     }
 
     /** Rethrows a retryable error, such as a lost connection or a timeout, which does not prove the statement wrong. */

@@ -43,22 +43,10 @@ final class RowLimit {
     private static List<List<String>> buildMatchingRowQueries(Connection connection, ChangeTask task)
             throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        if (!(task instanceof ChangeTask.Statements)) {
-            String table =
-                    task instanceof ChangeTask.Update update ? update.table() : ((ChangeTask.Delete) task).table();
-            String where =
-                    task instanceof ChangeTask.Update update ? update.where() : ((ChangeTask.Delete) task).where();
-            return List.of(List.of("SELECT 1 AS one FROM " + dialect.quotedTableName(connection, table) + " WHERE ("
-                    + SqlTemplate.validateCondition(connection, where) + ")"));
-        }
         List<List<String>> selects = new ArrayList<>();
-        for (String text : task.text()) {
-            for (SqlTemplate part : SqlTemplate.of(connection, text).splitStatements()) {
-                if (StatementKind.beginsLikeChange(part)) {
-                    selects.add(buildMatchingRowQueries(
-                            connection, dialect, part.of(part.replacePlaceholders(alias -> "TRUE"))));
-                }
-            }
+        for (SqlTemplate change : task.parse(connection).changes()) {
+            selects.add(buildMatchingRowQueries(
+                    connection, dialect, change.of(change.replacePlaceholders(alias -> "TRUE"))));
         }
         return selects;
     }

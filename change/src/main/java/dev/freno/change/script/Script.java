@@ -1,6 +1,8 @@
 package dev.freno.change.script;
 
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
@@ -51,7 +53,7 @@ public record Script(
      * @param warnings warnings for the user, such as a table scan in every chunk
      */
     public record Job(
-            ChangeTask task,
+            ParsedJob task,
             List<SqlTemplate> settings,
             List<SideStatement> sideStatements,
             String identity,
@@ -74,20 +76,19 @@ public record Script(
     /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
     public static Script validate(ChangeTask input, boolean childrenFirst, JobConnectionFactory sessions)
             throws SQLException {
-        return validate(input, childrenFirst, sessions, Listener.NONE);
+        return validate(input, new JobFlags(childrenFirst, false), sessions, Listener.NONE);
     }
 
     /** Validates the whole input without changing any row, and reports its progress. */
-    public static Script validate(
-            ChangeTask input, boolean childrenFirst, JobConnectionFactory sessions, Listener listener)
+    public static Script validate(ChangeTask input, JobFlags flags, JobConnectionFactory sessions, Listener listener)
             throws SQLException {
-        ScriptPlanner planner = new ScriptPlanner(sessions, childrenFirst, false, listener);
+        ScriptPlanner planner = new ScriptPlanner(sessions, flags, false, listener);
         try {
             return planner.plan(input);
         } catch (RefusedException refusal) {
             throw planner.script().size() == 0
                     ? refusal
-                    : new ScriptAdvisor(sessions, childrenFirst, listener).addAdvice(refusal, planner.script());
+                    : new ScriptAdvisor(sessions, flags, listener).addAdvice(refusal, planner.script());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.freno.change.script;
 
+import dev.freno.change.plan.JobFlags;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
@@ -20,7 +21,7 @@ final class ScriptAdvisor {
     private static final int MAX_ROUNDS = 20;
 
     private final JobConnectionFactory sessions;
-    private final boolean childrenFirst;
+    private final JobFlags flags;
     private final Script.Listener listener;
 
     /**
@@ -38,9 +39,9 @@ final class ScriptAdvisor {
             int refusedStatement,
             List<String> causes) {}
 
-    ScriptAdvisor(JobConnectionFactory sessions, boolean childrenFirst, Script.Listener listener) {
+    ScriptAdvisor(JobConnectionFactory sessions, JobFlags flags, Script.Listener listener) {
         this.sessions = sessions;
-        this.childrenFirst = childrenFirst;
+        this.flags = flags;
         this.listener = listener;
     }
 
@@ -74,7 +75,7 @@ final class ScriptAdvisor {
         ScriptText script = suggested;
         List<String> causes = new ArrayList<>();
         for (int round = 1; ; round++) {
-            ScriptPlanner planner = new ScriptPlanner(sessions, childrenFirst, true, listener);
+            ScriptPlanner planner = new ScriptPlanner(sessions, flags, true, listener);
             try {
                 planner.plan(script);
                 return new Outcome(script, true, null, -1, causes);

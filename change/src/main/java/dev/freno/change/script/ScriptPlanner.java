@@ -4,6 +4,9 @@ import dev.freno.change.checkpoint.JobsTable;
 import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.CliOptionsToSql;
+import dev.freno.change.plan.JobFlags;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.plan.UncopiedChildRowsException;
 import dev.freno.change.script.Script.Job;
 import dev.freno.change.sql.Catalog;
@@ -37,7 +40,7 @@ final class ScriptPlanner {
             Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
 
     private final PlanningSession session;
-    private final boolean childrenFirst;
+    private final JobFlags flags;
     private final boolean isAdvice;
     private final Script.Listener listener;
     private final List<Job> jobs = new ArrayList<>();
@@ -65,9 +68,9 @@ final class ScriptPlanner {
      *
      * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
      */
-    ScriptPlanner(JobConnectionFactory sessions, boolean childrenFirst, boolean isAdvice, Script.Listener listener) {
+    ScriptPlanner(JobConnectionFactory sessions, JobFlags flags, boolean isAdvice, Script.Listener listener) {
         this.session = new PlanningSession(sessions);
-        this.childrenFirst = childrenFirst;
+        this.flags = flags;
         this.isAdvice = isAdvice;
         this.listener = listener;
     }
@@ -133,21 +136,24 @@ final class ScriptPlanner {
         CliOptionsToSql form = new CliOptionsToSql(connection(), input);
         List<SqlTemplate> plain = form.asStatements();
         useScript(ScriptText.of(plain, false));
-        statements = plain;
         SqlTemplate last = plain.get(plain.size() - 1);
         if (form.whereHasTrailingClauses()) {
             throw new RefusedException(
                     Reason.MALFORMED_INPUT,
                     "--where takes only a condition, without ORDER BY, LIMIT or a semicolon",
-                    toSqlStrings(plain));
+                    script.texts());
         }
         new ScriptCheck(script, kinds, session).checkSyntax();
         if (form.hasAlias()) {
             planJob(0, plain.size());
             return;
         }
-        ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(input);
-        jobs.add(new Job(input, List.of(), List.of(), "", abbreviateStatements(plain), warnings(plan, last)));
+        ChangePlan plan = planParsedJob(form.toJob());
+        addJob(plan.job(), "", statements, warnings(plan, last));
+    }
+
+    private ChangePlan planParsedJob(ParsedJob job) throws SQLException {
+        return ChangePlan.of(connection(), Dialect.of(connection()), job, flags);
     }
 
     private void planStatements(ChangeTask.Statements input) throws SQLException {
@@ -207,7 +213,7 @@ final class ScriptPlanner {
         ServerCheck.requireValid(connection(), script, index);
     }
 
-    private void addJob(ChangeTask task, String jobIdentity, List<SqlTemplate> changes, List<String> warnings) {
+    private void addJob(ParsedJob task, String jobIdentity, List<SqlTemplate> changes, List<String> warnings) {
         jobs.add(new Job(
                 task,
                 List.copyOf(pendingSettings),
@@ -239,8 +245,9 @@ final class ScriptPlanner {
         currentStatement = end - start == 1 ? start : -1;
         SqlTemplate first = CteInliner.inline(statements.get(start));
         SqlTemplate last = CteInliner.inline(statements.get(end - 1));
-        ChunkedStatementRewriter splitter = new ChunkedStatementRewriter(connection(), childrenFirst);
-        ChangeTask task = null;
+        ChunkedStatementRewriter splitter =
+                new ChunkedStatementRewriter(connection(), statements.subList(start, end), flags);
+        ParsedJob task = null;
         ChangePlan plan = null;
         List<String> warnings = List.of();
         try {
@@ -248,15 +255,15 @@ final class ScriptPlanner {
             for (SqlTemplate statement : statements.subList(start, end)) {
                 CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
             }
-            List<ChangeTask> splits = end - start == 2
+            List<ParsedJob> splits = end - start == 2
                     ? List.of(splitter.createArchiveMoveTask(first, last))
                     : splitter.findChunkingCandidates(last);
             task = splits.get(0);
             ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(last, splits);
-            task = split.task();
             plan = split.plan();
+            task = plan.job();
             warnings = split.warnings();
-            DuplicateUpsertCheck.check(connection(), first);
+
         } catch (UncopiedChildRowsException children) {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
@@ -347,15 +354,16 @@ final class ScriptPlanner {
         }
         applyPendingSettings();
         boolean hasByteOrderMark = input.text().get(0).startsWith("\uFEFF");
-        ChangeTask task = isAsGiven && !hasByteOrderMark
-                ? input
-                : new ChangeTask.Statements(input.table(), toSqlStrings(isAsGiven ? statements : changes));
+        boolean keepsText = isAsGiven && !hasByteOrderMark;
+        List<SqlTemplate> executed = keepsText ? script.written() : isAsGiven ? statements : changes;
+        ChangeTask.Statements task =
+                keepsText ? input : new ChangeTask.Statements(input.table(), toSqlStrings(executed));
         checkTextAsWritten(first, end);
         try {
-            ChangePlan plan = new ChunkedStatementRewriter(connection(), childrenFirst).planTask(task);
+            ChangePlan plan = planParsedJob(ParsedJob.ofStatementsWithChunk(task, executed));
             SqlTemplate last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
-            addJob(task, identity, changes, warnings(plan, last));
+            addJob(plan.job(), identity, changes, warnings(plan, last));
         } catch (RefusedException refused) {
             throw new RefusedException(refused.reason(), refused.explanation(), plain);
         } catch (SQLException refused) {

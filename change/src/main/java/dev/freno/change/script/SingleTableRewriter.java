@@ -1,6 +1,5 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.ParsedQuery;
 import dev.freno.change.syntax.ParsedQuery.FromItem;
@@ -40,6 +39,16 @@ final class SingleTableRewriter {
      * impossible.
      */
     static @Nullable ParsedQuery withoutJoin(ParsedQuery query, FromItem target) {
+        boolean namesTableOnce = query.startsWithKeyword("UPDATE") || query.sql.tokenEquals(query.verb + 1, "FROM");
+        if (query.verb == 0
+                && query.sources.size() == 1
+                && query.tail == query.end
+                && namesTableOnce
+                && target.isBare()
+                && target.alias().isEmpty()
+                && target.start() <= 2) {
+            return query;
+        }
         String condition =
                 query.sources.size() == 1 ? query.whereCondition() : rewriteJoinAsWhereCondition(query, target);
         if (condition == null) {
@@ -59,20 +68,6 @@ final class SingleTableRewriter {
             change = verb + (isShort ? "" : " " + target.qualifier()) + " FROM " + table;
         }
         return withoutAlias(new ParsedQuery(sql.of(change + " WHERE " + condition), 0));
-    }
-
-    /** Converts a single-table {@code DELETE} or {@code UPDATE} into a task for a job. */
-    static ChangeTask toChangeTask(ParsedQuery query) {
-        FromItem target = query.sources.get(0);
-        if (!target.isBare() || !target.alias().isEmpty() || query.tokenIndexAfterModifiers() > query.verb + 1) {
-            return new ChangeTask.Statements(null, List.of(query.withChunkPlaceholder(target)));
-        }
-        if (query.startsWithKeyword("DELETE")) {
-            return new ChangeTask.Delete(target.table(), query.whereCondition(), null);
-        }
-        TokenRange set = query.assignments();
-        return new ChangeTask.Update(
-                target.table(), query.sql.textOfTokenRange(set.start(), set.end()), query.whereCondition());
     }
 
     private static @Nullable String rewriteJoinAsWhereCondition(ParsedQuery query, FromItem target) {

@@ -111,27 +111,33 @@ public final class SqlTemplate {
         return new SqlTemplate(syntax, other);
     }
 
+    /** Returns this statement as a session with other quoting rules reads it, as after a change of {@code sql_mode}. */
+    public SqlTemplate withRulesOf(SqlTokenizer session) {
+        return syntax.hasSameRulesAs(session) ? this : new SqlTemplate(session, sql, firstLine);
+    }
+
+    /** Returns this statement in a form of which any part can be given to the JDBC driver; see {@link #replacePlaceholders}. */
+    public SqlTemplate escapedForDriver() {
+        String escaped = replacePlaceholders(alias -> alias + CHUNK);
+        return escaped.equals(sql) ? this : new SqlTemplate(syntax, escaped, firstLine);
+    }
+
     /**
-     * Validates a user's {@code WHERE} condition, and returns text that is safe to enclose in parentheses, even if the
-     * condition ends with a line comment.
+     * Checks the value of an option such as {@code --where}, before the value becomes part of a statement.
      *
      * @throws RefusedException if the text is empty, or contains a semicolon or a {@code {chunk}} placeholder
      */
-    public static String validateCondition(Connection connection, String where) throws SQLException {
-        SqlTemplate condition = of(connection, where);
-        if (condition.tokens.isEmpty()) {
+    public void requireSingleExpression() {
+        if (tokens.isEmpty()) {
             throw new RefusedException(Reason.MALFORMED_INPUT, "the condition is empty. For all rows, write true");
         }
-        if (condition.tokens.stream().anyMatch(token -> token.matches(";"))) {
-            throw new RefusedException(Reason.MALFORMED_INPUT, "a condition has no semicolon: " + where);
+        if (tokens.stream().anyMatch(token -> token.matches(";"))) {
+            throw new RefusedException(Reason.MALFORMED_INPUT, "a condition has no semicolon: " + sql);
         }
-        if (!condition.chunkPlaceholderIndexes().isEmpty()) {
+        if (!chunkPlaceholderIndexes().isEmpty()) {
             throw new RefusedException(
-                    Reason.MALFORMED_INPUT, "leave out " + CHUNK + ", which is added to the condition: " + where);
+                    Reason.MALFORMED_INPUT, "leave out " + CHUNK + ", which is added to the condition: " + sql);
         }
-        Token last = condition.tokens.get(condition.tokens.size() - 1);
-        boolean endsWithComment = !where.substring(last.end()).isBlank();
-        return condition.replacePlaceholders(alias -> "") + (endsWithComment ? "\n" : "");
     }
 
     /** Returns the token indexes of all {@code {chunk}} placeholders in the statement. */

@@ -448,4 +448,14 @@ public final class SqlTokenizer {
         return new RefusedException(
                 Reason.MALFORMED_INPUT, "line " + lineAt(sql, offset) + ": " + problem + ": " + quote(sql, offset));
     }
+
+    /** Returns whether another tokenizer reads each text in the same way, although it may be of another session. */
+    boolean hasSameRulesAs(SqlTokenizer other) {
+        return isPostgres == other.isPostgres
+                && hasEscapes == other.hasEscapes
+                && hasQuotedTexts == other.hasQuotedTexts
+                && isOracleMode == other.isOracleMode
+                && ignoresCaseOfCteNames == other.ignoresCaseOfCteNames
+                && readsHints == other.readsHints;
+    }
 }

@@ -122,11 +122,10 @@ class CostIT extends CostContract {
     }
 
     @Test
-    void deleteThatIsSplitByAnotherTableKeepsTheTextOfItsCheckpoint() throws SQLException {
-        assertThat(validate("DELETE r FROM replies r JOIN links l ON l.unindexed = r.id WHERE true")
-                        .task()
-                        .checkpointText())
-                .containsExactly("DELETE FROM replies WHERE ((true) AND EXISTS (SELECT 1 FROM links l"
-                        + " WHERE (l.unindexed = replies.id))) AND {chunk}");
+    void deleteThatIsSplitByAnotherTableIsIdentifiedByTheUsersText() throws SQLException {
+        String sql = "DELETE r FROM replies r JOIN links l ON l.unindexed = r.id WHERE true";
+
+        assertThat(validate(sql).task().table()).isEqualTo("links");
+        assertThat(validate(sql).task().userText().sql()).isEqualTo(sql);
     }
 }

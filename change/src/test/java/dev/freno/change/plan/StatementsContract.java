@@ -446,11 +446,20 @@ abstract class StatementsContract {
     /** Regression: a trailing comment hid the rest of the statement, and {@code {chunk}} was replaced in strings. */
     @Test
     void conditionMustBeSafeToWrapInParentheses() throws SQLException {
-        assertThat("(" + SqlTemplate.validateCondition(connection, "state = '{chunk}' -- old ones") + ")")
-                .isEqualTo("(state = '{chunk}' -- old ones\n)");
-        for (String wrong :
-                List.of("paid) OR (lost", "paid; DROP TABLE x", "paid AND {chunk}", "(paid", "state = 'x", " ")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> SqlTemplate.validateCondition(connection, wrong));
+        assertThat(planOf(new ChangeTask.Delete("orders", "state = '{chunk}' -- old ones", null))
+                        .statements())
+                .singleElement()
+                .asString()
+                .endsWith(" WHERE (state = '{chunk}') AND {chunk}");
+        for (String wrong : List.of(
+                "paid) OR (lost",
+                "paid; DROP TABLE x",
+                "paid AND {chunk}",
+                "paid LIMIT 1",
+                "(paid",
+                "state = 'x",
+                " ")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> planOf(new ChangeTask.Delete("orders", wrong, null)));
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
@@ -395,7 +396,7 @@ abstract class ScriptContract {
                 scriptTask("-- all\nDELETE FROM items;\nDELETE FROM totals WHERE id > 1;\n\nDELETE\nFROM orders;");
 
         assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(() -> Script.validate(script, false, this::connect, withFile))
+                .isThrownBy(() -> Script.validate(script, JobFlags.NONE, this::connect, withFile))
                 .withMessage("""
                 this statement has no WHERE. If it is meant for all rows, write WHERE true:
                   line 2: DELETE FROM items
@@ -421,7 +422,7 @@ abstract class ScriptContract {
         ChangeTask script = scriptTask("DELETE FROM orders WHERE id = 1;".repeat(1000));
 
         assertThatExceptionOfType(CancellationException.class)
-                .isThrownBy(() -> Script.validate(script, false, this::connect, stopsAtThird));
+                .isThrownBy(() -> Script.validate(script, JobFlags.NONE, this::connect, stopsAtThird));
         assertThat(checked).containsExactly(1, 2, 3);
     }
 
@@ -479,7 +480,7 @@ abstract class ScriptContract {
                         "UPDATE orders  SET total = 1 WHERE {chunk};",
                         "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
             assertThat(validateScript(input).jobs()).singleElement().satisfies(job -> {
-                assertThat(job.task()).isEqualTo(input);
+                assertThat(job.task().userText().input()).isEqualTo(input);
                 assertThat(job.identity()).isEmpty();
             });
         }

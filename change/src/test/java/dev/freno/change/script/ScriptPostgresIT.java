@@ -175,12 +175,6 @@ class ScriptPostgresIT extends ScriptContract {
                     .task();
             assertThat(ChangePlan.of(session, Dialect.of(session), task).reasonToCollectKeysFirst())
                     .isEmpty();
-            assertThat(task.checkpointText())
-                    .as("the text in the checkpoints of release 1.3.0")
-                    .containsExactly(
-                            "DELETE FROM orders WHERE (%1$s WHERE id = freno_value) AND %1$s WHERE freno_value IS NULL) AND (id IS NOT NULL OR %1$s))) AND {chunk}"
-                                    .formatted(
-                                            "NOT EXISTS (SELECT 1 FROM (SELECT o FROM tasks) AS freno_in (freno_value)"));
         } finally {
             executeSql("DROP TABLE tasks");
         }

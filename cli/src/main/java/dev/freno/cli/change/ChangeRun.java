@@ -206,11 +206,7 @@ public final class ChangeRun {
         return new ChangeJob(
                 job.work().task(),
                 new ChangeJob.Options(
-                        job.name(),
-                        commandStartNanos,
-                        change.timing().chunkTime(),
-                        0,
-                        change.timing().isChildrenFirst()),
+                        job.name(), commandStartNanos, change.timing().chunkTime(), 0, change.jobFlags()),
                 job.sessions(),
                 view::printLine);
     }

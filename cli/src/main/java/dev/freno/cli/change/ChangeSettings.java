@@ -1,6 +1,8 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.cli.watch.ReplicaWatchOptions;
 import dev.freno.core.store.InstanceKey;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +46,10 @@ public record ChangeSettings(
         this(task, name, throttling, timing, null);
     }
 
+    JobFlags jobFlags() {
+        return new JobFlags(timing.isChildrenFirst(), false);
+    }
+
     /** Returns a copy of these settings for one job of the command, such as one statement of a script. */
     ChangeSettings withTask(ChangeTask job) {
         return new ChangeSettings(job, name, throttling, timing, maxRows);
@@ -56,18 +62,23 @@ public record ChangeSettings(
         return switch (task) {
             case ChangeTask.Delete delete -> delete.table();
             case ChangeTask.Update update -> update.table();
-            case ChangeTask.Statements statements -> {
-                Matcher last = TABLE.matcher(statements.text().getLast());
-                yield statements.table() != null ? statements.table() : last.matches() ? last.group(1) : "";
-            }
+            case ChangeTask.Statements statements -> tableOf(statements.table(), statements.text());
+            case ParsedJob job -> tableOf(job.table(), job.text());
         };
+    }
+
+    private static String tableOf(@Nullable String named, List<String> statements) {
+        Matcher last = TABLE.matcher(statements.getLast());
+        return named != null ? named : last.matches() ? last.group(1) : "";
     }
 
     /** Returns the verb with which messages describe the job's rows: "deleted", "moved" or "changed". */
     String pastTenseVerb() {
         return switch (task) {
             case ChangeTask.Delete delete -> delete.archive() == null ? "deleted" : "moved";
-            case ChangeTask.Update _, ChangeTask.Statements _ -> "changed";
+            case ParsedJob job when job.archive() != null -> "moved";
+            case ParsedJob job when job.isSimpleDelete() -> "deleted";
+            case ChangeTask.Update _, ChangeTask.Statements _, ParsedJob _ -> "changed";
         };
     }
 

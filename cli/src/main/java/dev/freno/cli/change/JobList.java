@@ -66,8 +66,7 @@ final class JobList {
         try {
             Script.Listener listener = new CheckProgress(run, command);
             script = runWithRetries(
-                    run,
-                    () -> Script.validate(change.task(), change.timing().isChildrenFirst(), run.sessions(), listener));
+                    run, () -> Script.validate(change.task(), change.jobFlags(), run.sessions(), listener));
         } catch (CancellationException stopped) {
             throw new InterruptedException(stopped.getMessage());
         } catch (RefusedException refusal) {

@@ -1,6 +1,5 @@
-package dev.freno.change.script;
+package dev.freno.change.plan;
 
-import dev.freno.change.plan.ExpressionEffects;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
@@ -16,6 +15,7 @@ import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource;
+import dev.freno.change.syntax.With;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -33,16 +33,22 @@ final class DuplicateUpsertCheck {
 
     /** Refuses such an upsert. Searches for duplicates with a query, unless the key of the source rules them out. */
     static void check(Connection connection, SqlTemplate statement) throws SQLException {
-        if (!statement.isPostgres() || !(statement.tree() instanceof Insert insert) || insert.with() != null) {
+        if (!statement.isPostgres() || !(statement.tree() instanceof Insert insert)) {
             return;
+        }
+        With with = insert.with();
+        if (with != null && !with.queries().stream().allMatch(cte -> cte.body() instanceof Query)) {
+            return; // A search would execute the DELETE or UPDATE in the WITH clause.
         }
         SqlStatement.Upsert upsert = insert.upsert();
         if (upsert == null || upsert.assignments().isEmpty()) {
             return;
         }
         Dialect dialect = Dialect.of(connection);
-        String rows =
-                statement.of("(" + insert.source().text() + ") AS new_rows").replacePlaceholders(alias -> "TRUE");
+        String query = with == null
+                ? insert.source().text()
+                : with.text() + " SELECT * FROM (" + insert.source().text() + ") AS source";
+        String rows = statement.of("(" + query + ") AS new_rows").replacePlaceholders(alias -> "TRUE");
         List<String> filled = insert.columns().isEmpty()
                 ? readColumns(connection, insert.target())
                 : insert.columns().stream().map(Name::last).toList();
@@ -66,9 +72,7 @@ final class DuplicateUpsertCheck {
                 return;
             }
         }
-        if (!ExpressionEffects.of(
-                        Catalog.of(connection, dialect),
-                        statement.of(insert.source().text()))
+        if (!ExpressionEffects.of(Catalog.of(connection, dialect), statement.of(query))
                 .isFreeOfSideEffects()) {
             return;
         }

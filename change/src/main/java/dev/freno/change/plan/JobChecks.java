@@ -1,0 +1,127 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.family.ChildTableTree;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.Node;
+import dev.freno.change.syntax.RowSelection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The checks that each job passes, whether it was pasted, given as options, written with {@code {chunk}}, or started by
+ * {@code ChunkedJob}. Add a new check here, and never where one of those forms is read.
+ */
+final class JobChecks {
+    /**
+     * What the checks have accepted only on condition that the chunks deal with it.
+     *
+     * @param keyChange why an update of the key needs a key list; empty if the key stays as it is
+     * @param cascades the foreign keys through which a move would lose child rows that are added later
+     * @param uncopiedChildren the same for {@link Job.Kind#STATEMENTS}
+     */
+    record Findings(String keyChange, List<ForeignKey> cascades, List<JobKind.ChildRowsQuery> uncopiedChildren) {}
+
+    private JobChecks() {}
+
+    /** Checks the place of {@code {chunk}} in one statement. The effects of a job can only be collected after that. */
+    static ChunkedStatement resolveIfLimitedToChunk(Planning planning, SqlTemplate statement, boolean isAdvice)
+            throws SQLException {
+        return new StatementCheck(planning, isAdvice).check(statement);
+    }
+
+    /**
+     * Refuses a job whose chunks would have another result than its plain statements. The checks that query the data come
+     * last, because they evaluate the user's expressions, which must be known to change nothing.
+     */
+    static Findings checkJob(Job job) throws SQLException {
+        Planning planning = job.planning();
+        JobEffects effects = job.effects();
+        refuseVolatileConditions(job);
+        if (job.kind() == Job.Kind.STATEMENTS) {
+            KeyChangeCheck.refuseKeyChange(planning.table(), job.lastStatement(), effects);
+        }
+        EffectsCheck effectsCheck = new EffectsCheck(planning.catalog(), effects, job.statements());
+        effectsCheck.check();
+        if (job.kind() == Job.Kind.MOVE && job.parsed().archive() == null) {
+            effectsCheck.refuseConditionOnCopies();
+        }
+        String keyChange = job.kind() == Job.Kind.UPDATE
+                ? KeyChangeCheck.findKeyListReason(planning.table(), job.lastStatement(), effects)
+                : "";
+
+        for (ChunkedStatement statement : job.statements()) {
+            new RowOrderCheck(planning, effects, statement).check();
+            if (job.kind() == Job.Kind.UPDATE || job.kind() == Job.Kind.STATEMENTS) {
+                new DeferredChecks(planning).refuseCollisions(statement, effects);
+            }
+        }
+        for (SqlTemplate statement : job.parsed().changes()) {
+            DuplicateUpsertCheck.check(planning.connection(), statement);
+        }
+        ArchiveMoveCheck moveCheck = new ArchiveMoveCheck(planning);
+        return new Findings(
+                keyChange,
+                job.kind() == Job.Kind.MOVE ? checkMove(job, moveCheck) : List.of(),
+                job.kind() == Job.Kind.STATEMENTS ? moveCheck.checkStatements(job.statements()) : List.of());
+    }
+
+    /** Refuses a plan that its table cannot carry out, such as a key list for a table without a key. */
+    static void checkPlan(Planning planning, ChangePlan plan) throws SQLException {
+        if (!plan.key().isUnique()) {
+            new KeylessTableCheck(planning.connection(), planning.dialect(), plan).check();
+        }
+    }
+
+    /** Refuses {@code --children-first} for any other job than a single {@code DELETE}, and returns that job's rows. */
+    static ChangeWithWhereClause requirePlainDelete(ChangePlan plan) {
+        return ChildrenFirstDeleteCheck.requirePlainDelete(plan);
+    }
+
+    /** Checks the effects that a delete has with {@code --children-first}, and returns the tables of the children. */
+    static ChildTableTree checkChildrenFirst(Job job, JobEffects effects) throws SQLException {
+        Planning planning = job.planning();
+        ChildTableTree family = ChildTableTree.read(
+                planning.connection(), planning.dialect(), planning.key().table());
+        new ChildrenFirstDeleteCheck(planning, effects, job.lastStatement().scopes.sql.syntax).check(family);
+        return family;
+    }
+
+    private static List<ForeignKey> checkMove(Job job, ArchiveMoveCheck check) throws SQLException {
+        SingleTableChange delete = job.requireChange();
+        return check.check(
+                job.planning().table().id(),
+                new ArchiveMoveCheck.Parents(delete.from(), "", delete.where()),
+                job.lastStatement().scopes.sql.of(delete.where()),
+                List.of());
+    }
+
+    /** Refuses a job in which two conditions call a function such as {@code random()}, and so can select different rows. */
+    private static void refuseVolatileConditions(Job job) throws SQLException {
+        List<SqlTemplate> changes = job.parsed().changes();
+        int volatileStatements = 0;
+        for (SqlTemplate change : changes.size() > 1 ? changes : List.<SqlTemplate>of()) {
+            boolean isVolatile = false;
+            for (RowSelection query : change.tree().descendants(RowSelection.class)) {
+                List<Node> filters = new ArrayList<>(query.from());
+                filters.addAll(query.where() == null ? List.of() : List.of(query.where()));
+                for (Node filter : filters) {
+                    ExpressionEffects calls =
+                            ExpressionEffects.ofCalls(job.planning().catalog(), change.of(filter.text()));
+                    isVolatile |= calls.isRandom() || calls.readsClock();
+                }
+            }
+            volatileStatements += isVolatile ? 1 : 0;
+        }
+        if (volatileStatements > 1) {
+            throw new RefusedException(
+                    Reason.UNKNOWN_EFFECTS,
+                    "a volatile function, such as random() or a clock, can select other rows in the"
+                            + " next statement. Write now() for the time. Otherwise, first mark the rows in a column");
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package dev.freno.change.plan;
+
+import dev.freno.change.family.ChildTableTree;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableKey;
+import dev.freno.change.syntax.ParsedQuery;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Plans a job in three steps: {@link JobResolver}, {@link JobChecks}, and the {@link ChangePlan} for the job's kind. */
+final class JobPlanner {
+    private static final String AMBIGUOUS_COLUMN_STATE = "42702";
+    private static final int MYSQL_AMBIGUOUS_COLUMN = 1052;
+
+    private final Job job;
+    private final Planning planning;
+
+    private JobPlanner(Job job) {
+        this.job = job;
+        this.planning = job.planning();
+    }
+
+    /** Implements {@link ChangePlan#of(Connection, Dialect, ChangeTask, JobFlags)}. */
+    static ChangePlan plan(Connection connection, Dialect dialect, ParsedJob parsed, JobFlags flags)
+            throws SQLException {
+        List<SqlTemplate> changes = parsed.changes();
+        String table = parsed.table();
+        TableKey key = TableKey.of(
+                connection,
+                dialect,
+                table == null ? StatementCheck.changedTable(changes.get(changes.size() - 1)) : table);
+        try {
+            Job job = JobResolver.resolve(Planning.of(connection, dialect, key, flags), parsed, false);
+            JobPlanner planner = new JobPlanner(job);
+            ChangePlan plan = planner.buildPlan(JobChecks.checkJob(job));
+            JobChecks.checkPlan(job.planning(), plan);
+            return flags.childrenFirst() && planner.deletesParents(plan) ? planner.planChildrenFirst(plan) : plan;
+        } catch (SQLException failure) {
+            throw parsed.hasChunkPlaceholder() ? addRemedy(connection, dialect, key, failure) : failure;
+        }
+    }
+
+    /** Checks a statement with {@code {chunk}} that freno is about to suggest, for the same table. */
+    static void checkAdvice(Planning planning, SqlTemplate statement) throws SQLException {
+        ChangeTask.Statements input = new ChangeTask.Statements(null, List.of(statement.toString()));
+        JobChecks.checkJob(
+                JobResolver.resolve(planning, ParsedJob.ofStatementsWithChunk(input, List.of(statement)), true));
+    }
+
+    /** Adds advice to the errors with which the server can reject the {@code EXPLAIN} of a statement with {@code {chunk}}. */
+    private static SQLException addRemedy(Connection connection, Dialect dialect, TableKey key, SQLException failure)
+            throws SQLException {
+        if (failure.getErrorCode() == SqlFailure.NO_EXPLAIN_IN_MYSQL) {
+            throw new RefusedException(
+                    Reason.MISSING_PRIVILEGE,
+                    "the account may not see the query plan of a view, by which freno checks the statement."
+                            + " Run first: GRANT SHOW VIEW ON `"
+                            + connection.getCatalog().replace("`", "``") + "`.* TO "
+                            + dialect.currentAccount(connection),
+                    failure);
+        }
+        return AMBIGUOUS_COLUMN_STATE.equals(failure.getSQLState()) || failure.getErrorCode() == MYSQL_AMBIGUOUS_COLUMN
+                ? new SQLException(
+                        failure.getMessage() + ". If it is in the key of " + key.table()
+                                + ", write o.{chunk}, with the table's alias",
+                        AMBIGUOUS_COLUMN_STATE,
+                        failure)
+                : failure;
+    }
+
+    private ChangePlan buildPlan(JobChecks.Findings findings) throws SQLException {
+        JobKind kind =
+                switch (job.kind()) {
+                    case DELETE -> new JobKind.Delete(describeRows(findings));
+                    case UPDATE -> new JobKind.Update(describeRows(findings));
+                    case MOVE ->
+                        new JobKind.Move(describeRows(findings), new ArchiveMoveForeignKeys(findings.cascades()));
+                    case STATEMENTS ->
+                        new JobKind.Statements(job.lastStatement().onlyDeletes(), findings.uncopiedChildren());
+                };
+        return buildPlan(kind, job.effects());
+    }
+
+    private ChangePlan buildPlan(JobKind kind, JobEffects effects) throws SQLException {
+        RepeatAnalyzer repeats = new RepeatAnalyzer(effects, planning.table().key());
+        List<SqlTemplate> statements;
+        RepeatSafety repeatSafety;
+        if (kind instanceof JobKind.WithCondition withCondition) {
+            statements = buildStatements(
+                    job.requireChange().limitToChunk(withCondition.rows().where()));
+            repeatSafety = repeats.ofJobWithCondition(job.lastStatement());
+        } else {
+            statements = job.parsed().statements().stream()
+                    .map(JobPlanner::rewriteToAvoidFullScans)
+                    .toList();
+            repeatSafety = repeats.ofStatements(job.statements());
+        }
+        return new ChangePlan(
+                job.parsed(),
+                planning.key(),
+                statements,
+                job.tables(),
+                kind,
+                job.copying(),
+                repeatSafety,
+                effects.readsOtherRows());
+    }
+
+    private ChangeWithWhereClause describeRows(JobChecks.Findings findings) throws SQLException {
+        SingleTableChange change = job.requireChange();
+        ChunkedStatement main = job.lastStatement();
+        Set<String> assigned = new TreeSet<>();
+        main.targets().get(0).assignments().forEach(assignment -> assigned.addAll(main.columnsOf(assignment)));
+        ConditionAnalysis analysis = new ConditionAnalyzer(planning, job.effects()).analyse();
+        boolean deletes = job.kind() != Job.Kind.UPDATE;
+        analysis = deletes
+                ? new DeferredChecks(planning).orderSelfReferencingRows(change, change.where(), analysis)
+                : analysis.withKeyListFor(findings.keyChange());
+        return new ChangeWithWhereClause(
+                change.from(),
+                change.alias(),
+                change.where(),
+                analysis.isNondeterministic()
+                        ? change.where()
+                        : NotInRewriter.rewriteCondition(main.scopes.sql.of(change.where())),
+                buildStatements(change.chunkPlaceholder()),
+                assigned,
+                analysis,
+                deletes
+                        && !planning.catalog()
+                                .foreignKeysTo(planning.key().table())
+                                .isEmpty());
+    }
+
+    /** Builds the statements of a delete, update or move with the given {@code WHERE} clause. */
+    private List<SqlTemplate> buildStatements(String where) {
+        SqlTemplate syntax = job.lastStatement().scopes.sql;
+        SqlTemplate change = syntax.of(job.requireChange().withWhere(where));
+        Job.Copy copy = job.copy();
+        return copy == null ? List.of(change) : List.of(syntax.of(copy.withWhere(where)), change);
+    }
+
+    private boolean deletesParents(ChangePlan plan) throws SQLException {
+        return plan.isDelete()
+                && planning.catalog().foreignKeysTo(planning.key().table()).stream()
+                        .anyMatch(foreignKey -> foreignKey.onDelete() != ForeignKey.ReferentialAction.SET_NULL);
+    }
+
+    /** With {@code --children-first}, a delete has further effects: it also deletes children that do not cascade. */
+    private ChangePlan planChildrenFirst(ChangePlan plain) throws SQLException {
+        ChangeWithWhereClause rows = JobChecks.requirePlainDelete(plain);
+        JobEffects effects = new EffectsAnalyzer(planning.catalog(), planning.table(), job.statements(), true)
+                .analyseJobWithCondition();
+        ChildTableTree family = JobChecks.checkChildrenFirst(job, effects);
+        ChangeWithWhereClause analysed = new ChangeWithWhereClause(
+                rows.from(),
+                rows.alias(),
+                rows.condition(),
+                rows.where(),
+                rows.statementsWithoutCondition(),
+                Set.of(),
+                new ConditionAnalyzer(planning, effects).analyse(),
+                true);
+        return buildPlan(new JobKind.ChildrenFirstDelete(analysed, family), effects);
+    }
+
+    /** Converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax, so that a chunk avoids a table scan. */
+    private static SqlTemplate rewriteToAvoidFullScans(SqlTemplate statement) {
+        if (statement.isPostgres() || !statement.tokenEquals(0, "DELETE") || !statement.tokenEquals(1, "FROM")) {
+            return statement;
+        }
+        // Rewrite DELETE FROM t as DELETE t FROM t. MariaDB before 11.1 optimizes IN (SELECT …) into a join only in
+        // that multi-table syntax.
+        ParsedQuery delete = new ParsedQuery(statement, 0);
+        ParsedQuery.FromItem target = delete.sources.get(0);
+        boolean isSimple =
+                delete.sources.size() == 1 && target.isBare() && target.alias().isEmpty() && delete.tail == delete.end;
+        return isSimple ? statement.of(statement.replaceTokens(1, 1, target.table())) : statement;
+    }
+}

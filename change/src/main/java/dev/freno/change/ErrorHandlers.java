@@ -29,7 +29,7 @@ final class ErrorHandlers {
                     UNION ALL SELECT confrelid, conrelid FROM pg_constraint WHERE contype = 'f') link ON parent = id)
             SELECT 1 FROM pg_proc JOIN pg_language l ON l.oid = prolang
             WHERE lanname NOT IN ('c', 'internal', 'sql') AND (lanname <> 'plpgsql' OR prosrc ~* '\\mexception\\M.*\\mwhen\\M')
-                AND (strpos(lower(?), lower(proname)) > 0
+                AND (strpos(lower(? COLLATE "C"), lower(proname)) > 0
                     OR EXISTS (SELECT 1 FROM pg_trigger JOIN reached ON tgrelid = id WHERE NOT tgisinternal))
             LIMIT 1""";
 

@@ -38,7 +38,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     /** A foreign table whose server names another database or a file cannot show rows of this database. */
     private static final String TABLES = """
-            SELECT c.oid AS id, c.oid::regclass::text AS name, lower(relname) AS relname, lower(nspname) AS nspname,
+            SELECT c.oid AS id, c.oid::regclass::text AS name, relname, nspname,
                 pg_table_is_visible(c.oid) AS is_visible, relkind = 'v' AS is_view,
                 EXISTS (SELECT 1 FROM pg_foreign_table JOIN pg_foreign_server s ON s.oid = ftserver
                     WHERE ftrelid = c.oid AND NOT EXISTS (SELECT 1 FROM unnest(srvoptions || ftoptions) o
@@ -71,6 +71,7 @@ final class PostgreSqlCatalog implements Catalog {
     private final Connection connection;
     private final CatalogQueries queries;
     private final Dialect dialect;
+    private final PostgreSqlNames spellings;
     private final PostgreSqlRoutines routines;
     private final Map<String, @Nullable TableId> resolvedTables = new HashMap<>();
 
@@ -81,7 +82,8 @@ final class PostgreSqlCatalog implements Catalog {
         this.connection = connection;
         this.queries = new CatalogQueries(connection);
         this.dialect = dialect;
-        this.routines = new PostgreSqlRoutines(queries);
+        this.spellings = new PostgreSqlNames(queries);
+        this.routines = new PostgreSqlRoutines(queries, spellings);
     }
 
     private String canonicalName(String table) throws SQLException {
@@ -125,15 +127,19 @@ final class PostgreSqlCatalog implements Catalog {
             return List.of();
         }
         // A view or a SECURITY DEFINER function can also reach a schema on which the role has no USAGE.
-        String select = TABLES + "lower(relname) = ANY (string_to_array(?, chr(10)))"
-                + " AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
+        String select = TABLES + "(lower(relname) = ANY (string_to_array(?, chr(10)))"
+                + " OR relname = ANY (string_to_array(?, chr(10)))) AND nspname !~ '^(pg_|information_schema)' ORDER BY 1";
+        List<String> plainNames = names.stream().map(Name::name).toList();
         List<TableId> tables = new ArrayList<>();
         for (Map<String, String> row :
-                queries.rows(select, names.stream().map(Name::name).collect(Collectors.joining("\n")))) {
+                queries.rows(select, String.join("\n", plainNames), spellings.findSpellings(plainNames))) {
             String schema = row.getOrDefault("nspname", "");
-            String name = row.getOrDefault("relname", "");
-            boolean isInSearchPath = "t".equals(row.get("is_visible")) || schemas.contains(schema);
-            if (names.contains(new Name(schema, name)) || (isInSearchPath && names.contains(new Name("", name)))) {
+            boolean isInSearchPath =
+                    "t".equals(row.get("is_visible")) || schemas.contains(PostgreSqlNames.toLowerCase(schema));
+            if (names.stream()
+                    .filter(name -> PostgreSqlNames.canStandFor(name.name(), row.getOrDefault("relname", "")))
+                    .anyMatch(name ->
+                            name.schema().isEmpty() ? isInSearchPath : PostgreSqlNames.canStandFor(name.schema(), schema))) {
                 tables.add(toTableId(row));
             }
         }
@@ -263,11 +269,14 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public String equalityOf(TableId table, String column) throws SQLException {
         String select = """
-                SELECT CASE WHEN type ~ '^(smallint|integer|bigint|numeric.[0-9]+,0.)$' THEN 'integer'
+                SELECT attname, CASE WHEN type ~ '^(smallint|integer|bigint|numeric.[0-9]+,0.)$' THEN 'integer'
                   WHEN type ~ '^(text|character varying)' THEN
                     (SELECT CASE WHEN collisdeterministic THEN 'text' ELSE collname::text END FROM pg_collation WHERE oid = attcollation)
-                  ELSE type END
-                FROM pg_attribute, format_type(atttypid, atttypmod) type WHERE attrelid = CAST(? AS oid) AND lower(attname) = ?""";
-        return String.join(",", queries.column(select, oidOf(table.name()), column));
+                  ELSE type END AS equality
+                FROM pg_attribute, format_type(atttypid, atttypmod) type WHERE attrelid = CAST(? AS oid)""";
+        return queries.rows(select, oidOf(table.name())).stream()
+                .filter(row -> PostgreSqlNames.canStandFor(column, row.getOrDefault("attname", "")))
+                .map(row -> row.getOrDefault("equality", ""))
+                .collect(Collectors.joining(","));
     }
 }

@@ -31,7 +31,7 @@ final class PostgreSqlRoutines {
      */
     private static final String FUNCTION = """
             proname, prokind, provolatile, proparallel, p.oid < 16384 AS is_built_in,
-            (SELECT lower(nspname) FROM pg_namespace n WHERE n.oid = pronamespace) AS nspname,
+            (SELECT nspname FROM pg_namespace n WHERE n.oid = pronamespace) AS nspname,
             CASE WHEN p.oid >= 16384 AND prolang IN (SELECT oid FROM pg_language WHERE lanname IN ('sql', 'plpgsql'))
                     AND NOT (provolatile = 'i' AND EXISTS (SELECT 1 FROM pg_depend
                         WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e'))
@@ -44,7 +44,7 @@ final class PostgreSqlRoutines {
 
     /** Finds functions by name, and also the functions that a user-defined aggregate of that name calls. */
     private static final String BY_NAME = """
-            WITH named AS (SELECT oid AS id, lower(proname) AS called FROM pg_proc
+            WITH named AS (SELECT oid AS id, proname AS called FROM pg_proc
                 WHERE proname = ANY (string_to_array(?, chr(10))::name[])
                     OR oid >= 16384 AND lower(proname) = ANY (string_to_array(?, chr(10))))
             SELECT called,\s""" + FUNCTION + """
@@ -58,9 +58,10 @@ final class PostgreSqlRoutines {
 
     /** Finds the functions that accept a whole row as their only argument. */
     private static final String ATTRIBUTES =
-            "SELECT 'ATTRIBUTE' AS syntax, lower(proname) AS spelling, " + FUNCTION + """
+            "SELECT 'ATTRIBUTE' AS syntax, proname AS spelling, " + FUNCTION + """
             FROM pg_proc p JOIN pg_type t ON t.oid = proargtypes[0]
-            WHERE lower(proname) = ANY (string_to_array(?, chr(10))) AND pronargs - pronargdefaults <= 1
+            WHERE (lower(proname) = ANY (string_to_array(?, chr(10))) OR proname = ANY (string_to_array(?, chr(10))))
+                AND pronargs - pronargdefaults <= 1
                 AND (typtype IN ('c', 'd') OR typname IN ('record', 'any', 'anyelement', 'anynonarray', 'anycompatible',
                     'anycompatiblenonarray'))""";
 
@@ -104,11 +105,13 @@ final class PostgreSqlRoutines {
             "suppress_redundant_updates_trigger", "triggered_change_notification", "lo_manage", "insert_blocker");
 
     private final CatalogQueries queries;
+    private final PostgreSqlNames spellings;
     private final Map<String, List<Map<String, String>>> functionsByName = new HashMap<>();
     private @Nullable List<ImplicitCall> operatorsAndCasts;
 
-    PostgreSqlRoutines(CatalogQueries queries) {
+    PostgreSqlRoutines(CatalogQueries queries, PostgreSqlNames spellings) {
         this.queries = queries;
+        this.spellings = spellings;
     }
 
     private static void declare(Behavior behavior, String names) {
@@ -125,9 +128,15 @@ final class PostgreSqlRoutines {
                 .toList();
         if (!missing.isEmpty()) {
             String list = String.join("\n", missing);
-            Map<String, List<Map<String, String>>> found = queries.rows(BY_NAME, list, list).stream()
-                    .collect(Collectors.groupingBy(row -> row.getOrDefault("called", "")));
-            missing.forEach(name -> functionsByName.put(name, found.getOrDefault(name, List.of())));
+            List<Map<String, String>> found =
+                    queries.rows(BY_NAME, list + "\n" + spellings.findSpellings(missing), list);
+            for (String name : missing) {
+                functionsByName.put(
+                        name,
+                        found.stream()
+                                .filter(row -> PostgreSqlNames.canStandFor(name, row.getOrDefault("called", "")))
+                                .toList());
+            }
         }
         return plainNames.stream()
                 .sorted()
@@ -145,7 +154,7 @@ final class PostgreSqlRoutines {
         }
         List<ImplicitCall> calls = new ArrayList<>(operatorsAndCasts);
         if (!attributes.isEmpty()) {
-            calls.addAll(toImplicitCalls(queries.rows(ATTRIBUTES, String.join("\n", attributes))));
+            calls.addAll(toImplicitCalls(queries.rows(ATTRIBUTES, String.join("\n", attributes), spellings.findSpellings(attributes))));
         }
         return calls;
     }
@@ -173,7 +182,7 @@ final class PostgreSqlRoutines {
             }
             triggers.add(new Routine(
                     row.getOrDefault("tgname", ""),
-                    row.getOrDefault("nspname", ""),
+                    PostgreSqlNames.toLowerCase(row.getOrDefault("nspname", "")),
                     "t".equals(row.get("is_before_row")) ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
                     source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
                     source.isEmpty() ? null : source,
@@ -196,7 +205,7 @@ final class PostgreSqlRoutines {
         boolean isAggregate = Set.of("a", "w").contains(row.getOrDefault("prokind", ""));
         return new Routine(
                 row.getOrDefault("proname", ""),
-                row.getOrDefault("nspname", ""),
+                PostgreSqlNames.toLowerCase(row.getOrDefault("nspname", "")),
                 isAggregate ? Routine.Kind.AGGREGATE : Routine.Kind.FUNCTION,
                 source.isEmpty() ? behaviorByDeclaration(row) : Behavior.AS_IN_SOURCE,
                 source.isEmpty() ? null : source,

@@ -91,6 +91,25 @@ class EffectsPostgresIT extends EffectsContract {
                 .isNotEmpty();
     }
 
+    /** Regression: the lookup missed a name with a capital outside of ASCII, or of more than 63 bytes. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"Überweisungen\"",
+                "Заказы",
+                "ЗаказыКоторыеЖдутПроверкиБухгалтеромИОплаты",
+                "orders_with_a_name_that_is_longer_than_the_63_bytes_which_the_server_keeps"
+            })
+    void tableAndFunctionAreFoundByAnyNameThatTheServerResolves(String name) throws SQLException {
+        execute(
+                "ALTER TABLE orders RENAME TO " + name,
+                "CREATE FUNCTION " + name + "() RETURNS numeric STABLE LANGUAGE sql AS 'SELECT avg(total) FROM " + name + "'");
+
+        run("DELETE FROM " + name + " WHERE total < " + name + "()");
+
+        assertThat(countRows(name)).isEqualTo(50);
+    }
+
     @Test
     void backfillFromASequenceNumbersEachRowOnce() throws SQLException {
         execute("CREATE SEQUENCE numbers", "UPDATE orders SET note = CASE WHEN id > 60 THEN 'old' END");

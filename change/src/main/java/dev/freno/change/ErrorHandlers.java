@@ -30,7 +30,7 @@ final class ErrorHandlers {
             SELECT 1 FROM pg_proc JOIN pg_language l ON l.oid = prolang
             WHERE lanname NOT IN ('c', 'internal', 'sql') AND (lanname <> 'plpgsql' OR prosrc ~* '\\mexception\\M.*\\mwhen\\M')
                 AND (strpos(lower(? COLLATE "C"), lower(proname)) > 0
-                    OR EXISTS (SELECT 1 FROM pg_trigger JOIN reached ON tgrelid = id WHERE NOT tgisinternal))
+                    OR EXISTS (SELECT 1 FROM pg_trigger JOIN reached ON tgrelid = id WHERE NOT tgisinternal OR tgfoid >= 16384))
             LIMIT 1""";
 
     private static final String MYSQL_FUNCTIONS =

@@ -138,8 +138,9 @@ final class PostgreSqlCatalog implements Catalog {
                     "t".equals(row.get("is_visible")) || schemas.contains(PostgreSqlNames.toLowerCase(schema));
             if (names.stream()
                     .filter(name -> PostgreSqlNames.canStandFor(name.name(), row.getOrDefault("relname", "")))
-                    .anyMatch(name ->
-                            name.schema().isEmpty() ? isInSearchPath : PostgreSqlNames.canStandFor(name.schema(), schema))) {
+                    .anyMatch(name -> name.schema().isEmpty()
+                            ? isInSearchPath
+                            : PostgreSqlNames.canStandFor(name.schema(), schema))) {
                 tables.add(toTableId(row));
             }
         }

@@ -57,21 +57,24 @@ final class PostgreSqlRoutines {
                 FROM pg_cast WHERE oid >= 16384) used JOIN pg_proc p ON p.oid = id""";
 
     /** Finds the functions that accept a whole row as their only argument. */
-    private static final String ATTRIBUTES =
-            "SELECT 'ATTRIBUTE' AS syntax, proname AS spelling, " + FUNCTION + """
+    private static final String ATTRIBUTES = "SELECT 'ATTRIBUTE' AS syntax, proname AS spelling, " + FUNCTION + """
             FROM pg_proc p JOIN pg_type t ON t.oid = proargtypes[0]
             WHERE (lower(proname) = ANY (string_to_array(?, chr(10))) OR proname = ANY (string_to_array(?, chr(10))))
                 AND pronargs - pronargdefaults <= 1
                 AND (typtype IN ('c', 'd') OR typname IN ('record', 'any', 'anyelement', 'anynonarray', 'anycompatible',
                     'anycompatiblenonarray'))""";
 
-    /** In {@code tgtype}, the bit 1 stands for {@code FOR EACH ROW}, and 2 for {@code BEFORE}. */
+    /**
+     * In {@code tgtype}, the bit 1 stands for {@code FOR EACH ROW}, and 2 for {@code BEFORE}. Before PostgreSQL 15,
+     * {@code tgisinternal} is set not only for the server's own triggers, but also for those that a partition inherits.
+     */
     private static final String TRIGGERS = PostgreSqlCatalog.PARTS
             + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row,"
             + " quote_ident(split_part(encode(tgargs, 'escape'), chr(92) || '000', 1)) AS first_argument, " + FUNCTION
             + """
             FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
-            WHERE tgrelid IN (SELECT id FROM part) AND NOT tgisinternal AND tgenabled <> 'D' AND tgtype & ? <> 0""";
+            WHERE tgrelid IN (SELECT id FROM part) AND NOT (tgisinternal AND tgconstraint <> 0 AND tgfoid < 16384)
+                AND tgenabled <> 'D' AND tgtype & ? <> 0""";
 
     private static final String RULES = PostgreSqlCatalog.PARTS + """
             SELECT rulename, substring(pg_get_ruledef(oid) FROM '\\m(?:WHERE|DO)\\M.*') AS source FROM pg_rewrite
@@ -154,7 +157,8 @@ final class PostgreSqlRoutines {
         }
         List<ImplicitCall> calls = new ArrayList<>(operatorsAndCasts);
         if (!attributes.isEmpty()) {
-            calls.addAll(toImplicitCalls(queries.rows(ATTRIBUTES, String.join("\n", attributes), spellings.findSpellings(attributes))));
+            calls.addAll(toImplicitCalls(
+                    queries.rows(ATTRIBUTES, String.join("\n", attributes), spellings.findSpellings(attributes))));
         }
         return calls;
     }

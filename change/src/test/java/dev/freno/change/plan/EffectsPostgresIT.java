@@ -26,12 +26,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link EffectsContract} on PostgreSQL. */
 @Tag("slow")
-class EffectsPostgresIT extends EffectsContract {
+class EffectsPostgresIT extends PostgresTriggerContract {
     private PostgresCluster lab;
 
     @BeforeAll
     void start() {
-        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0).withVersion(serverVersion()));
+    }
+
+    /** Returns the server's major version, or 0 for the newest one that is installed. */
+    int serverVersion() {
+        return 0;
     }
 
     @AfterAll
@@ -86,7 +91,8 @@ class EffectsPostgresIT extends EffectsContract {
     void tableBehindOtherSyntaxIsSeenToBeRead(String definition, String condition) throws SQLException {
         execute(
                 "CREATE FUNCTION is_small(int) RETURNS bool STABLE LANGUAGE sql AS 'SELECT $1 < avg(total) FROM orders'",
-                definition);
+                // A function body without quotes needs PostgreSQL 14.
+                serverVersion() == 13 ? definition.replaceFirst("RETURN (.*)", "AS 'SELECT $1'") : definition);
         assertThat(plan("DELETE FROM orders WHERE " + condition).reasonToCollectKeysFirst())
                 .isNotEmpty();
     }
@@ -103,7 +109,8 @@ class EffectsPostgresIT extends EffectsContract {
     void tableAndFunctionAreFoundByAnyNameThatTheServerResolves(String name) throws SQLException {
         execute(
                 "ALTER TABLE orders RENAME TO " + name,
-                "CREATE FUNCTION " + name + "() RETURNS numeric STABLE LANGUAGE sql AS 'SELECT avg(total) FROM " + name + "'");
+                "CREATE FUNCTION " + name + "() RETURNS numeric STABLE LANGUAGE sql AS 'SELECT avg(total) FROM " + name
+                        + "'");
 
         run("DELETE FROM " + name + " WHERE total < " + name + "()");
 
@@ -428,7 +435,8 @@ class EffectsPostgresIT extends EffectsContract {
         String copy = "INSERT INTO old_orders SELECT * FROM orders WHERE id NOT IN (SELECT id FROM old_orders)";
         execute("ALTER TABLE old_orders ALTER id TYPE bigint");
         assertThat(validate(copy).jobs()).hasSize(1);
-        execute(definition);
+        // A negative scale needs PostgreSQL 15.
+        execute(serverVersion() == 13 ? definition.replace("numeric(9, -1)", "real") : definition);
         assertRefused(Reason.READS_OWN_WRITES, copy);
     }
 

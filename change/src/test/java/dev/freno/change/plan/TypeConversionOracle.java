@@ -27,13 +27,15 @@ final class TypeConversionOracle {
             """;
 
     private static final String ON_POSTGRESQL = """
-            REAL = 16777215; NUMERIC = 1.00000000000000000001; NUMERIC(5, -2) = 1200; NAME = 'a '; "char" = 'a'; OID = 7
+            REAL = 16777215; NUMERIC = 1.00000000000000000001; NAME = 'a '; "char" = 'a'; OID = 7
             TIMESTAMP = '2026-03-29 02:30:00.123456'; TIMESTAMP(0) = '2026-03-29 02:30:01'; TIMETZ = '10:00+05'
             TIMESTAMPTZ = '2026-10-25 00:30:00.123456Z'; TIMESTAMPTZ(0) = '2026-10-25 00:30Z'; BOOLEAN = true
             INTERVAL = '1 day 03:00:00.5'; INTERVAL(0) = '1 day 03:00'; INTERVAL DAY = '1 day'; JSONB = '[1.50]'
             INET = '10.0.0.1/8'; CIDR = '10.0.0.0/8'; BYTEA = '\\x00ff'; NUMERIC[] = '{1.2345}'; NUMERIC(9, 1)[] = '{1.2}'
             UUID = '00000000-0000-0000-0000-00000000000a'; MONEY = 1.25; VARBIT = B'1'; VARBIT(2) = B'10'
             """;
+
+    private static final String SINCE_POSTGRESQL_15 = "NUMERIC(5, -2) = 1200";
 
     private static final String ON_MYSQL = """
             TINYINT = -128; MEDIUMINT = 8388607; BIGINT UNSIGNED = 18446744073709551615; FLOAT = 16777215
@@ -73,9 +75,11 @@ final class TypeConversionOracle {
         List<String> types = new ArrayList<>();
         List<String> columns = new ArrayList<>();
         List<String> values = new ArrayList<>();
-        for (String sample : (ON_ALL_SERVERS + (isPostgres ? ON_POSTGRESQL : ON_MYSQL))
-                .strip()
-                .split("; |\n", -1)) {
+        String samples = ON_ALL_SERVERS + (isPostgres ? ON_POSTGRESQL : ON_MYSQL);
+        if (isPostgres && connection.getMetaData().getDatabaseMajorVersion() >= 15) {
+            samples += SINCE_POSTGRESQL_15;
+        }
+        for (String sample : samples.strip().split("; |\n", -1)) {
             String[] typeAndValue = sample.split(" = ", 2);
             columns.add("c" + types.size() + " " + typeAndValue[0]);
             types.add(typeAndValue[0]);

@@ -1,20 +1,24 @@
 package dev.freno.server;
 
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.group.EmbeddedSingleNodeGroup;
 import dev.freno.server.http.check.InProcessCheckApi;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.WaitingChecks;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.ServerStatus;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A freno node embedded in the process of one job. It probes stores and decides checks like any node, but listens on no
@@ -78,6 +82,20 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Returns the current report on one of this node's stores. */
     public StoreReport storeReport(StoreKey store) {
         return Objects.requireNonNull(core.running().report(store), () -> "no store " + store);
+    }
+
+    /** Returns what a store's discovery by replication has last found; null before its first result. */
+    public @Nullable ReplicationFindings findings(StoreKey store) {
+        return core.running().findings(store);
+    }
+
+    /** Returns the last replication status of one of a store's servers; null if the store has not probed it. */
+    public @Nullable ServerStatus replicationStatus(StoreKey store, InstanceKey server) {
+        return core.running().activeStores().stream()
+                .filter(running -> running.key().equals(store))
+                .findFirst()
+                .map(running -> running.replicationStatusOf(server))
+                .orElse(null);
     }
 
     @Override

@@ -10,7 +10,7 @@ import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.cli.watch.ServerRoles;
+import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
@@ -20,7 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -131,32 +131,37 @@ public final class ChangeRun {
             return StopSwitch.StopCause.KEPT_ROWS;
         }
         StopSwitch.StopCause requested = stop.stopCause();
-        boolean isRequested = requested == StopSwitch.StopCause.NEW_REPLICA || (requested != null && error == null);
-        return isRequested ? requested : StopSwitch.StopCause.ERROR;
+        return requested != null && error == null ? requested : StopSwitch.StopCause.ERROR;
     }
 
     private void watchReplicasAndRun() throws SQLException, IOException {
         ChangeSettings.ThrottleOptions guard = change.throttling();
-        ServerRoles.requirePrimaryAndReplicas(database, guard);
         if (guard.service() == null) {
-            try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::printLine)) {
-                runThrottled(node.throttleClient(), node.storeName(), monitor -> {
+            try (WatchedDatabase node = startWatching()) {
+                runThrottled(node.throttleClient(), node.storeName(), (monitor, sessions) -> {
                     monitor.explainHolds(node::report);
-                    monitor.stopIfUnmonitoredReplicaAppears(node::checkForNewReplica);
+                    monitor.followServers(node, sessions);
                 });
             }
             return;
         }
         String service = guard.service().replaceFirst("//.*@", "//");
         try (Connection connection = database.connect()) {
+            new PrimaryCheck(database, guard).requirePrimaryAndReplicas(connection, null);
             view.printLine(database.describeServer(connection) + ": asking " + service + " about " + guard.store());
         }
         runThrottled(
                 createRemoteFrenoClient(guard.service()),
                 guard.store(),
-                monitor -> monitor.printAfterLongHold(
+                (monitor, _) -> monitor.printAfterLongHold(
                         "This command shows why the job waits: " + FrenoCommand.programName() + " explain --server "
                                 + service + " --app " + guard.app() + " --store " + guard.store()));
+    }
+
+    private WatchedDatabase startWatching() throws SQLException, IOException {
+        try (Connection session = database.connect()) {
+            return WatchedDatabase.start(database, session, change.throttling(), view::printLine);
+        }
     }
 
     /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
@@ -165,7 +170,7 @@ public final class ChangeRun {
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private void runThrottled(Freno client, String store, Consumer<RunMonitor> startMonitoring)
+    private void runThrottled(Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
             throws SQLException, IOException {
         String app = change.throttling().app();
         Freno freno = dryRunRows == null
@@ -187,13 +192,13 @@ public final class ChangeRun {
             monitor.refreshLagWhileThrottled(() -> {
                 var _ = freno.checkAsync(app, store);
             });
-            startMonitoring.accept(monitor);
+            startMonitoring.accept(monitor, sessions);
             if (isPostgres()) {
                 monitor.reportSyncStandbyWaits(database);
             }
             runJobs(run);
-            if (!isFinished && monitor.unmonitoredReplicaError() != null) {
-                throw new IOException(monitor.unmonitoredReplicaError());
+            if (!isFinished && monitor.switchoverError() != null) {
+                throw new IOException(monitor.switchoverError());
             }
         }
     }

@@ -8,9 +8,11 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,8 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
     private @Nullable SessionLimits sessionLimits;
 
+    private final AtomicBoolean isReconnectDue = new AtomicBoolean();
+
     private int doublings;
     private int successfulChunks;
 
@@ -92,6 +96,11 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     @Override
     public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
+        boolean writes =
+                purpose == TransactionPurpose.CHANGE || purpose == TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
+        if (writes && isReconnectDue.getAndSet(false)) {
+            throw new SQLTransientConnectionException("the session may be on the former primary");
+        }
         Duration statementTimeout =
                 switch (purpose) {
                     case CHANGE, CHANGE_WITHOUT_LOCK_TIMEOUT ->
@@ -187,6 +196,11 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
             // If the query about row level security fails, omit the hint, and do not fail the finished job.
             return Optional.empty();
         }
+    }
+
+    /** Makes the next chunk fail as if its connection were lost, so that the job logs in again. Thread-safe. */
+    void reconnectBeforeNextChunk() {
+        isReconnectDue.set(true);
     }
 
     StatementCanceller statementCanceller() {

@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the timers of {@code freno change}: redraws the progress line, enforces the time limit, and polls for new
- * replicas and for commits that wait for a synchronous standby.
+ * Runs the timers of {@code freno change}: redraws the progress line, enforces the time limit, and polls for
+ * switchovers and for commits that wait for a synchronous standby.
  */
 final class RunMonitor implements AutoCloseable {
     private static final Duration REDRAW = Duration.ofMillis(200);
     private static final Duration CHECK_WHILE_HELD = Duration.ofSeconds(1);
     private static final Duration POLL_COMMIT = Duration.ofSeconds(5);
-    private static final Duration POLL_REPLICAS = Duration.ofMinutes(1);
+    private static final Duration REVIEW_SERVERS = Duration.ofMillis(100);
 
     /** After the job has waited this long, freno prints the problem that it has diagnosed on the replica. */
     private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
@@ -35,7 +35,7 @@ final class RunMonitor implements AutoCloseable {
     private static final Duration LONG_HOLD = Duration.ofSeconds(30);
 
     /**
-     * The size of the timer pool: one thread each for polling replicas and polling commits, which can block on a
+     * The size of the timer pool: one thread each for reviewing servers and polling commits, which can block on a
      * server, and a third so that the time limit is never late.
      */
     private static final int THREADS = 3;
@@ -44,7 +44,7 @@ final class RunMonitor implements AutoCloseable {
             THREADS, Thread.ofPlatform().daemon().name("freno-monitor").factory());
     private final ProgressPrinter view;
     private final StopSwitch stop;
-    private volatile @Nullable String newReplica;
+    private volatile @Nullable String switchoverError;
     private String lastCommitWait = "";
 
     RunMonitor(ProgressPrinter view, StopSwitch stop) {
@@ -120,20 +120,32 @@ final class RunMonitor implements AutoCloseable {
         });
     }
 
-    /** Polls for new replicas every minute, and stops the run if one has appeared that the run does not watch. */
-    void stopIfUnmonitoredReplicaAppears(Supplier<@Nullable String> findNewReplica) {
-        scheduleRepeating(POLL_REPLICAS, () -> {
-            String message = findNewReplica.get();
-            if (message != null) {
-                newReplica = message;
-                stop.requestStop(StopSwitch.StopCause.NEW_REPLICA);
+    /** Reports replicas that join, and holds, reconnects or stops the job after a switchover. */
+    void followServers(WatchedDatabase database, JobSessions sessions) {
+        SwitchoverGuard.Listener listener = new SwitchoverGuard.Listener() {
+            @Override
+            public void onDemoted(String message) {
+                view.printLine(message);
             }
-        });
+
+            @Override
+            public void onOtherPrimary(String message) {
+                view.printLine(message);
+                sessions.reconnectBeforeNextChunk();
+            }
+
+            @Override
+            public void onGivenUp(String error) {
+                switchoverError = error;
+                stop.requestStop(StopSwitch.StopCause.ERROR);
+            }
+        };
+        scheduleRepeating(REVIEW_SERVERS, () -> database.reviewServers(listener));
     }
 
-    /** Returns the error message about the unwatched replica that stopped the run; null if there is no such replica. */
-    @Nullable String unmonitoredReplicaError() {
-        return newReplica;
+    /** Returns the error message about the switchover that has stopped the run; null if none has. */
+    @Nullable String switchoverError() {
+        return switchoverError;
     }
 
     /** Prints a message if a commit waits for a synchronous PostgreSQL standby, which would look like a hanging job. */

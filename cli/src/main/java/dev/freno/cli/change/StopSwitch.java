@@ -20,8 +20,6 @@ final class StopSwitch {
         DEADLINE,
         /** The user pressed Ctrl-C, or the process received SIGTERM. */
         SIGNAL,
-        /** A new replica has connected to the primary, and this run does not measure that replica's lag. */
-        NEW_REPLICA,
         /** The job has finished, but had to leave some of the matching rows unchanged. */
         KEPT_ROWS,
         /** freno rejected the job's statement, or the job failed with an error. */

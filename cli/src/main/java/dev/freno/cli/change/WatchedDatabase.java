@@ -3,79 +3,162 @@ package dev.freno.cli.change;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.Privilege;
-import dev.freno.cli.terminal.DisplayFormat;
-import dev.freno.cli.watch.ReplicaSearch;
+import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
-import dev.freno.cli.watch.StoreDefinition;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.core.store.StoreKey;
 import dev.freno.server.EmbeddedNode;
-import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.ServerStatus;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the replication lag for {@code freno change}, with a freno node that runs inside the command's process. */
+/**
+ * Measures the replication lag for {@code freno change}, with a freno node that runs inside the command's process.
+ * Thread-safe, except that only one thread may call {@link #reviewServers}.
+ */
 final class WatchedDatabase implements AutoCloseable {
-    private static final String NAME = "main";
-
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    private static final CheckService.Reply HELD_FOR_SWITCHOVER = new CheckService.Reply(
+            429, "{\"StatusCode\":429,\"Message\":\"the server is no longer the primary\",\"Reason\":\"READ_ONLY\"}");
 
     private final Database database;
-    private final ChangeSettings.ThrottleOptions guard;
-    private final ReplicaSearch search;
-    private final Replicas replicas;
+    private final ChangeSettings.ThrottleOptions options;
+    private final Consumer<String> print;
+    private final SeededStore seededStore;
+    private final StoreConfig config;
     private final EmbeddedNode node;
-    private final String store;
+
+    /** Completes with an error message when a server refuses the node's account. */
+    private final CompletableFuture<String> refusedLogin = new CompletableFuture<>();
+
+    /** Completes when the job may start. Until then, warnings wait, because an error may make them pointless. */
+    private final CompletableFuture<SwitchoverGuard> guard = new CompletableFuture<>();
+
+    private final Set<InstanceKey> announcedReplicas = new HashSet<>();
+
+    private WatchedDatabase(Database database, ChangeSettings.ThrottleOptions options, Consumer<String> print) {
+        this.database = database;
+        this.options = options;
+        this.print = print;
+        this.seededStore = new SeededStore(database, List.of(database.url().server()), options);
+        this.config = seededStore.storeConfigForJob(options.maxBusy());
+        this.node = EmbeddedNode.start(List.of(config), this::onEvent);
+    }
 
     /**
-     * Finds the database's replicas, and starts watching their lag. Fails if some replica cannot be watched.
+     * Starts watching the database's replicas, and prints which they are.
      *
+     * @param session a session with the job's settings, which stays open
      * @param print prints a line for the user; may be called on any thread
+     * @throws IOException if the server is no primary, or some replica cannot be watched
      */
-    static WatchedDatabase start(Database database, ChangeSettings.ThrottleOptions guard, Consumer<String> print)
+    static WatchedDatabase start(
+            Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
             throws SQLException, IOException {
-        try (Connection connection = database.connect()) {
-            ReplicaSearch search = ReplicaSearch.belowPrimary(database, guard);
-            Replicas replicas = Replicas.of(database, connection, guard, search);
-            if (guard.maxBusy() != null && !database.canSeeOtherSessions(connection)) {
-                throw new IOException("'" + database.url().user() + "' may not see how many sessions are at work, which"
-                        + " --max-busy needs: " + database.grantStatement(connection, Privilege.SEE_SESSIONS));
-            }
-            if (!replicas.problem().isEmpty()) {
-                throw new IOException(replicas.problem() + """
+        WatchedDatabase watched = new WatchedDatabase(database, options, print);
+        try {
+            watched.verifyServers(session);
+            return watched;
+        } catch (SQLException | IOException | RuntimeException refused) {
+            watched.close();
+            throw refused;
+        }
+    }
 
-                        Nothing was changed.
-                          --replica HOST      watches this one; name each of them
-                          --ignore-replicas   watches none""");
-            }
-            requireReplicationStatusPrivilege(database, replicas.addresses());
-            AuroraWriter aurora = AuroraWriter.find(database, connection, guard);
-            List<String> names = new ArrayList<>(replicas.names());
-            names.addAll(aurora == null ? List.of() : aurora.readerNames());
-            print.accept(database.describeServer(connection));
-            print.accept(
-                    names.isEmpty()
-                            ? guard.ignoresReplicas() || !guard.ignored().isEmpty()
-                                    ? "Watching no replicas"
-                                    : "No replicas"
-                            : "Watching " + Replicas.formatNames(names) + ", limit "
-                                    + DisplayFormat.formatNumber(guard.maxLagSeconds()) + " s of lag");
-            return new WatchedDatabase(database, guard, search, replicas, aurora != null, print);
+    private void onEvent(Event event) {
+        if (event instanceof Event.HostProbeFailed fails && fails.failure().isLoginRefused()) {
+            refusedLogin.complete(fails.host()
+                    + " refuses the login of the watcher in this process, but not that of the job: " + fails.detail());
+        }
+        warnAboutMonitoringEvent(event, warning -> {
+            var _ = guard.thenRun(() -> print.accept(warning));
+        });
+    }
+
+    private void verifyServers(Connection session) throws SQLException, IOException {
+        // The first round of discovery ends by itself, because each of its logins and queries has a time limit.
+        await(() -> !config.source().findsAllReplicas()
+                || findings() != null
+                || report().inventory().isFailing());
+        awaitProbes(() -> primaryStatus() != null || hasMetricValue());
+        ServerStatus status = primaryStatus();
+        PrimaryCheck roles = new PrimaryCheck(database, options);
+        roles.requirePrimaryAndReplicas(session, status);
+        if (options.maxBusy() != null && !database.canSeeOtherSessions(session)) {
+            throw new IOException("'" + database.url().user() + "' may not see how many sessions are at work, which"
+                    + " --max-busy needs: " + database.grantStatement(session, Privilege.SEE_SESSIONS));
+        }
+        Replicas reported = Replicas.reportedBy(database, session, options);
+        requireAllReplicasWatched(reported);
+        List<InstanceKey> replicas = probedReplicas();
+        requireReplicationStatusPrivilege(session, replicas);
+        announcedReplicas.addAll(replicas);
+        print.accept(database.describeServer(session));
+        print.accept(
+                describeReplicas(Stream.concat(replicas.stream().map(InstanceKey::toString), reported.names().stream())
+                        .toList()));
+        awaitProbes(this::hasMetricValue);
+        if (refusedLogin.isDone()) {
+            // The job would wait forever.
+            throw new IOException(refusedLogin.join());
+        }
+        guard.complete(new SwitchoverGuard(database.url().server(), status, roles::describeIfReplica));
+    }
+
+    /** Waits briefly for a result of the first probes, unless a server refuses the node's account. */
+    private void awaitProbes(BooleanSupplier hasResult) {
+        long endNanos = System.nanoTime() + FIRST_ANSWER.toNanos();
+        await(() -> refusedLogin.isDone() || hasResult.getAsBoolean() || System.nanoTime() - endNanos > 0);
+    }
+
+    private static void await(BooleanSupplier isOver) {
+        while (!isOver.getAsBoolean()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private boolean hasMetricValue() {
+        return throttleClient()
+                .checkAsync(options.app(), storeName())
+                .join()
+                .value()
+                .isPresent();
+    }
+
+    private void requireAllReplicasWatched(Replicas reported) throws IOException {
+        String problems = Stream.concat(
+                        discoveryProblems()
+                                .filter(problem -> !problem.isAboutGaleraNodes())
+                                .map(ReplicationFindings.Problem::describeForTerminal),
+                        Stream.of(reported.problem(), report().inventory().failure()))
+                .filter(problem -> problem != null && !problem.isEmpty())
+                .collect(Collectors.joining("\n"));
+        if (!problems.isEmpty()) {
+            throw new IOException(problems + """
+
+                    Nothing was changed.
+                      --replica HOST      watches this one; name each of them
+                      --ignore-replicas   watches none""");
         }
     }
 
@@ -83,74 +166,77 @@ final class WatchedDatabase implements AutoCloseable {
      * Fails early if the account may not read the replication position of a MySQL server, because the job would wait
      * forever.
      */
-    private static void requireReplicationStatusPrivilege(Database database, List<InstanceKey> replicas)
+    private void requireReplicationStatusPrivilege(Connection session, List<InstanceKey> replicas)
             throws IOException, SQLException {
-        if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.DatabaseProduct.MYSQL) {
+        boolean measuresLag = options.findsReplicas() || !replicas.isEmpty();
+        if (!measuresLag || database.url().kind() != DatabaseUrl.DatabaseProduct.MYSQL || Database.isMariaDb(session)) {
             return;
         }
-        for (InstanceKey server : Stream.concat(Stream.of(database.url().server()), replicas.stream())
-                .toList()) {
-            if (!database.canReadReplicationPosition(server)) {
-                try (Connection connection = database.connect(server)) {
-                    throw new IOException("'" + database.url().user() + "' may not read the binlog position of "
-                            + server + ". Without GTIDs, that needs a privilege: "
-                            + database.grantStatement(connection, Privilege.READ_POSITION) + ". Nothing was changed");
+        if (!Database.canReadReplicationPosition(session)) {
+            throw missingPositionPrivilege(database.url().server(), session);
+        }
+        for (InstanceKey replica : replicas) {
+            if (!database.canReadReplicationPosition(replica)) {
+                try (Connection connection = database.connect(replica)) {
+                    throw missingPositionPrivilege(replica, connection);
                 }
             }
         }
     }
 
-    /**
-     * Starts the in-process node, and waits for its first metric value.
-     *
-     * @param warnings receives a sentence, on any thread, when the job no longer waits for a replication slot, or a
-     *     server refuses the account
-     * @throws IllegalStateException if a server refuses the node's login although it accepts the job's, because the job
-     *     would then wait forever
-     */
-    WatchedDatabase(
-            Database database,
-            ChangeSettings.ThrottleOptions guard,
-            ReplicaSearch search,
-            Replicas replicas,
-            boolean isAurora,
-            Consumer<String> warnings) {
-        this.database = database;
-        this.guard = guard;
-        this.search = search;
-        this.replicas = replicas;
-        DatabaseUrl url = database.url();
-        this.store = url.kind().storeType() + "/" + NAME;
-        CompletableFuture<String> refusal = new CompletableFuture<>();
-        this.node = EmbeddedNode.start(
-                List.of(buildStoreConfig(database, guard, replicas.addresses(), isAurora)), event -> {
-                    if (event instanceof Event.HostProbeFailed fails
-                            && fails.failure().isLoginRefused()) {
-                        refusal.complete(fails.host()
-                                + " refuses the login of the watcher in this process, but not that of the job: "
-                                + fails.detail());
-                    }
-                    warnAboutMonitoringEvent(event, warnings);
-                });
-        String refused = awaitFirstProbe(refusal, guard.app());
-        if (!refused.isEmpty()) {
-            node.close();
-            throw new IllegalStateException(refused);
-        }
+    private IOException missingPositionPrivilege(InstanceKey server, Connection connection) throws SQLException {
+        return new IOException("'" + database.url().user() + "' may not read the binlog position of " + server
+                + ". Without GTIDs, that needs a privilege: "
+                + database.grantStatement(connection, Privilege.READ_POSITION) + ". Nothing was changed");
     }
 
-    /**
-     * Waits briefly for the node's first metric value. Returns the error if a server refuses the node's account, or
-     * else empty.
-     */
-    private String awaitFirstProbe(CompletableFuture<String> refusal, String app) {
-        long endNanos = System.nanoTime() + FIRST_ANSWER.toNanos();
-        while (!refusal.isDone()
-                && System.nanoTime() < endNanos
-                && throttleClient().checkAsync(app, store).join().value().isEmpty()) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    private String describeReplicas(List<String> names) {
+        boolean isGalera = discoveryProblems().anyMatch(ReplicationFindings.Problem::isAboutGaleraNodes);
+        String flowControl = "Galera cluster: the job relies on flow control, and does not watch the other nodes";
+        if (!names.isEmpty()) {
+            return seededStore.describeReplicas(names, true) + (isGalera ? ". " + flowControl : "");
         }
-        return refusal.getNow("");
+        if (isGalera) {
+            return flowControl;
+        }
+        return options.ignoresReplicas() || !options.ignored().isEmpty() ? "Watching no replicas" : "No replicas";
+    }
+
+    /** Returns the replicas to which the node logs in: the named ones, or those that discovery has found so far. */
+    private List<InstanceKey> probedReplicas() {
+        ReplicationFindings found = findings();
+        return (found == null ? options.replicas() : found.replicas())
+                .stream()
+                        .filter(replica -> !options.ignoresReplicas() && !options.ignoresServer(replica))
+                        // In a master-master pair, the primary is a replica, too.
+                        .filter(replica -> !replica.equals(database.url().server()))
+                        .toList();
+    }
+
+    private Stream<ReplicationFindings.Problem> discoveryProblems() {
+        ReplicationFindings found = findings();
+        return found == null ? Stream.empty() : found.problems().stream();
+    }
+
+    private @Nullable ReplicationFindings findings() {
+        return node.findings(config.spec().key());
+    }
+
+    private @Nullable ServerStatus primaryStatus() {
+        return node.replicationStatus(config.spec().key(), database.url().server());
+    }
+
+    /** Prints the replicas that have joined since the last call, and lets the {@link SwitchoverGuard} review the primary. */
+    void reviewServers(SwitchoverGuard.Listener listener) {
+        ServerStatus status = primaryStatus();
+        if (status != null) {
+            guard.join().review(status, System.nanoTime(), listener);
+        }
+        for (InstanceKey replica : probedReplicas()) {
+            if (announcedReplicas.add(replica)) {
+                print.accept("Watching the new " + Replicas.formatNames(List.of(replica.toString())) + ", too");
+            }
+        }
     }
 
     /**
@@ -169,80 +255,23 @@ final class WatchedDatabase implements AutoCloseable {
         }
     }
 
-    private static StoreConfig buildStoreConfig(
-            Database database, ChangeSettings.ThrottleOptions guard, List<InstanceKey> replicas, boolean isAurora) {
-        boolean isMySql = database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
-        // On MySQL, configure the primary with the key Primary, and do not list it among the probed hosts. The primary
-        // may itself replicate from another server, and that lag must not throttle the job. An Aurora writer is
-        // listed, because it reports the lag of its readers.
-        List<InstanceKey> hosts = isMySql && !replicas.isEmpty() && !isAurora
-                ? replicas
-                : Stream.concat(Stream.of(database.url().server()), replicas.stream())
-                        .toList();
-        StoreDefinition store = new StoreDefinition(database, NAME, hosts, guard);
-        if (isMySql) {
-            store.withFixedPrimary();
-            if (isAurora || !replicas.isEmpty()) {
-                store.withMetric("lag");
-            }
-            if (replicas.isEmpty()) {
-                store.withLoadMetric();
-            }
-        } else if (guard.ignoresReplicas()) {
-            // With --ignore-replicas, record the lag but never throttle on it. A store without any metric would get the
-            // default metric "standbys", and wait for the standbys after all.
-            store.withMetric("lag", "Watch", true);
-        } else if (replicas.isEmpty()) {
-            store.withMetric("standbys");
-        }
-        Double maxBusy = guard.maxBusy();
-        if (maxBusy != null) {
-            store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
-        }
-        return isAurora
-                ? store.toStore().withHostDiscovery(new HostDiscoverySettings.StaticList(hosts, true))
-                : store.toStore();
-    }
-
-    /**
-     * Returns a message if an unwatched replica has connected to the primary, so that the job must stop; otherwise
-     * null.
-     */
-    @Nullable String checkForNewReplica() {
-        if (guard.ignoresReplicas()
-                || !guard.replicas().isEmpty()
-                || database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
-            // There is no need to look for new replicas if the user chose the replicas with flags, or on PostgreSQL,
-            // whose primary also reports the lag of new standbys.
-            return null;
-        }
-        Replicas present = Replicas.findMySqlReplicas(database, search);
-        List<String> added = present.replicasAddedSince(replicas);
-        if (!added.isEmpty()) {
-            return Replicas.formatNames(added)
-                    + " joined while the job was running, and only the next run watches it."
-                    + " Run the same command again";
-        }
-        return present.problem().isEmpty()
-                ? null
-                : "a replica joined while the job was running, and cannot be watched: " + present.problem();
-    }
-
     /** Returns a freno client that sends its checks to the in-process node. */
     Freno throttleClient() {
         return Freno.in(target -> node.inProcessCheckApi()
                 .answerCheck(target)
-                .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())));
+                .thenApply(answer -> guard.isDone() && guard.join().isHolding()
+                        ? HELD_FOR_SWITCHOVER
+                        : new CheckService.Reply(answer.status(), answer.body())));
     }
 
     /** Returns what the in-process node has recorded about the database's servers. */
     StoreReport report() {
-        return node.storeReport(new StoreKey(database.url().kind().storeType(), NAME));
+        return node.storeReport(config.spec().key());
     }
 
     /** Returns the store name that the job uses in its checks. */
     String storeName() {
-        return store;
+        return config.spec().key().toString();
     }
 
     @Override

@@ -27,9 +27,6 @@ import java.util.Map;
 public record Database(DatabaseUrl url) implements ServerLoginProvider {
     public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
-    /** The query for the name of a MySQL server's replication group. It returns no name without group replication. */
-    public static final String GROUP_NAME_QUERY = "SHOW VARIABLES LIKE 'group_replication_group_name'";
-
     private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
 
     /**
@@ -216,6 +213,15 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      */
     public boolean canReadReplicationPosition(InstanceKey server) {
         try (Connection connection = connect(server)) {
+            return canReadReplicationPosition(connection);
+        } catch (SQLException unreachable) {
+            return true;
+        }
+    }
+
+    /** Whether a session on a MySQL or MariaDB server may read that server's replication position. */
+    public static boolean canReadReplicationPosition(Connection connection) {
+        try {
             return isMariaDb(connection)
                     || Sql.queryString(connection, "SELECT @@global.gtid_mode").startsWith("ON")
                     || queryWithLegacyFallback(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS") != null;
@@ -242,7 +248,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
      * Runs a query such as {@code SHOW REPLICA STATUS}, and after a syntax error its older form, {@code SHOW SLAVE
      * STATUS}.
      */
-    public static List<Map<String, String>> queryWithLegacyFallback(Connection connection, String sql, String olderSql)
+    private static List<Map<String, String>> queryWithLegacyFallback(Connection connection, String sql, String olderSql)
             throws SQLException {
         try {
             return Sql.queryRows(connection, sql);

@@ -13,9 +13,9 @@ import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.status.NodeStatus;
 import dev.freno.cli.status.ReloadMessages;
-import dev.freno.cli.watch.ReplicaSearch;
+import dev.freno.cli.watch.PrimaryCheck;
+import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.SeededStore;
-import dev.freno.cli.watch.ServerRoles;
 import dev.freno.server.CertificateExpiryMonitor;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -103,8 +103,8 @@ public final class ConfigCommand extends CommandGroup {
         LogLevels.logErrorsOnly();
         SeededStore store = flags.defineStore(line, null);
         Database database = store.database();
-        ReplicationFindings found = new ReplicaSearch(store.storeConfig()).run();
-        List<String> problems = new ArrayList<>(ServerRoles.findUnrelatedReplicas(database, store.options()));
+        ReplicationFindings found = store.discoverOnce();
+        List<String> problems = new ArrayList<>(new PrimaryCheck(database, store.options()).findUnrelatedReplicas());
         found.problems().stream()
                 .filter(problem -> problem.cause() != null)
                 .forEach(problem -> problems.add(problem.describeForTerminal()));
@@ -129,7 +129,12 @@ public final class ConfigCommand extends CommandGroup {
     private static String describeDatabase(SeededStore store, ReplicationFindings found) throws IOException {
         Database database = store.database();
         try (Connection connection = database.connect()) {
-            List<String> names = store.findReplicaNames(connection, found);
+            Replicas reported = Replicas.reportedBy(database, connection, store.options());
+            if (!reported.problem().isEmpty()) {
+                throw new IOException(reported.problem());
+            }
+            List<String> names = new ArrayList<>(reported.names());
+            found.replicas().forEach(replica -> names.add(replica.toString()));
             return database.describeServer(connection) + "\n"
                     + store.describeReplicas(names, found.problems().isEmpty());
         } catch (SQLException failed) {

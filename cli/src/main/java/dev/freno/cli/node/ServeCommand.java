@@ -4,8 +4,8 @@ import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.login.Database;
+import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.SeededStore;
-import dev.freno.cli.watch.ServerRoles;
 import dev.freno.server.ConfigReloader;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -110,7 +110,8 @@ public final class ServeCommand extends FrenoCommand {
     }
 
     private void warnOfUnrelatedReplicas(SeededStore store) {
-        ServerRoles.findUnrelatedReplicas(store.database(), store.options())
+        new PrimaryCheck(store.database(), store.options())
+                .findUnrelatedReplicas()
                 .forEach(problem -> printToStdout("Warning: " + problem));
     }
 

@@ -18,12 +18,17 @@ public interface ReplicaWatchOptions {
     /** The names of the replicas and replication slots for which jobs do not wait, such as {@code slot.cdc}. */
     List<String> ignored();
 
+    /** Whether freno finds the replicas itself, because no flag chooses them. */
+    default boolean findsReplicas() {
+        return replicas().isEmpty() && !ignoresReplicas();
+    }
+
     default double maxLagSeconds() {
         return maxLag().toMillis() / 1e3;
     }
 
     /** Whether {@code --ignore} names this server, with or without its port. */
     default boolean ignoresServer(InstanceKey server) {
-        return Replicas.isServerInList(server, ignored());
+        return ignored().contains(server.toString()) || ignored().contains(server.host());
     }
 }

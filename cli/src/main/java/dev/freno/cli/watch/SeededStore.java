@@ -3,25 +3,32 @@ package dev.freno.cli.watch;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
+import dev.freno.server.FrenoServer;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.sources.ReplicationFindings;
-import dev.freno.server.stores.probe.AuroraReaders;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.ArrayList;
+import dev.freno.server.sources.replication.KnownClusterFile;
+import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The store of {@code freno serve --database} and {@code freno config init --database}. It is named after the database,
- * and finds its servers by following replication from the hosts of the address.
+ * The store of {@code freno serve --database}, {@code freno config init --database} and {@code freno change}. It finds
+ * its servers by following replication from the hosts of the address.
  *
  * @param seeds all hosts of the address, of which {@code database} names only the one that accepted the login
  */
 public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWatchOptions options) {
+    /** The name of a job's store. The name of a database need not be valid for a store. */
+    private static final String JOB_STORE = "main";
+
+    /** Returns the key of the service's store, which is named after the database. */
     public StoreKey storeKey() {
         return new StoreKey(database.url().kind().storeType(), database.url().database());
     }
@@ -32,7 +39,53 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
      * @throws IllegalArgumentException if the database's name is not a valid store name
      */
     public StoreConfig storeConfig() {
-        return define().toStore()
+        return withDiscovery(define());
+    }
+
+    /**
+     * Returns the store of a job that writes to the server of {@code database}. That server stays the store's primary,
+     * so discovery follows replication only downwards. On PostgreSQL it need not run: the primary's probes list the
+     * standbys, and discovery would only look for the next primary.
+     *
+     * @param maxBusy the highest number of active sessions on the primary; null for no limit
+     */
+    public StoreConfig storeConfigForJob(@Nullable Double maxBusy) {
+        boolean runsDiscovery = isMySql() && options.findsReplicas();
+        List<InstanceKey> named = options.ignoresReplicas()
+                ? List.of()
+                : options.replicas().stream()
+                        .filter(replica -> !options.ignoresServer(replica))
+                        .toList();
+        // A MySQL primary is probed as the value of Primary, and needs no place among named replicas.
+        List<InstanceKey> hosts = isMySql() && !named.isEmpty()
+                ? named
+                : Stream.concat(Stream.of(database.url().server()), named.stream())
+                        .toList();
+        StoreDefinition store = new StoreDefinition(database, JOB_STORE, hosts, options);
+        if (runsDiscovery) {
+            store.withFixedPrimary()
+                    .withHostsAsSeeds()
+                    .withoutGaleraNodes()
+                    .withMetric("lag")
+                    .withLoadMetricWhileNoReplicaCounts();
+        } else if (isMySql() && named.isEmpty()) {
+            store.withFixedPrimary().withLoadMetric();
+        } else if (isMySql()) {
+            store.withFixedPrimary().withMetric("lag");
+        } else if (options.ignoresReplicas()) {
+            // A store without any metric would get the default metric "standbys", and wait for the standbys after all.
+            store.withMetric("lag", "Watch", true);
+        } else if (named.isEmpty()) {
+            store.withMetric("standbys");
+        }
+        if (maxBusy != null) {
+            store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
+        }
+        return runsDiscovery ? withDiscovery(store) : store.toStore();
+    }
+
+    private StoreConfig withDiscovery(StoreDefinition store) {
+        return store.toStore()
                 .withHostDiscovery(new HostDiscoverySettings.Replication(seeds, options.replicas(), true, null));
     }
 
@@ -61,21 +114,19 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
         return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
     }
 
-    /** Returns the names of the replicas that discovery has found, and of those that the server reports itself. */
-    public List<String> findReplicaNames(Connection server, ReplicationFindings found) throws SQLException {
-        List<String> names = new ArrayList<>();
-        found.replicas().forEach(replica -> names.add(replica.toString()));
-        if (options.replicas().isEmpty()) {
-            AuroraReaders.Engine engine = isMySql() ? AuroraReaders.Engine.MYSQL : AuroraReaders.Engine.POSTGRESQL;
-            if (engine.isAurora(server)) {
-                engine.listReaders(server).forEach(reader -> names.add(reader.host()));
-            } else if (!isMySql()) {
-                names.addAll(Replicas.findStandbys(database, server)
-                        .withoutIgnored(options.ignored())
-                        .names());
-            }
+    /** Runs one round of the store's discovery. Blocks for some seconds if a server does not answer. */
+    public ReplicationFindings discoverOnce() {
+        ReplicationDiscovery discovery = new ReplicationDiscovery(
+                (HostDiscoverySettings.Replication) storeConfig().source(),
+                new KnownClusterFile(null, storeKey()),
+                () -> Rules.NONE,
+                new FrenoServer.SystemTimeSource());
+        try {
+            return Objects.requireNonNull(
+                    discovery.fetchHosts(discovery.fetchTimeout()).findings());
+        } finally {
+            discovery.close();
         }
-        return names;
     }
 
     /**

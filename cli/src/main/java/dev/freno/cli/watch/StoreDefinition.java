@@ -7,6 +7,8 @@ import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.sources.ReplicationFindings;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  * Builds the store configuration for {@code --database}, either for a node in this process or as JSON for {@code freno
  * config init}. Both use the same configuration keys, so the file behaves like the command. Not thread-safe.
  */
-public final class StoreDefinition {
+final class StoreDefinition {
     /**
      * The highest {@code Threads_running} at which jobs may write to a MySQL server that has no replicas to protect.
      */
@@ -31,17 +33,19 @@ public final class StoreDefinition {
     private final Map<String, Object> cluster = new LinkedHashMap<>();
     private final Map<String, Object> metrics = new LinkedHashMap<>();
     private final List<InstanceKey> hosts;
+    private final List<String> ignored;
     private boolean areHostsSeeds;
 
     /**
      * Starts a store configuration with this name and these hosts. Unless metrics are added, the store has the default
      * ones.
      */
-    public StoreDefinition(Database database, String name, List<InstanceKey> hosts, ReplicaWatchOptions options) {
+    StoreDefinition(Database database, String name, List<InstanceKey> hosts, ReplicaWatchOptions options) {
         this.database = database;
         this.name = name;
         this.hosts = List.copyOf(hosts);
         this.options = options;
+        this.ignored = new ArrayList<>(options.ignored());
         if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             cluster.put("Database", database.url().database());
         }
@@ -52,13 +56,13 @@ public final class StoreDefinition {
      * Sets the key {@code Primary} of a MySQL store to the database's address, so that the node does not detect the
      * primary.
      */
-    public StoreDefinition withFixedPrimary() {
+    StoreDefinition withFixedPrimary() {
         cluster.put("Primary", database.url().server().toString());
         return this;
     }
 
     /** Adds a built-in metric, such as {@code lag}, to the store with its default settings. */
-    public StoreDefinition withMetric(String metric) {
+    StoreDefinition withMetric(String metric) {
         metrics.put(metric, Map.of());
         return this;
     }
@@ -66,7 +70,7 @@ public final class StoreDefinition {
     /**
      * Sets one configuration key of a metric, such as its {@code ThrottleThreshold}, and adds the metric if it is new.
      */
-    public StoreDefinition withMetric(String metric, String key, Object value) {
+    StoreDefinition withMetric(String metric, String key, Object value) {
         Map<Object, Object> keys = new LinkedHashMap<>((Map<?, ?>) metrics.getOrDefault(metric, Map.of()));
         keys.put(key, value);
         metrics.put(metric, keys);
@@ -77,7 +81,7 @@ public final class StoreDefinition {
      * Adds the metric {@code load} ({@code Threads_running}), for a MySQL server without watched replicas. With
      * {@code --ignore load}, the metric is recorded but never refuses writes.
      */
-    public StoreDefinition withLoadMetric() {
+    StoreDefinition withLoadMetric() {
         return withLoadMetric("threads-running");
     }
 
@@ -92,6 +96,12 @@ public final class StoreDefinition {
                 .withMetric("load", "Watch", options.ignored().contains("load"));
     }
 
+    /** Lets the store allow writes although it does not watch the other nodes of its primary's Galera cluster. */
+    StoreDefinition withoutGaleraNodes() {
+        ignored.add(ReplicationFindings.GALERA_NODES.host());
+        return this;
+    }
+
     /** Makes the hosts the seeds from which the store finds its servers, instead of a fixed list. */
     StoreDefinition withHostsAsSeeds() {
         areHostsSeeds = true;
@@ -103,7 +113,7 @@ public final class StoreDefinition {
      *
      * @throws IllegalArgumentException if the name is not a valid store name
      */
-    public StoreConfig toStore() {
+    StoreConfig toStore() {
         String stores = toJson(Map.of("User", database.url().user()), "");
         return database.addCredentialsToStoreConfig(
                 ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS).getFirst());
@@ -120,12 +130,10 @@ public final class StoreDefinition {
         if (!metrics.isEmpty()) {
             keys.put("Metrics", metrics);
         }
-        if (!options.ignored().isEmpty()) {
+        if (!ignored.isEmpty()) {
             keys.put(
                     "IgnoreHosts",
-                    options.ignored().stream()
-                            .flatMap(this::toIgnoreHostsPatterns)
-                            .toList());
+                    ignored.stream().flatMap(this::toIgnoreHostsPatterns).toList());
         }
         Map<String, Object> discovery = new LinkedHashMap<>();
         discovery.put(

@@ -5,9 +5,8 @@
  * <p>For {@code freno serve --database mysql://freno@db1/shop}, {@link dev.freno.cli.watch.SeededStore} builds the store
  * {@code shop} with the seed db1, and {@code freno config init --database} writes the same store to a file.
  *
- * <p>{@code freno change} runs that discovery at its start, with {@link dev.freno.cli.watch.ReplicaSearch}, because a job
- * that cannot watch all replicas must stop before it changes a row. {@link dev.freno.cli.watch.ServerRoles} verifies
- * that the job writes to the primary.
+ * <p>{@code freno change} runs that store in its own process, with its server as the fixed primary.
+ * {@link dev.freno.cli.watch.PrimaryCheck} verifies that this server is a primary.
  */
 @NullMarked
 package dev.freno.cli.watch;

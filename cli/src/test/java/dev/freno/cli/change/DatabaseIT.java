@@ -8,9 +8,8 @@ import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.watch.ReplicaSearch;
+import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
-import dev.freno.cli.watch.ServerRoles;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
@@ -229,7 +228,9 @@ class DatabaseIT {
     }
 
     private static void require(Database database, InstanceKey... replicas) throws IOException, SQLException {
-        ServerRoles.requirePrimaryAndReplicas(database, watching(replicas));
+        try (Connection session = database.connect()) {
+            new PrimaryCheck(database, watching(replicas)).requirePrimaryAndReplicas(session, null);
+        }
     }
 
     /**
@@ -280,23 +281,17 @@ class DatabaseIT {
      * Regression: with verify-ca, the probes also verified the certificate's host name, unlike the job's connection.
      */
     @Test
-    void probesWithVerifyCaAcceptACertificateForAnotherHostName() throws SQLException {
+    void probesWithVerifyCaAcceptACertificateForAnotherHostName() throws IOException, SQLException {
         lab.primary().execute("grant pg_monitor to job");
         Database database = job(
                 "127.0.0.2:" + lab.primary().port(),
                 "?sslmode=verify-ca&sslrootcert="
                         + lab.certificates().orElseThrow().authority());
-        database.connect().close();
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        new WatchedDatabase(
-                        database,
-                        watching(),
-                        ReplicaSearch.belowPrimary(database, watching()),
-                        Replicas.ofMonitorableReplicas(List.of(), List.of()),
-                        false,
-                        warnings::add)
-                .close();
-        assertThat(warnings).isEmpty();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        try (Connection session = database.connect()) {
+            WatchedDatabase.start(database, session, watching(), lines::add).close();
+        }
+        assertThat(lines).hasSize(2).last().asString().startsWith("Watching replica ");
     }
 
     /**
@@ -310,8 +305,7 @@ class DatabaseIT {
                 "postgresql://" + lab.rootUser().name() + ":" + lab.rootUser().password() + "@"
                         + lab.primary().address() + "/shop?options=-c%20role%3Downer"));
         try (Connection session = database.connect()) {
-            assertThat(Replicas.of(database, session, watching(), ReplicaSearch.belowPrimary(database, watching()))
-                            .problem())
+            assertThat(Replicas.reportedBy(database, session, watching()).problem())
                     .endsWith("\n  GRANT pg_monitor TO owner;");
         }
     }

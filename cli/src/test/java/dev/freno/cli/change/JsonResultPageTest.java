@@ -38,7 +38,6 @@ class JsonResultPageTest {
         return switch (cause) {
             case DEADLINE -> "the time of `--until` or `--run-time` was reached";
             case SIGNAL -> "the process received Ctrl-C or SIGTERM";
-            case NEW_REPLICA -> "a replica connected to the primary, and this run does not measure its lag";
             case KEPT_ROWS -> "the job reached its end, but `KeptRows` is above 0";
             case ERROR -> "freno refused the job, or the job failed";
         };

@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.freno.change.sql.JobConnectionFactory;
@@ -8,20 +9,30 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.cli.watch.ServerRoles;
+import dev.freno.cli.watch.PrimaryCheck;
+import dev.freno.client.Answer;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.lab.DatabaseCluster;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FaultProxy;
+import dev.freno.lab.GaleraCluster;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
@@ -50,7 +61,12 @@ class ServerRolesIT {
     }
 
     private Database root(DatabaseServer server) {
-        return database(lab.rootUser().name() + ":" + lab.rootUser().password(), server);
+        return root(lab, server.address());
+    }
+
+    private static Database root(DatabaseCluster<?> cluster, String address) {
+        return new Database(DatabaseUrl.parse("mysql://" + cluster.rootUser().name() + ":"
+                + cluster.rootUser().password() + "@" + address + "/information_schema"));
     }
 
     private static void require(Database database, List<String> ignored, DatabaseServer... replicas)
@@ -58,10 +74,68 @@ class ServerRolesIT {
         List<InstanceKey> named = List.of(replicas).stream()
                 .map(server -> InstanceKey.parse(server.address(), 0))
                 .toList();
-        ServerRoles.requirePrimaryAndReplicas(
-                database,
-                new ChangeSettings.ThrottleOptions(
-                        null, "", "change", Duration.ofSeconds(1), named, false, ignored, null));
+        try (Connection session = database.connect()) {
+            new PrimaryCheck(database, watching(named, ignored)).requirePrimaryAndReplicas(session, null);
+        }
+    }
+
+    private static ChangeSettings.ThrottleOptions watching(List<InstanceKey> named, List<String> ignored) {
+        return new ChangeSettings.ThrottleOptions(
+                null, "", "change", Duration.ofSeconds(1), named, false, ignored, null);
+    }
+
+    /** The watcher of a running job, with the lines and the reactions to switchovers that it has caused. */
+    private static final class Watcher implements SwitchoverGuard.Listener, AutoCloseable {
+        private final List<String> lines = new CopyOnWriteArrayList<>();
+        private final WatchedDatabase watched;
+
+        Watcher(Database database) throws IOException, SQLException {
+            try (Connection session = database.connect()) {
+                watched = WatchedDatabase.start(database, session, watching(List.of(), List.of()), lines::add);
+            }
+        }
+
+        void awaitLine(String text) {
+            Eventually.eventually(
+                    text,
+                    Eventually.DEFAULT_TIMEOUT,
+                    () -> {
+                        watched.reviewServers(this);
+                        return lines;
+                    },
+                    printed -> printed.stream().anyMatch(line -> line.contains(text)));
+        }
+
+        void awaitAnswer(String what, Predicate<Answer> isExpected) {
+            Eventually.eventually(
+                    what,
+                    Eventually.DEFAULT_TIMEOUT,
+                    () -> {
+                        watched.reviewServers(this);
+                        return watched.throttleClient().check("change", watched.storeName());
+                    },
+                    isExpected);
+        }
+
+        @Override
+        public void onDemoted(String message) {
+            lines.add(message);
+        }
+
+        @Override
+        public void onOtherPrimary(String message) {
+            lines.add(message);
+        }
+
+        @Override
+        public void onGivenUp(String error) {
+            lines.add(error);
+        }
+
+        @Override
+        public void close() {
+            watched.close();
+        }
     }
 
     /**
@@ -79,6 +153,100 @@ class ServerRolesIT {
         assertThatIOException()
                 .isThrownBy(() -> require(root(lab.primary()), List.of(), lab.primary()))
                 .withMessageContaining("--replica " + primary + " does not replicate from " + primary);
+    }
+
+    @Test
+    void relayIsNoPrimaryUnlessItsSourceIsIgnored() throws IOException, SQLException {
+        lab.chainReplica(1, 0);
+        lab.replica(0).execute("set global read_only = off");
+        try {
+            require(root(lab.primary()), List.of(), lab.replica(1));
+            assertThatIOException()
+                    .isThrownBy(() -> require(root(lab.replica(0)), List.of(), lab.replica(1)))
+                    .withMessageContaining("add --ignore " + lab.primary().address());
+            require(root(lab.replica(0)), List.of(lab.primary().address()), lab.replica(1));
+        } finally {
+            lab.replica(0).execute("set global read_only = on");
+            lab.repairAllServers();
+        }
+    }
+
+    /** Regression: a replica that connected while a job was running stopped that job. */
+    @Test
+    void replicaThatJoinsIsWatched() throws IOException, SQLException {
+        try (MariaDbCluster pair = MariaDbCluster.start(TestClusterConfig.ofReplicas(1))) {
+            String replica = pair.replica(0).address();
+            pair.stopReplicaIoThread(0);
+            Eventually.eventually(
+                    "the primary lists no replica",
+                    Eventually.DEFAULT_TIMEOUT,
+                    () -> pair.primary()
+                                    .queryLong(
+                                            "select count(*) from information_schema.processlist where command like 'Binlog Dump%'")
+                            == 0);
+            try (Watcher job = new Watcher(root(pair, pair.primary().address()))) {
+                assertThat(job.lines).last().isEqualTo("No replicas");
+                job.awaitAnswer("an approval", Answer::isWritable);
+
+                pair.stopReplicaSqlThread(0);
+                pair.replica(0).execute("start slave io_thread");
+                job.awaitLine("Watching the new replica " + replica);
+                job.awaitAnswer(
+                        "a refusal for the new replica",
+                        answer -> !answer.isWritable() && answer.host().equals(Optional.of(replica)));
+
+                pair.repairReplica(0);
+                job.awaitAnswer("an approval", Answer::isWritable);
+            }
+        }
+    }
+
+    @Test
+    void jobIsHeldOnADemotedPrimaryAndReconnectsWhenItsAddressMoves() throws IOException, SQLException {
+        try (MariaDbCluster pair = MariaDbCluster.start(TestClusterConfig.ofReplicas(1));
+                FaultProxy virtualIp = FaultProxy.startForPort(pair.primary().port());
+                Watcher job = new Watcher(root(pair, "127.0.0.1:" + virtualIp.port()))) {
+            job.awaitAnswer("an approval", Answer::isWritable);
+
+            pair.promote(0);
+            pair.demotePrimary();
+            pair.primary().execute("set global read_only = off");
+            job.awaitLine("is a replica of " + pair.replica(0).address() + " now");
+            job.awaitAnswer("a hold", answer -> answer.message().equals("the server is no longer the primary"));
+
+            virtualIp.redirectToPort(pair.replica(0).port());
+            virtualIp.resetConnections();
+            job.awaitLine("so the job reconnects");
+            job.awaitLine("Watching the new replica " + pair.primary().address());
+            job.awaitAnswer("an approval", Answer::isWritable);
+        }
+    }
+
+    /** Regression: the job printed "No replicas" on a Galera cluster. */
+    @Test
+    @Tag("slow")
+    @EnabledIf("dev.freno.lab.GaleraCluster#isInstalled")
+    void jobOnAGaleraNodeReliesOnFlowControl() throws IOException, SQLException {
+        try (GaleraCluster galera = GaleraCluster.start();
+                Watcher job = new Watcher(root(galera, galera.primary().address()))) {
+            assertThat(job.lines).last().asString().startsWith("Galera cluster: the job relies on flow control");
+            job.awaitAnswer("an approval", Answer::isWritable);
+        }
+    }
+
+    @Test
+    void reconnectFailsOnlyTheNextChunk() throws SQLException {
+        Database job = database("job:secret", lab.primary());
+        try (Connection session = job.connect();
+                JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
+            sessions.reconnectBeforeNextChunk();
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.SEARCH);
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(
+                            () -> sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE))
+                    .matches(failure -> SqlFailure.of(failure).kind() == SqlFailure.Kind.PASSING);
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
+        }
     }
 
     @Test

@@ -29,6 +29,9 @@ public record ReplicationFindings(
         @Nullable InstanceKey assumedPrimary,
         Set<InstanceKey> forgotten,
         AtomicReference<KnownStandbys> standbys) {
+    /** The name with which a store's {@code IgnoreHosts} accepts that the other nodes of a Galera cluster are unwatched. */
+    public static final InstanceKey GALERA_NODES = new InstanceKey("galera-nodes", InstanceKey.NO_PORT);
+
     public ReplicationFindings {
         replicas = List.copyOf(replicas);
         problems = List.copyOf(problems);

@@ -240,7 +240,8 @@ final class ProbedServers {
         boolean findsAllReplicas = config.source().findsAllReplicas();
         ProbedServer primary = skipped.isEmpty() && !findsAllReplicas ? null : probedServers.get(server);
         return primary != null
-                && primary.isMySqlWithoutGaleraOrGroup()
+                && (primary.isMySqlWithoutGaleraOrGroup()
+                        || (findsAllReplicas && primary.clusterView() != null && server.equals(settings.primary())))
                 && ServerSettings.measuresLagByPosition(config, metric)
                 && (roles().isPrimaryWithoutLag(server)
                         || (roles().primaries().isEmpty()

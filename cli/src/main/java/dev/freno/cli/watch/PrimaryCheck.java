@@ -1,0 +1,207 @@
+package dev.freno.cli.watch;
+
+import dev.freno.change.sql.Sql;
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.ReplicaFlag;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.FrenoServer;
+import dev.freno.server.stores.probe.DatabaseSession;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.topology.ReportedRoles;
+import dev.freno.server.stores.topology.ServerStatus;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that {@code --database} is a primary, and that each {@code --replica} replicates from it. Deleting rows on a
+ * replica eventually breaks its replication, and an unrelated server never shows the job's lag. This class reads each
+ * server's status as a probe does, and {@link ReportedRoles} decides.
+ */
+public final class PrimaryCheck {
+    /** The time limit for a login, and for each query. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** The most replication sources to which the check logs in, to follow the channels of one server upwards. */
+    private static final int MAX_SOURCES = 16;
+
+    private final Database database;
+    private final ReplicaWatchOptions options;
+    private final InstanceKey server;
+    private final ServerSettings.DatabaseConnector connector;
+
+    public PrimaryCheck(Database database, ReplicaWatchOptions options) {
+        this.database = database;
+        this.options = options;
+        this.server = database.url().server();
+        this.connector = ServerSettings.of(new StoreDefinition(database, "roles", List.of(server), options).toStore())
+                .newConnector(TIMEOUT, new FrenoServer.SystemTimeSource());
+        // A server then reports its id and position even if the account may not read its replication status.
+        connector.setPrimaryAssumed(true);
+    }
+
+    /**
+     * Verifies the roles before a job starts.
+     *
+     * @param session a session with the job's settings
+     * @param probed the status of the job's server; null to log in for it
+     * @throws IOException if a server has another role; the message suggests a correction
+     */
+    public void requirePrimaryAndReplicas(Connection session, @Nullable ServerStatus probed)
+            throws SQLException, IOException {
+        ServerStatus status = probed == null ? readStatusOrError(server) : probed;
+        ReportedRoles roles = computeRoles(status);
+        if (!roles.isTargetPrimary()) {
+            throw new IOException(adviseWritingToPrimary(roles.sourcesOfTarget()));
+        }
+        requireWritableSession(session, status);
+        List<String> problems = findUnrelatedReplicas(roles);
+        if (!problems.isEmpty()) {
+            throw new IOException(String.join("\n", problems));
+        }
+    }
+
+    /** Returns a clause such as "db1:3306 is a replica of db2:3306", or nothing if the status is that of a primary. */
+    public Optional<String> describeIfReplica(ServerStatus status) {
+        ReportedRoles roles = computeRoles(status);
+        return roles.isTargetPrimary() ? Optional.empty() : Optional.of(describeReplica(roles.sourcesOfTarget()));
+    }
+
+    /**
+     * Describes each {@code --replica} that cannot be shown to replicate from the server of {@code --database}. Returns
+     * nothing unless that server is a primary, because after a switchover it replicates from one of them.
+     */
+    public List<String> findUnrelatedReplicas() {
+        if (options.replicas().isEmpty()) {
+            return List.of();
+        }
+        try (DatabaseSession session = connector.connect(server)) {
+            ReportedRoles roles = computeRoles(session.readReplicationState());
+            return roles.isTargetPrimary()
+                            && !session.readPrimaryWritePosition().readOnly()
+                    ? findUnrelatedReplicas(roles)
+                    : List.of();
+        } catch (ServerException unreachable) {
+            // The store's probes report why the server does not answer.
+            return List.of();
+        }
+    }
+
+    private ReportedRoles computeRoles(ServerStatus status) {
+        return addSources(ReportedRoles.of(server, status, options::ignoresServer));
+    }
+
+    /** Adds the status of the replication sources, then of their sources, and so on. */
+    private ReportedRoles addSources(ReportedRoles start) {
+        ReportedRoles roles = start;
+        Set<InstanceKey> tried = new HashSet<>();
+        while (tried.size() < MAX_SOURCES) {
+            Optional<InstanceKey> source = roles.findSourcesWithoutStatus().stream()
+                    .filter(address -> !tried.contains(address))
+                    .findFirst();
+            if (source.isEmpty()) {
+                break;
+            }
+            tried.add(source.get());
+            roles = roles.withServer(source.get(), readStatusOrError(source.get()));
+        }
+        return roles;
+    }
+
+    private ServerStatus readStatusOrError(InstanceKey address) {
+        try {
+            return readStatus(address);
+        } catch (ServerException failed) {
+            return failed.toErrorServerStatus("");
+        }
+    }
+
+    private ServerStatus readStatus(InstanceKey address) throws ServerException {
+        try (DatabaseSession session = connector.connect(address)) {
+            return session.readReplicationState();
+        }
+    }
+
+    private String describeReplica(List<InstanceKey> sources) {
+        return server + (isPostgres() ? " is a standby" : " is a replica of " + sources.getFirst());
+    }
+
+    private String adviseWritingToPrimary(List<InstanceKey> sources) {
+        if (isPostgres()) {
+            return describeReplica(sources) + ", to which nobody can write. Use the address of its primary"
+                    + (sources.isEmpty() ? "" : ": it replicates from " + sources.getFirst());
+        }
+        return describeReplica(sources) + ": write to that one. If both are primaries, add --ignore "
+                + sources.getFirst();
+    }
+
+    private void requireWritableSession(Connection session, ServerStatus status) throws SQLException, IOException {
+        String user = database.url().user();
+        if (isPostgres()) {
+            if (Sql.queryString(session, "SHOW transaction_read_only").equals("on")) {
+                throw new IOException("default_transaction_read_only is on for '" + user + "' on " + server
+                        + ". PGOPTIONS='-c default_transaction_read_only=off' allows this job to write");
+            }
+            return;
+        }
+        // MariaDB shows Slave_running to every account. MySQL does not have that variable.
+        if (hidesChannels(status)
+                && Database.queryVariable(session, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
+                        .equals("ON")) {
+            throw new IOException(server + " is a replica: write to its primary. '" + user
+                    + "' lacks the privilege to see which server that is");
+        }
+        if (!Sql.queryString(session, "SELECT @@global.read_only").matches("0|OFF")) {
+            throw new IOException(server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
+        }
+    }
+
+    /** Returns whether a status lacks the channels because the account may not read them, rather than having none. */
+    private static boolean hidesChannels(ServerStatus status) {
+        boolean hasOnlyGtidPosition = status.sources().isEmpty()
+                && status.applied() != null
+                && status.timeline() == null
+                && status.view() == null;
+        return status.refusal() != null || hasOnlyGtidPosition;
+    }
+
+    private List<String> findUnrelatedReplicas(ReportedRoles aroundPrimary) {
+        List<String> problems = new ArrayList<>();
+        for (InstanceKey replica : options.replicas()) {
+            try {
+                if (!options.ignoresServer(replica) && !mayReplicateFromPrimary(replica, aroundPrimary)) {
+                    problems.add("--replica " + replica + " does not replicate from " + server
+                            + ". Without --replica, freno looks for the replicas itself");
+                }
+            } catch (ServerException failed) {
+                problems.add("--replica " + replica + ": " + failed.detail()
+                        + (failed.kind().isLoginRefused()
+                                ? "\n"
+                                        + ReplicaFlag.suggestSeparateReplicaLogin(
+                                                replica, database.url().kind())
+                                : ""));
+            }
+        }
+        return problems;
+    }
+
+    /** If the account may not read the replica's channels, only a second address of the primary is rejected. */
+    private boolean mayReplicateFromPrimary(InstanceKey replica, ReportedRoles aroundPrimary) throws ServerException {
+        ServerStatus status = readStatus(replica);
+        ReportedRoles roles = addSources(aroundPrimary.withServer(replica, status));
+        return hidesChannels(status) ? !roles.isTarget(replica) : roles.replicatesFromTarget(replica);
+    }
+
+    private boolean isPostgres() {
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
+    }
+}

@@ -199,7 +199,9 @@ final class WatchedDatabase implements AutoCloseable {
         if (isGalera) {
             return flowControl;
         }
-        return options.ignoresReplicas() || !options.ignored().isEmpty() ? "Watching no replicas" : "No replicas";
+        // Releases up to 1.4 had a limit on the running threads, which scripts may still lift with --ignore load.
+        boolean ignoresSome = options.ignored().stream().anyMatch(name -> !name.equals("load"));
+        return options.ignoresReplicas() || ignoresSome ? "Watching no replicas" : "No replicas";
     }
 
     /** Returns the replicas to which the node logs in: the named ones, or those that discovery has found so far. */

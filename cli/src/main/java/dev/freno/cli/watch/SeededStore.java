@@ -63,13 +63,13 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
                         .toList();
         StoreDefinition store = new StoreDefinition(database, JOB_STORE, hosts, options);
         if (runsDiscovery) {
-            store.withFixedPrimary()
-                    .withHostsAsSeeds()
-                    .withoutGaleraNodes()
-                    .withMetric("lag")
-                    .withLoadMetricWhileNoReplicaCounts();
+            store.withFixedPrimary().withHostsAsSeeds().withoutGaleraNodes().withMetric("lag");
         } else if (isMySql() && named.isEmpty()) {
-            store.withFixedPrimary().withLoadMetric();
+            // A store needs a metric. This one needs no privilege, and is only recorded.
+            store.withFixedPrimary()
+                    .withMetric("load", "MetricQuery", "threads-running")
+                    .withMetric("load", "ThrottleThreshold", StoreDefinition.MAX_THREADS_RUNNING)
+                    .withMetric("load", "Watch", true);
         } else if (isMySql()) {
             store.withFixedPrimary().withMetric("lag");
         } else if (options.ignoresReplicas()) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class StoreDefinition {
     /**
-     * The highest {@code Threads_running} at which jobs may write to a MySQL server that has no replicas to protect.
+     * The highest {@code Threads_running} at which the service allows writes to a MySQL server without replicas.
      */
     static final int MAX_THREADS_RUNNING = 40;
 
@@ -78,20 +78,11 @@ final class StoreDefinition {
     }
 
     /**
-     * Adds the metric {@code load} ({@code Threads_running}), for a MySQL server without watched replicas. With
+     * Adds the metric {@code load} ({@code Threads_running}), for as long as a MySQL store has no replica that counts. With
      * {@code --ignore load}, the metric is recorded but never refuses writes.
      */
-    StoreDefinition withLoadMetric() {
-        return withLoadMetric("threads-running");
-    }
-
-    /** Adds the metric {@code load} for as long as the store has no replica that counts. */
     StoreDefinition withLoadMetricWhileNoReplicaCounts() {
-        return withLoadMetric("threads-running-without-replicas");
-    }
-
-    private StoreDefinition withLoadMetric(String query) {
-        return withMetric("load", "MetricQuery", query)
+        return withMetric("load", "MetricQuery", "threads-running-without-replicas")
                 .withMetric("load", "ThrottleThreshold", MAX_THREADS_RUNNING)
                 .withMetric("load", "Watch", options.ignored().contains("load"));
     }

@@ -258,6 +258,8 @@ public final class ChangeCommand extends FrenoCommand {
 
     private ChangeSettings buildChangeSettings(DatabaseUrl url) {
         DatabaseUrl.DatabaseProduct kind = url.kind();
+        Stream.concat(statements.stream(), Stream.of(where, set))
+                .forEach(sql -> FlagInsideQuotes.refuse(sql, kind == DatabaseUrl.DatabaseProduct.POSTGRESQL));
         ChangeTask task = buildTask();
         if (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {
             throw new IllegalArgumentException(

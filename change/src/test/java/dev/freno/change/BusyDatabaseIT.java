@@ -279,24 +279,73 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("old_users WHERE id = 0")).isOne();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT"})
-    void moveKeepsTimesInTheHourThatOccursTwice(String key) throws SQLException {
+    /** Returns connections in a time zone that sets the clocks from 03:00 back to 02:00 on 2025-10-26, at 01:00 UTC. */
+    private JobConnectionFactory connectionsWithDaylightSavingTime() throws SQLException {
         executeSql(
                 "REPLACE INTO mysql.time_zone VALUES (9999, 'N')",
                 "REPLACE INTO mysql.time_zone_name VALUES ('Autumn', 9999)",
                 "REPLACE INTO mysql.time_zone_transition_type VALUES (9999, 0, 3600, 0, 'CET'), (9999, 1, 7200, 1, 'CEST')",
-                "REPLACE INTO mysql.time_zone_transition VALUES (9999, 1743296400, 1), (9999, 1761440400, 0)",
+                "REPLACE INTO mysql.time_zone_transition VALUES (9999, 1743296400, 1), (9999, 1761440400, 0)");
+        return connectionsAfter("SET time_zone = 'Autumn'");
+    }
+
+    private JobConnectionFactory connectionsAfter(String setting) {
+        return () -> {
+            Connection connection = connect();
+            Sql.execute(connection, setting);
+            return connection;
+        };
+    }
+
+    /**
+     * Regression: such keys were refused with the advice to set the time zone to UTC, which changed the meaning of the
+     * condition. The rows are 15 seconds apart, from 01:00 to 04:10 local time, so 480 of them share a local time with
+     * another row.
+     */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TIMESTAMP NOT NULL, PRIMARY KEY (at)",
+                "TIMESTAMP(3) NOT NULL, PRIMARY KEY (at, id)",
+                "TIMESTAMP NOT NULL, PRIMARY KEY (id, at), KEY (at)"
+            })
+    void keyWithATimestampWorksInTheHourThatOccursTwice(String definition) throws SQLException {
+        JobConnectionFactory inLocalTime = connectionsWithDaylightSavingTime();
+        executeSql(
+                "SET time_zone = '+00:00'",
+                "CREATE TABLE hits (id INT, n INT, visits INT, at "
+                        + definition.replace("NOT NULL", "NOT NULL DEFAULT '2000-01-01'") + ")",
+                "CREATE TABLE old_hits LIKE hits",
+                "INSERT INTO hits SELECT n % 2, n, 0, FROM_UNIXTIME(1761433200.25 + 15 * (n - 1)) FROM numbers");
+        ChangeTask update = new ChangeTask.Update("hits", "visits = visits + 1", "at < '2025-10-26 04:00'");
+        try (ChangeJob stopped = createJob(update, inLocalTime)) {
+            for (int chunk = 0; chunk < 6; chunk++) {
+                runOneChunk(stopped);
+            }
+        }
+        runToEnd(createJob(update, inLocalTime));
+        assertThat(countRows("hits WHERE visits = IF(n <= 960, 1, 0)")).isEqualTo(1_000);
+
+        runToEnd(createJob(new ChangeTask.Delete("hits", "n <= 500 AND n % 3 = 0", "old_hits"), inLocalTime));
+        assertThat(countRows("old_hits WHERE n % 3 = 0 AND FLOOR(UNIX_TIMESTAMP(at)) = 1761433200 + 15 * (n - 1)"))
+                .isEqualTo(166)
+                .isEqualTo(1_000 - countRows("hits"));
+
+        long belowAverage = countRows("hits WHERE n < (SELECT AVG(n) FROM hits)");
+        String needsKeyList = "n < (SELECT mean FROM (SELECT AVG(n) AS mean FROM hits) m)";
+        runToEnd(createJob(new ChangeTask.Delete("hits", needsKeyList, null), inLocalTime));
+        assertThat(countRows("hits")).isEqualTo(834 - belowAverage).isEqualTo(countRows("hits WHERE n > 550"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id INT PRIMARY KEY", "id INT", "id INT, KEY (at)"})
+    void moveKeepsTimesInTheHourThatOccursTwice(String key) throws SQLException {
+        JobConnectionFactory inLocalTime = connectionsWithDaylightSavingTime();
+        executeSql(
                 "CREATE TABLE events (" + key + ", at TIMESTAMP NULL)",
                 "CREATE TABLE old_events LIKE events",
                 "SET time_zone = '+00:00'",
                 "INSERT INTO events VALUES (1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'), (3, '2025-10-26 03:30')");
-        JobConnectionFactory inLocalTime = () -> {
-            Connection connection = connect();
-            Sql.execute(connection, "SET time_zone = 'Autumn'");
-            return connection;
-        };
-
         runToEnd(createJob(new ChangeTask.Delete("events", "at < '2025-10-26 04:00'", "old_events"), inLocalTime));
 
         assertThat(countRows("old_events WHERE (id, at) IN ((1, '2025-10-26 00:30'), (2, '2025-10-26 01:30'))"))

@@ -1,7 +1,6 @@
 package dev.freno.change.sql;
 
 import dev.freno.change.sql.Sql.Condition;
-import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -112,9 +111,7 @@ public final class IndexCursor {
     }
 
     private Condition comparisonCondition(int column, String sign, String value) {
-        return new Condition(
-                order.get(column).comparisonSql(sign),
-                List.of(new Parameter(order.get(column).sqlType(), value)));
+        return order.get(column).compareWith(sign, value);
     }
 
     private void readPage(

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,21 +105,25 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public Condition keyListCondition(List<Column> columns, List<RowKey> keys) {
-        List<Parameter> values = new ArrayList<>();
-        for (RowKey key : keys) {
-            for (int i = 0; i < columns.size(); i++) {
-                values.add(new Parameter(columns.get(i).sqlType(), key.parts().get(i)));
-            }
+        Column first = columns.get(0);
+        if (columns.size() == 1
+                && keys.stream()
+                        .allMatch(key -> first.findRepeatedHour(key.parts().get(0)) == null)) {
+            return new Condition(
+                    first.name() + " IN (" + String.join(", ", Collections.nCopies(keys.size(), "?")) + ")",
+                    keys.stream()
+                            .map(key ->
+                                    new Parameter(first.sqlType(), key.parts().get(0)))
+                            .toList());
         }
         // Use OR for a composite key, because MariaDB scans the whole table for (a, b) IN ((1, 2), …).
-        String one = columns.size() == 1
-                ? "?"
-                : columns.stream()
-                        .map(column -> column.comparisonSql("="))
-                        .collect(Collectors.joining(" AND ", "(", ")"));
-        String all = String.join(columns.size() == 1 ? ", " : " OR ", Collections.nCopies(keys.size(), one));
-        return new Condition(
-                columns.size() == 1 ? columns.get(0).name() + " IN (" + all + ")" : "(" + all + ")", values);
+        List<Condition> alternatives = new ArrayList<>();
+        for (RowKey key : keys) {
+            alternatives.add(Condition.allOf(IntStream.range(0, columns.size())
+                    .mapToObj(i -> columns.get(i).compareWith("=", key.parts().get(i)))
+                    .toList()));
+        }
+        return Condition.anyOf(alternatives);
     }
 
     @Override

@@ -24,9 +24,6 @@ final class MySqlIndexes {
     private static final String COLUMN_TYPES = "SELECT column_name, UPPER(data_type) AS type"
             + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?";
 
-    private static final String TIME_ZONE =
-            "SELECT IF(@@session.time_zone = 'SYSTEM', @@system_time_zone, @@session.time_zone)";
-
     /**
      * An index sorts {@code ENUM} and {@code SET} values by their internal numbers, but {@code <} compares them as
      * strings.
@@ -50,10 +47,8 @@ final class MySqlIndexes {
                         .add(row);
             }
         }
-        boolean repeatsHours =
-                types.containsValue("TIMESTAMP") && mayHaveDaylightSavingTime(Sql.queryString(connection, TIME_ZONE));
         List<Index> indexes = new ArrayList<>();
-        rowsByIndex.forEach((index, rows) -> indexes.add(toIndex(name, index, rows, types, repeatsHours)));
+        rowsByIndex.forEach((index, rows) -> indexes.add(toIndex(name, index, rows, types)));
         return indexes;
     }
 
@@ -68,12 +63,7 @@ final class MySqlIndexes {
                         && !"YES".equals(row.get("ignored")));
     }
 
-    private static Index toIndex(
-            String table,
-            String name,
-            List<Map<String, String>> rows,
-            Map<String, String> types,
-            boolean repeatsHours) {
+    private static Index toIndex(String table, String name, List<Map<String, String>> rows, Map<String, String> types) {
         Map<String, String> first = rows.get(0);
         boolean isPrimary = name.equals("PRIMARY");
         String title = isPrimary ? "the primary key" : "the index " + name;
@@ -90,7 +80,7 @@ final class MySqlIndexes {
                     row.getOrDefault("sub_part", "").isEmpty()
                             && row.getOrDefault("collation", "").equals(first.get("collation")),
                     cardinality.isEmpty() ? 0 : Long.parseLong(cardinality),
-                    unusableReason(title, table + "." + columnName(row), type, repeatsHours)));
+                    unusableReason(title, table + "." + columnName(row), type)));
         }
         boolean isUnique = "0".equals(first.get("non_unique")) && parts.size() == rows.size();
         return new Index(name, isPrimary, isUnique, List.copyOf(parts));
@@ -109,7 +99,7 @@ final class MySqlIndexes {
                 sqlType = Types.DECIMAL;
             }
             case "DATE", "DATETIME", "TIMESTAMP" -> {
-                text = "CAST(%s AS CHAR)";
+                text = type.equals("TIMESTAMP") ? RepeatedHour.SELECT_FORMAT : "CAST(%s AS CHAR)";
                 sqlType = Types.TIMESTAMP;
             }
             case "TIME", "YEAR" -> text = "CAST(%s AS CHAR)";
@@ -126,19 +116,10 @@ final class MySqlIndexes {
                 type.endsWith("INT"));
     }
 
-    private static String unusableReason(String index, String column, String type, boolean repeatsHours) {
+    private static String unusableReason(String index, String column, String type) {
         if (type.equals("FLOAT") || type.equals("DOUBLE")) {
             return index + " has " + column + ", which is " + type + ": freno cannot find rows by approximate values";
         }
-        if (type.equals("TIMESTAMP") && repeatsHours) {
-            return column + " is a TIMESTAMP in " + index + ", whose text repeats when daylight saving time ends."
-                    + " Connect with time_zone = '+00:00'";
-        }
         return "";
-    }
-
-    /** Returns whether a time zone may have daylight saving time, so that one hour of local time occurs twice. */
-    static boolean mayHaveDaylightSavingTime(String zone) {
-        return !zone.matches("[+-]\\d\\d:\\d\\d|UTC|GMT|Etc/.*");
     }
 }

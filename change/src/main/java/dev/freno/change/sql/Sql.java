@@ -51,6 +51,11 @@ public final class Sql {
             return joinWithOperator(" AND ", List.of(this, other));
         }
 
+        /** Combines one or more conditions with {@code AND}. */
+        static Condition allOf(List<Condition> terms) {
+            return joinWithOperator(" AND ", terms);
+        }
+
         /** Combines one or more conditions with {@code OR}. */
         public static Condition anyOf(List<Condition> alternatives) {
             return joinWithOperator(" OR ", alternatives);

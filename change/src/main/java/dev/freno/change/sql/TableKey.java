@@ -77,9 +77,21 @@ public final class TableKey {
             return castType.isEmpty() ? "?" : "CAST(? AS " + castType + ")";
         }
 
-        /** Builds a comparison of this column with a parameter, such as {@code id > ?}. */
-        String comparisonSql(String sign) {
-            return name + " " + customOperators.getOrDefault(sign, sign) + " " + bindPlaceholder();
+        /** Builds a comparison of this column with a value from {@link #readValue}, such as {@code id > ?}. */
+        Condition compareWith(String sign, String value) {
+            RepeatedHour repeated = findRepeatedHour(value);
+            return repeated == null
+                    ? new Condition(
+                            name + " " + customOperators.getOrDefault(sign, sign) + " " + bindPlaceholder(),
+                            List.of(new Parameter(sqlType, value)))
+                    : new Condition(
+                            repeated.comparisonSql(name, sign),
+                            List.of(new Parameter(Types.DECIMAL, repeated.unixTime())));
+        }
+
+        /** Returns null unless a value is a MySQL {@code TIMESTAMP} whose local time occurs twice. */
+        @Nullable RepeatedHour findRepeatedHour(String value) {
+            return sqlType == Types.TIMESTAMP ? RepeatedHour.parse(value) : null;
         }
     }
 
@@ -266,8 +278,9 @@ public final class TableKey {
     }
 
     private String comparisonSql(int column, String sign, RowKey key, List<Parameter> values) {
-        values.add(bindParameterForColumn(column, key));
-        return columns.get(column).comparisonSql(sign);
+        Condition comparison = columns.get(column).compareWith(sign, key.parts().get(column));
+        values.addAll(comparison.values());
+        return comparison.sql();
     }
 
     private Parameter bindParameterForColumn(int column, RowKey key) {

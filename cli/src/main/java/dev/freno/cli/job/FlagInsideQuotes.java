@@ -26,7 +26,8 @@ final class FlagInsideQuotes {
 
     /** Matches a limiting flag, also after other flags, as in {@code --quiet --name purge --dry-run}. */
     private static final Pattern FLAGS = Pattern.compile(
-            "(--[a-z-]++([= ]++[^\\s-]\\S*+)? ++){0,30}?" + LIMITING_FLAG, Pattern.CASE_INSENSITIVE | Pattern.MULTILINE);
+            "(--[a-z-]++([= ]++[^\\s-]\\S*+)? ++){0,30}?" + LIMITING_FLAG,
+            Pattern.CASE_INSENSITIVE | Pattern.MULTILINE);
 
     private FlagInsideQuotes() {}
 

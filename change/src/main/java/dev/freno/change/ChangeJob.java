@@ -86,6 +86,7 @@ public final class ChangeJob implements AutoCloseable {
     private static final int VALIDATION_SECONDS = 5;
 
     private final ChangeTask task;
+    private final @Nullable GuardedPlan checkedPlan;
     private final Options options;
     private final JobConnectionFactory sessions;
     private final Consumer<String> notices;
@@ -126,7 +127,22 @@ public final class ChangeJob implements AutoCloseable {
      * @param notices receives messages for the user, such as the warning that a table cannot roll back
      */
     public ChangeJob(ChangeTask task, Options options, JobConnectionFactory sessions, Consumer<String> notices) {
+        this(task, null, options, sessions, notices);
+    }
+
+    /**
+     * Creates a run of a job that has been checked as part of a script.
+     *
+     * @param checkedPlan the plan that this check has made, with the same flags; null to plan the job in the first step
+     */
+    public ChangeJob(
+            ChangeTask task,
+            @Nullable GuardedPlan checkedPlan,
+            Options options,
+            JobConnectionFactory sessions,
+            Consumer<String> notices) {
         this.task = task;
+        this.checkedPlan = checkedPlan;
         this.options = options;
         this.sessions = sessions;
         this.notices = notices;
@@ -240,7 +256,9 @@ public final class ChangeJob implements AutoCloseable {
         transactions.connect();
         confirmEarlierJobs(false);
         if (planned == null) {
-            planned = PlannedJob.create(transactions, task, options.flags(), notices);
+            planned = checkedPlan == null
+                    ? PlannedJob.create(transactions, task, options.flags(), notices)
+                    : PlannedJob.adopt(transactions, checkedPlan, notices);
         }
         transactions.connection().setAutoCommit(true);
         return planned;

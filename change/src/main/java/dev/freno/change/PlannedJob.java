@@ -16,23 +16,27 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A job's plan, together with the definitions of the tables for which the plan was made.
+ * The plan that a run of a job follows, with the guard for the definitions of its tables.
  *
  * @param canRollBack whether all tables that the job changes are transactional
  */
 record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
-    /** Plans a job, and warns of cascades and of tables that cannot roll back. */
+    /** Plans a job, and then calls {@link #adopt}. */
     static PlannedJob create(TransactionRunner transactions, ChangeTask task, JobFlags flags, Consumer<String> notices)
+            throws SQLException {
+        Connection connection = transactions.connection();
+        connection.setAutoCommit(true);
+        ChangePlan plan = ChangePlan.of(connection, transactions.dialect(), task, flags);
+        return adopt(transactions, GuardedPlan.of(connection, plan, flags), notices);
+    }
+
+    /** Takes a plan for a run of its job, and warns of cascades and of tables that cannot roll back. */
+    static PlannedJob adopt(TransactionRunner transactions, GuardedPlan guarded, Consumer<String> notices)
             throws SQLException {
         Connection connection = transactions.connection();
         Dialect dialect = transactions.dialect();
         connection.setAutoCommit(true);
-        ChangePlan plan = ChangePlan.of(connection, dialect, task, flags);
-        SchemaGuard schema = new SchemaGuard(connection, dialect, plan);
-        if (plan.copying().copiesAndDeletes()) {
-            // The guard cannot notice a migration that ended just before its creation. A move would then lose data.
-            plan = ChangePlan.of(connection, dialect, plan.job(), flags);
-        }
+        ChangePlan plan = guarded.plan;
         boolean canRollBack = true;
         for (String table : plan.tables()) {
             String engine = dialect.findNonTransactionalEngine(connection, table);
@@ -43,7 +47,7 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
             }
         }
         describeCascades(transactions, plan).forEach(notices);
-        return new PlannedJob(plan, schema, canRollBack);
+        return new PlannedJob(plan, guarded.schema, canRollBack);
     }
 
     private static List<String> describeCascades(TransactionRunner transactions, ChangePlan plan) throws SQLException {

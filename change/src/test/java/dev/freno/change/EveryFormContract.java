@@ -7,11 +7,17 @@ import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.script.Script;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedMethod;
+import jdk.jfr.consumer.RecordingFile;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the same job through each form in which users can give it. A check that only one form passes fails here. */
 interface EveryFormContract {
@@ -130,5 +136,66 @@ interface EveryFormContract {
                 "WITH found AS (" + rows + ") INSERT INTO customers SELECT * FROM found" + conflict);
 
         assertThat(database().countRows("customers")).isZero();
+    }
+
+    /** Counts calls with the method tracing of JDK 25, so that the engine needs no counters. */
+    @Test
+    default void simpleDeleteIsParsedOnceAndPlannedOnce(@TempDir Path directory) throws Exception {
+        createOrders();
+        for (ChangeTask input : List.of(
+                new ChangeTask.Statements(null, List.of("delete from items -- the oldest\n  where id <= 300;")),
+                new ChangeTask.Delete("items", "id <= 600", null))) {
+            Path calls = directory.resolve("calls.jfr");
+            try (Recording recording = new Recording()) {
+                recording
+                        .enable("jdk.MethodTrace")
+                        .with(
+                                "filter",
+                                "dev.freno.change.syntax.SqlParser::expectEnd;dev.freno.change.plan.JobPlanner::plan")
+                        .withoutStackTrace();
+                recording.start();
+                Script.Job checked =
+                        Script.validate(input, database()::connect).jobs().get(0);
+                ChangeJob.Options options =
+                        new ChangeJob.Options("purge " + input.hashCode(), null, Duration.ofSeconds(1), 100);
+                try (ChangeJob job =
+                        new ChangeJob(checked.task(), checked.plan(), options, database()::connect, notice -> {})) {
+                    assertThat(ConcurrentWritesFixture.runToEnd(job).changed()).isEqualTo(300);
+                }
+                recording.stop();
+                recording.dump(calls);
+            }
+
+            assertThat(RecordingFile.readAllEvents(calls))
+                    .filteredOn(call -> call.getEventType().getName().equals("jdk.MethodTrace"))
+                    .extracting(call -> call.<RecordedMethod>getValue("method")
+                            .getType()
+                            .getName()
+                            .replaceFirst(".*\\.", ""))
+                    .as(input.toString())
+                    .containsExactlyInAnyOrder("SqlParser", "JobPlanner");
+        }
+    }
+
+    @Test
+    default void migrationBetweenTheCheckAndTheFirstChunkIsNoticed() throws SQLException {
+        createOrders();
+        database().executeSql("DROP TABLE items");
+        Script.Job checked = Script.validate(new ChangeTask.Delete("orders", "true", "old_orders"), database()::connect)
+                .jobs()
+                .get(0);
+        database()
+                .executeSql(
+                        "ALTER TABLE old_orders ADD note INT",
+                        "ALTER TABLE orders ADD note INT",
+                        "UPDATE orders SET note = id");
+
+        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofSeconds(1), 100);
+        try (ChangeJob job =
+                new ChangeJob(checked.task(), checked.plan(), options, database()::connect, notice -> {})) {
+            ConcurrentWritesFixture.runToEnd(job);
+        }
+
+        assertThat(database().countRows("old_orders WHERE note = id")).isEqualTo(1_000);
     }
 }

@@ -118,7 +118,8 @@ final class StepwiseJobRunner implements AutoCloseable {
             JobConnectionFactory withSettings = run.beginNextJob(jobName, sessions);
             ChangeJob.Options options =
                     new ChangeJob.Options(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
-            return new ChangeJob(script.jobs().get(startedJobs++).task(), options, withSettings, _ -> {});
+            Script.Job job = script.jobs().get(startedJobs++);
+            return new ChangeJob(job.task(), job.plan(), options, withSettings, _ -> {});
         }
 
         @Override

@@ -69,7 +69,7 @@ public final class ChunkCostProbe {
     public static List<String> findWarnings(Connection connection, ChangePlan plan) throws SQLException {
         if (!plan.key().isUnique()
                 || !plan.key().supportsKeysetPagination()
-                || plan.statements().stream().noneMatch(ChunkSql::readsSeveralTables)) {
+                || plan.job().changes().stream().noneMatch(ChunkSql::readsSeveralTables)) {
             return List.of();
         }
         connection.setAutoCommit(false);

@@ -56,7 +56,7 @@ public final class ChunkSql {
         ChangeWithWhereClause matching = plan.matching();
         this.key = plan.key();
         this.alias = matching == null ? "" : matching.alias();
-        boolean joins = plan.statements().stream().anyMatch(ChunkSql::readsSeveralTables);
+        boolean joins = plan.job().changes().stream().anyMatch(ChunkSql::readsSeveralTables);
         this.joinsOnPostgres = joins && dialect instanceof PostgreSqlDialect;
         TableDefinitions tables = new TableDefinitions(connection, dialect);
         if (!joins || !key.isUnique()) {

@@ -1,5 +1,6 @@
 package dev.freno.change.script;
 
+import dev.freno.change.GuardedPlan;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.plan.JobFlags;
 import dev.freno.change.plan.ParsedJob;
@@ -8,11 +9,11 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated input of {@code freno change}, as a list of jobs that {@link ScriptRun} runs in order.
- *
- * <p>Immutable.
+ * <p>For one run, because the first job has its plan.
  *
  * @param finalStatements the side statements after the last job
  * @param notices messages for the user, to print before the first job
@@ -43,7 +44,8 @@ public record Script(
     /**
      * One job of a script: a single statement, a move (copy and delete), or all statements that contain
      * {@code {chunk}}.
-     *
+     * @param plan the plan to run; null if the job must be planned again when it starts. That is so after an earlier job,
+     *     which changes the rows that some checks search, and with user variables, whose values a resumed job restores
      * @param settings the {@code SET} and {@code COMMIT} statements between the previous job and this job
      * @param sideStatements the side statements between the previous job and this job
      * @param identity a hash of the script up to and including this job, from which the job's name is derived. A later
@@ -54,6 +56,7 @@ public record Script(
      */
     public record Job(
             ParsedJob task,
+            @Nullable GuardedPlan plan,
             List<SqlTemplate> settings,
             List<SideStatement> sideStatements,
             String identity,

@@ -154,7 +154,7 @@ final class ScriptCheck {
     /** Parses a statement. If it is not in freno's grammar, the server's error is more helpful, if there is one. */
     private SqlStatement parse(int index) throws SQLException {
         try {
-            return script.written().get(index).tree();
+            return script.parse(index);
         } catch (RefusedException unknown) {
             if (unknown.reason() == Reason.UNSUPPORTED_SYNTAX) {
                 askServer(index);

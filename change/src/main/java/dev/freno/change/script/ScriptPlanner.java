@@ -1,5 +1,6 @@
 package dev.freno.change.script;
 
+import dev.freno.change.GuardedPlan;
 import dev.freno.change.checkpoint.JobsTable;
 import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.plan.ChangePlan;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the input of {@code freno change} into jobs. If the input is refused, the suggested replacement SQL is not
@@ -149,7 +151,7 @@ final class ScriptPlanner {
             return;
         }
         ChangePlan plan = planParsedJob(form.toJob());
-        addJob(plan.job(), "", statements, warnings(plan, last));
+        addJob(plan.job(), plan, "", statements, warnings(plan, last));
     }
 
     private ChangePlan planParsedJob(ParsedJob job) throws SQLException {
@@ -213,9 +215,17 @@ final class ScriptPlanner {
         ServerCheck.requireValid(connection(), script, index);
     }
 
-    private void addJob(ParsedJob task, String jobIdentity, List<SqlTemplate> changes, List<String> warnings) {
+    private void addJob(
+            ParsedJob task,
+            @Nullable ChangePlan plan,
+            String jobIdentity,
+            List<SqlTemplate> changes,
+            List<String> warnings)
+            throws SQLException {
+        boolean runsAsChecked = !isAdvice && jobs.isEmpty() && !SessionSettings.assignsVariables(pendingSettings);
         jobs.add(new Job(
                 task,
+                plan != null && runsAsChecked ? GuardedPlan.of(connection(), plan, flags) : null,
                 List.copyOf(pendingSettings),
                 List.copyOf(pendingSideStatements),
                 jobIdentity,
@@ -296,7 +306,7 @@ final class ScriptPlanner {
                     .changedTables()
                     .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
         }
-        addJob(Objects.requireNonNull(task), hashStatementsUpTo(end), statements.subList(start, end), warnings);
+        addJob(Objects.requireNonNull(task), plan, hashStatementsUpTo(end), statements.subList(start, end), warnings);
     }
 
     private void checkTextAsWritten(int start, int end) throws SQLException {
@@ -363,7 +373,7 @@ final class ScriptPlanner {
             ChangePlan plan = planParsedJob(ParsedJob.ofStatementsWithChunk(task, executed));
             SqlTemplate last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
-            addJob(plan.job(), identity, changes, warnings(plan, last));
+            addJob(plan.job(), plan, identity, changes, warnings(plan, last));
         } catch (RefusedException refused) {
             throw new RefusedException(refused.reason(), refused.explanation(), plain);
         } catch (SQLException refused) {

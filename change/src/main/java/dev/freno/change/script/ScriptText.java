@@ -1,7 +1,10 @@
 package dev.freno.change.script;
 
+import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.OptimizerHints;
+import dev.freno.change.syntax.SqlStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -101,6 +104,21 @@ record ScriptText(List<SqlTemplate> written, List<SqlTemplate> statements, boole
         return !script.isPostgres()
                 && (script.isKeyword(start, Set.of("IF", "CASE", "WHILE", "REPEAT", "LOOP", "FOR", "DECLARE"))
                         || (script.tokenEquals(start, "BEGIN") && script.tokenEquals(start + 1, "NOT")));
+    }
+
+    /**
+     * Returns the tree of a statement, which the statement's job then shares.
+     *
+     * @throws RefusedException with the line in the script, if the statement is not in freno's grammar
+     */
+    SqlStatement parse(int statement) {
+        OptimizerHints.check(written.get(statement));
+        try {
+            return statements.get(statement).tree();
+        } catch (RefusedException unknown) {
+            // Only the text with its line breaks shows the line of the unknown token.
+            return written.get(statement).tree();
+        }
     }
 
     int size() {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Checks MySQL's optimizer hints. freno drops them like other comments, which is only right for hints that merely
  * choose a query plan. {@code SET_VAR(foreign_key_checks = OFF)}, for example, changes which rows are deleted.
  */
-final class OptimizerHints {
+public final class OptimizerHints {
     /** The hints that only choose a plan or limit the time, without the prefix {@code NO_}. */
     private static final Set<String> PLAN_HINTS = TokenCursor.words("""
             BKA BNL DERIVED_CONDITION_PUSHDOWN GROUP_INDEX HASH_JOIN ICP INDEX INDEX_MERGE JOIN_FIXED_ORDER JOIN_INDEX
@@ -28,7 +28,8 @@ final class OptimizerHints {
 
     private OptimizerHints() {}
 
-    static void check(SqlTemplate statement) {
+    /** Refuses a statement, as written with its comments, if a hint can change its result. */
+    public static void check(SqlTemplate statement) {
         for (String hints : statement.syntax.optimizerHints(statement.toString())) {
             Matcher hint = HINT.matcher(hints);
             while (hint.find()) {

@@ -137,8 +137,8 @@ abstract class ScriptContract {
             runSideStatements(run);
             String name = "test " + tests + " " + next.identity().hashCode();
             ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
-            try (ChangeJob job =
-                    new ChangeJob(next.task(), options, run.beginNextJob(name, this::connect), notice -> {})) {
+            try (ChangeJob job = new ChangeJob(
+                    next.task(), next.plan(), options, run.beginNextJob(name, this::connect), notice -> {})) {
                 if (!runJobSteps(job, finished.size() == stopInJob)) {
                     return false;
                 }

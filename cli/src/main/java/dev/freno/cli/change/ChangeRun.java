@@ -210,6 +210,7 @@ public final class ChangeRun {
     private ChangeJob newJob(JobList.PreparedJob job) {
         return new ChangeJob(
                 job.work().task(),
+                job.plan(),
                 new ChangeJob.Options(
                         job.name(), commandStartNanos, change.timing().chunkTime(), 0, change.jobFlags()),
                 job.sessions(),

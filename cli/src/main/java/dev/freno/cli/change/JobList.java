@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
+import dev.freno.change.GuardedPlan;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.script.Script;
 import dev.freno.change.script.ScriptRun;
@@ -43,6 +44,7 @@ final class JobList {
      */
     record PreparedJob(
             ChangeSettings work,
+            @Nullable GuardedPlan plan,
             JobConnectionFactory sessions,
             @Nullable String name) {}
 
@@ -197,7 +199,7 @@ final class JobList {
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
         JobConnectionFactory sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
         currentWork = change.withTask(job.task());
-        return new PreparedJob(currentWork, sessions, name);
+        return new PreparedJob(currentWork, job.plan(), sessions, name);
     }
 
     /** Returns the settings and the statements of the job that was prepared last. */

@@ -562,7 +562,9 @@ paths:
         schema: {type: number, minimum: 0}
       - name: metric
         in: query
-        description: The metric to which the threshold applies, if the store has several; by default the first metric
+        description: >-
+          The metric to which the threshold applies. By default, that is the first metric that is neither only watched nor
+          the lag of a store whose only host is the primary
         schema: {type: string}
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'

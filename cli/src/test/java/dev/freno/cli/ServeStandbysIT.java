@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static dev.freno.cli.ServedDatabase.PASSWORD;
 import static dev.freno.lab.Eventually.eventually;
 
@@ -70,6 +71,15 @@ class ServeStandbysIT {
                 freno.start();
             }
             freno.awaitAllowed();
+        }
+    }
+
+    /** Regression: what-if replayed the metric lag, which has only the primary, and found nothing to change. */
+    @Test
+    void whatIfReplaysTheLagOfTheStandbys() {
+        try (ServedDatabase freno = serve(primary.port())) {
+            freno.awaitAllowed();
+            assertThat(freno.simulatedMetric()).isEqualTo("standbys");
         }
     }
 

@@ -84,6 +84,11 @@ final class ServedDatabase implements AutoCloseable {
         return get("/explain/job/" + store);
     }
 
+    /** Returns the metric to which {@code freno what-if} applies a threshold by default. */
+    String simulatedMetric() {
+        return get("/what-if/" + store + "?threshold=1&from=-1m").getString("Metric");
+    }
+
     private static boolean isAllowed(JsonObject answer) {
         return answer.getInteger("StatusCode", 0) == 200;
     }

@@ -73,7 +73,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
     @Option(
             names = "--metric",
             paramLabel = "NAME",
-            description = "Metric, if the store has several (default: the first).")
+            description = "Metric, if the store has several (default: the one that holds its jobs).")
     private @Nullable String metric;
 
     @Override
@@ -95,10 +95,19 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
         return buildRequest();
     }
 
+    /** Returns the metric that the node simulates if the request names none, from a simulation of one step. */
+    private String findDefaultMetric(NodeClient node) throws IOException {
+        NodeRequest request = CheckFlags.buildStoreRequest("/what-if", store)
+                .withParameter("threshold", 1)
+                .withParameter("from", "-" + STEP_MILLIS / 1_000 + "s");
+        return ThresholdSimulationResponse.fromJson(node.fetchJson(request.toString()))
+                .metric();
+    }
+
     /** Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. */
     private String suggestThreshold(NodeClient node) throws IOException {
         List<Double> values = new ArrayList<>();
-        String name = metric;
+        String name = metric == null ? findDefaultMetric(node) : metric;
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
         for (long remainingSteps = Math.ceilDiv(since.toMillis(), STEP_MILLIS);
                 remainingSteps > 0;
@@ -111,7 +120,6 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
                     .withParameter("points", steps)
                     .withParameter("hosts", false);
             for (MetricHistory series : MetricHistory.listFromJson(node.fetchJson(request.toString()))) {
-                name = name == null ? series.name() : name;
                 if (series.name().equals(name)) {
                     series.values().stream()
                             .filter(value -> value != null && value > 0)
@@ -123,7 +131,7 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
         if (values.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "nothing above 0 is recorded of " + (metric == null ? store : metric + " on " + store)
+                    "nothing above 0 is recorded of " + (name.equals("default") ? store : name + " on " + store)
                             + " in this period, so freno cannot suggest a threshold");
         }
         values.sort(null);

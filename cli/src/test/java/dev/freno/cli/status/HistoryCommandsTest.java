@@ -60,8 +60,9 @@ class HistoryCommandsTest {
     void whatIfSuggestReadsADayOfHistoryInTenSecondSteps() {
         try (FakeFreno node = FakeFreno.ofThisImplementation()
                 .respondWith("/history/stores/mysql/main1", """
-                        {"Metrics": [{"Name": "lag", "Values": [0, null, 0.31, 0.2]}, {"Name": "busy", "Values": [40]}]}""")
-                .respondWith("/what-if/mysql/main1", "{}")) {
+                        {"Metrics": [{"Name": "lag", "Values": [0]}, {"Name": "standbys", "Values": [0, null, 0.31, 0.2]},
+                                     {"Name": "busy", "Values": [40]}]}""")
+                .respondWith("/what-if/mysql/main1", "{\"Metric\": \"standbys\"}")) {
             CommandNode.runWithoutServer("what-if", "--store", "main1", "--suggest", "--json", "--server", node.url());
 
             assertThat(node.receivedReadRequests().getLast()).startsWith("/what-if/mysql/main1?threshold=0.31&");

@@ -1,5 +1,6 @@
 package dev.freno.server.features.history;
 
+import dev.freno.server.stores.report.StoreReport;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
@@ -141,6 +142,12 @@ public final class HistoryRoutes {
 
     @Nullable LiveStore findStore(RouteRequest call) {
         return node.stores().findStore(call.pathParameter("storeType"), call.pathParameter("storeName"));
+    }
+
+    /** Returns the name of the metric to which a threshold applies if the request names none. */
+    String mainMetricOf(LiveStore store) {
+        StoreReport report = node.reports().apply(store.key());
+        return (report == null ? store.state().spec().metrics().getFirst() : report.mainMetric()).name();
     }
 
     RequestRejectedException unknownStoreError(String name) {

@@ -71,13 +71,13 @@ public final class ThrottledTimeRoutes {
             throw RequestRejectedException.badRequest("the threshold to try is missing: add threshold=0.5");
         }
         List<MetricSpec> metrics = live.state().spec().metrics();
-        String wanted = call.queryParameter("metric");
+        String named = call.queryParameter("metric");
+        String wanted = named == null || named.isEmpty() ? history.mainMetricOf(live) : named;
         MetricSpec metric = metrics.stream()
-                .filter(spec ->
-                        wanted == null || wanted.isEmpty() || spec.name().equals(wanted))
+                .filter(spec -> spec.name().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> RequestRejectedException.badRequest(
-                        RequestRejectedException.quoteAndTruncate(String.valueOf(wanted)) + " is no metric of "
+                        RequestRejectedException.quoteAndTruncate(wanted) + " is no metric of "
                                 + name + ", which has "
                                 + String.join(
                                         ", ",

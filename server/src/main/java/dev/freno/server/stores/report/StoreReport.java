@@ -198,6 +198,31 @@ public record StoreReport(
                         .toList();
     }
 
+    /**
+     * Returns the metric that holds the store's jobs as a rule. That is the first metric, unless it is only watched, or
+     * is the lag of a store whose only host is the primary. Then it is the next one, preferably in the same unit, such as
+     * {@code standbys} on PostgreSQL.
+     */
+    public MetricSpec mainMetric() {
+        List<MetricSpec> metrics = state.spec().metrics();
+        List<MetricSpec> holding = metrics.stream()
+                .filter(metric -> !metric.watchOnly() && !isLagOfPrimaryAlone(metric))
+                .toList();
+        return holding.stream()
+                .filter(metric -> Objects.equals(metric.unit(), metrics.getFirst().unit()))
+                .findFirst()
+                .orElse(holding.isEmpty() ? metrics.getFirst() : holding.getFirst());
+    }
+
+    private boolean isLagOfPrimaryAlone(MetricSpec metric) {
+        List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
+        return diagnosis != null
+                && "s".equals(metric.unit())
+                && metric.probeTarget() == MetricSpec.ProbeTarget.REPLICAS
+                && readings.size() == 1
+                && Set.of(readings.getFirst().host()).containsAll(replicationSources);
+    }
+
     /** Returns one host's reading of a metric; null if the metric does not have that host. */
     public @Nullable HostReading hostReading(MetricSpec metric, @Nullable InstanceKey host) {
         return hosts.get(state.spec().metrics().indexOf(metric)).stream()

@@ -885,6 +885,10 @@ components:
       properties:
         StatusCode: {type: integer, description: The status of the answer}
         Message: {type: string, description: 'The error message, or `OK`'}
+        SuggestedStore: {$ref: '#/components/schemas/SuggestedStore'}
+    SuggestedStore:
+      type: string
+      description: If the requested store does not exist, the only store with that name and another type, as `type/name`
     Done:
       type: object
       required: [StatusCode, Message]
@@ -927,6 +931,7 @@ components:
           type: string
           description: The store that refuses the check, which may be a required store; absent for 200
         Reason: {$ref: '#/components/schemas/Reason', description: 'The reason for the status, as a code for programs'}
+        SuggestedStore: {$ref: '#/components/schemas/SuggestedStore'}
         Host: {type: string, description: 'The host that has the reported value or failure, as `host:port`'}
         Metric:
           type: string
@@ -969,6 +974,7 @@ components:
         Reason: {$ref: '#/components/schemas/Reason'}
         Text: {type: string, description: 'The answer in a sentence, to paste into a chat'}
         Advice: {type: string, description: 'What to do about a refusal'}
+        SuggestedStore: {$ref: '#/components/schemas/SuggestedStore'}
         Steps:
           type: array
           description: The steps of the decision, in order

@@ -83,6 +83,7 @@ type Permission struct {
 type answer struct {
 	StatusCode                              int
 	Reason, Message, Host, Rule, RuleReason string
+	SuggestedStore                          string
 	Value, Threshold, AgeMillis, Load       float64
 	Dependencies                            []answer
 
@@ -278,6 +279,8 @@ func (a *answer) valid() time.Duration {
 func (a *answer) why() string {
 	message, hint := a.Message, a.Host
 	switch {
+	case a.SuggestedStore != "":
+		return "there is no such store; write " + a.SuggestedStore
 	case a.Reason == "NO_SUCH_STORE":
 		return "there is no such store"
 	case a.Rule != "":

@@ -142,7 +142,8 @@ export class Permission {
 }
 
 /**
- * @typedef {{ StatusCode?: number, Reason?: string, Message?: string, Host?: string, Rule?: string, RuleReason?: string }} Reasons
+ * @typedef {{ StatusCode?: number, Reason?: string, Message?: string, Host?: string, Rule?: string, RuleReason?: string,
+ *   SuggestedStore?: string }} Reasons
  * @typedef {{ Value?: number, Threshold?: number, AgeMillis?: number, Load?: number, Dependencies?: Body[] }} Measured
  * @typedef {Reasons & Measured} Body
  * @typedef {{ status: number, retryAfter: string, body: Body, millisValid: number }} Answer
@@ -268,7 +269,7 @@ function login({ username, password }) {
 /** @param {Answer} refusal */
 function why({ status, body }) {
   if (body.Reason === "NO_SUCH_STORE") {
-    return "there is no such store";
+    return `there is no such store${body.SuggestedStore ? `; write ${body.SuggestedStore}` : ""}`;
   }
   const message = body.Rule ? `held by the rule for ${body.Rule}` : body.Message;
   const hint = body.RuleReason ?? (status === 401 ? "FRENO_TOKEN" : body.Host);

@@ -211,7 +211,7 @@ def _no_answer(why: str, status: int = 0) -> _Answer:
 def _why(refusal: _Answer) -> str:
     body = refusal.body
     if body.get("Reason") == "NO_SUCH_STORE":
-        return "there is no such store"
+        return "there is no such store" + (f"; write {body['SuggestedStore']}" if "SuggestedStore" in body else "")
     if "Rule" in body:
         return f"held by the rule for {body['Rule']}" + (f" ({body['RuleReason']})" if "RuleReason" in body else "")
     hint = "FRENO_TOKEN" if refusal.status == 401 else body.get("Host")

@@ -201,6 +201,7 @@ module Freno
     end
 
     def why(status, body)
+      return "there is no such store; write #{body['SuggestedStore']}" if body["SuggestedStore"]
       return "there is no such store" if body["Reason"] == "NO_SUCH_STORE"
 
       message = body["Rule"] ? "held by the rule for #{body['Rule']}" : body["Message"]

@@ -249,7 +249,8 @@ sub _sentence {
     $hint = 'FRENO_TOKEN' if $refusal->{status} == 401;
     ( $why, $hint ) = ( "held by the rule for $refusal->{Rule}", $refusal->{RuleReason} ) if $refusal->{Rule};
     $why = 'there is no such store' if ( $refusal->{Reason} || '' ) eq 'NO_SUCH_STORE';
-    $why .= " ($hint)" if $hint;
+    $why .= "; write $refusal->{SuggestedStore}" if $refusal->{SuggestedStore};
+    $why .= " ($hint)"                           if $hint;
     $why =~ s/\s+/ /g;
     return "freno: $self->{app} must wait on $refusal->{store}: $why\n";
 }

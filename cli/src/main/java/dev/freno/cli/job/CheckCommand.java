@@ -1,8 +1,11 @@
 package dev.freno.cli.job;
 
+import java.time.Duration;
+import java.io.IOException;
+import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient.NodeResponse;
-import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
+import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.CheckResponse;
@@ -20,13 +23,13 @@ import picocli.CommandLine.Mixin;
             "2:wrong arguments, or the login is missing, is wrong or lacks the right",
             "3:no node answers, so it must wait"
         })
-public final class CheckCommand extends SingleRequestCommand {
+public final class CheckCommand extends AnswerPrintingCommand {
     @Mixin
     private CheckFlags job = new CheckFlags();
 
     @Override
-    protected NodeRequest buildRequest() {
-        return job.buildRequest("/check");
+    protected NodeResponse sendRequest(NodeClient node) throws IOException {
+        return job.sendRequest(node, "/check", Duration.ZERO);
     }
 
     @Override

@@ -45,9 +45,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     /** Sends one check, and returns the exit code that corresponds to the answer. */
     final int sendCheck(NodeClient node, Duration wait) {
         try {
-            NodeRequest target =
-                    job.buildRequest("/check").withParameter("wait", wait.isZero() ? null : wait.toMillis() + "ms");
-            NodeResponse answer = node.sendRequest("GET", target.toString(), wait);
+            NodeResponse answer = job.sendRequest(node, "/check", wait);
             CheckResponse check = CheckResponse.fromJson(answer.fields());
             String reason = DisplayFormat.nullToEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {

@@ -1,5 +1,7 @@
 package dev.freno.cli.migration;
 
+import dev.freno.cli.request.StoreArgument;
+import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.command.Signals;
 import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeClient;
@@ -128,7 +130,14 @@ public final class CompareCommand extends NodeCommand {
      */
     private List<CheckComparison> planComparisons(NodeClient node, NodeClient other, List<ThrottleOrSkipRule> rules)
             throws IOException {
-        List<String> storesToCheck = stores;
+        List<String> storesToCheck = new ArrayList<>();
+        for (String name : stores) {
+            StoreArgument store = new StoreArgument(name);
+            if (!name.contains("/")) {
+                var _ = store.sendRequest(node, typed -> CheckFlags.buildRequest("/check", ANY_APP, typed), Duration.ZERO);
+            }
+            storesToCheck.add(store.name());
+        }
         if (storesToCheck.isEmpty()) {
             // Use the stores of both nodes, so that a store which one node lacks shows up as a difference.
             TreeSet<String> storeNames =

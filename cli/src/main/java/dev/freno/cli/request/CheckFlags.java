@@ -1,5 +1,8 @@
 package dev.freno.cli.request;
 
+import java.time.Duration;
+import dev.freno.cli.request.NodeClient.NodeResponse;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.responses.CheckResponse;
 import java.net.HttpURLConnection;
@@ -21,17 +24,29 @@ public final class CheckFlags {
             names = {"-s", "--store"},
             paramLabel = "STORE",
             required = true,
-            description = "Store to write to, for example main1 or postgresql/orders.")
+            description = "Store to write to, for example main1; with its type, as in postgresql/orders, if two stores have the name.")
     private String store = "";
 
     @Option(names = "--low-priority", description = "Ask with low priority.")
     private boolean low;
 
+    private @Nullable StoreArgument resolvedStore;
+
     /**
-     * Builds the request for the app and the store of the command line, such as {@code /check/archiver/mysql/main1}.
+     * Sends the request for the app and the store of the command line, such as {@code /check/archiver/mysql/main1}.
+     *
+     * @param wait how long the node may hold the request until the app may write
      */
-    public NodeRequest buildRequest(String path) {
-        return buildRequest(path, app, store).withParameter("p", low ? "low" : null);
+    public NodeResponse sendRequest(NodeClient node, String path, Duration wait) throws NoAnswerException {
+        if (resolvedStore == null) {
+            resolvedStore = new StoreArgument(store);
+        }
+        return resolvedStore.sendRequest(
+                node,
+                name -> buildRequest(path, app, name)
+                        .withParameter("p", low ? "low" : null)
+                        .withParameter("wait", wait.isZero() ? null : wait.toMillis() + "ms"),
+                wait);
     }
 
     /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */
@@ -69,7 +84,8 @@ public final class CheckFlags {
             case "OK", "THRESHOLD_EXCEEDED" ->
                 host + " is at " + formatNumber(check.value()) + ", the threshold is "
                         + formatNumber(check.threshold());
-            case "NO_SUCH_STORE" -> "there is no such store";
+            case "NO_SUCH_STORE" -> "there is no such store"
+ + (check.suggestedStore() == null ? "" : "; write " + check.suggestedStore());
             case "APP_DENIED", "EXEMPT" ->
                 (reason.equals("EXEMPT")
                                 ? "the app is exempted by the rule for "

@@ -96,17 +96,24 @@ public abstract class NodeCommand extends FrenoCommand {
         };
     }
 
-    /** A command that sends one request to a node, and prints the answer as text or JSON. */
-    public abstract static class SingleRequestCommand extends NodeCommand {
+    /** A command whose request follows from its arguments alone. */
+    public abstract static class SingleRequestCommand extends AnswerPrintingCommand {
+        protected abstract NodeRequest buildRequest();
+
+        @Override
+        protected final NodeResponse sendRequest(NodeClient node) throws IOException {
+            NodeRequest target = buildRequest();
+            return node.sendRequest(target.method, target.toString(), Duration.ZERO);
+        }
+    }
+
+    /** A command that prints one answer of a node, as text or JSON. */
+    public abstract static class AnswerPrintingCommand extends NodeCommand {
         @Option(names = "--json", order = 50, description = "Print the node's answer as JSON.")
         private boolean json;
 
-        protected abstract NodeRequest buildRequest();
-
-        /** Returns the request to send. Commands override this if they must query the node to build the request. */
-        protected NodeRequest buildRequest(NodeClient node) throws IOException {
-            return buildRequest();
-        }
+        /** Sends the command's request, and returns the answer whatever its status. */
+        protected abstract NodeResponse sendRequest(NodeClient node) throws IOException;
 
         /**
          * Reads the node's JSON response into its record from {@code dev.freno.server.responses}, and prints it as
@@ -124,8 +131,7 @@ public abstract class NodeCommand extends FrenoCommand {
 
         @Override
         protected final int run(NodeClient node) throws IOException {
-            NodeRequest target = buildRequest(node);
-            NodeResponse answer = node.sendRequest(target.method, target.toString(), Duration.ZERO);
+            NodeResponse answer = sendRequest(node);
             if (json) {
                 unfilteredStdout().print(answer.body());
             } else if (responseContainsData(answer)) {

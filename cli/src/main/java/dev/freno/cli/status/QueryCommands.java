@@ -1,5 +1,8 @@
 package dev.freno.cli.status;
 
+import java.io.IOException;
+import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
@@ -44,13 +47,13 @@ public final class QueryCommands {
                 "2:wrong arguments, or the login is missing, is wrong or lacks the right",
                 "3:no node answers, so it must wait"
             })
-    public static final class ExplainCommand extends SingleRequestCommand {
+    public static final class ExplainCommand extends AnswerPrintingCommand {
         @Mixin
         private CheckFlags job = new CheckFlags();
 
         @Override
-        protected NodeRequest buildRequest() {
-            return job.buildRequest("/explain");
+        protected NodeResponse sendRequest(NodeClient node) throws IOException {
+            return job.sendRequest(node, "/explain", Duration.ZERO);
         }
 
         @Override

@@ -1,5 +1,7 @@
 package dev.freno.cli.status;
 
+import dev.freno.cli.request.StoreArgument;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
@@ -34,7 +36,7 @@ import picocli.CommandLine.ParameterException;
             "${COMMAND-FULL-NAME} -s STORE --threshold N [OPTIONS]",
             "       ${COMMAND-FULL-NAME} -s STORE --suggest [OPTIONS]"
         })
-public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
+public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
     private static final int MAX_LISTED_APPS = 20;
 
     /** The resolution of a node's metric history. For a coarser step, the node returns only the maximum. */
@@ -77,44 +79,44 @@ public final class WhatIfCommand extends NodeCommand.SingleRequestCommand {
     private @Nullable String metric;
 
     @Override
-    protected NodeRequest buildRequest() {
-        return CheckFlags.buildStoreRequest("/what-if", store)
-                .withParameter("threshold", threshold)
-                .withParameter("from", "-" + since.toSeconds() + "s")
-                .withParameter("metric", metric);
-    }
-
-    @Override
-    protected NodeRequest buildRequest(NodeClient node) throws IOException {
+    protected NodeResponse sendRequest(NodeClient node) throws IOException {
         if (shouldSuggest != threshold.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "say --threshold N to try one, or --suggest to get one");
         }
+        StoreArgument target = new StoreArgument(store);
         if (shouldSuggest) {
-            threshold = suggestThreshold(node);
+            // A simulation of one step shows the store's type, and the metric that the node chooses.
+            NodeResponse sample = simulate(node, target, "1", Duration.ofMillis(STEP_MILLIS));
+            if (!responseContainsData(sample)) {
+                return sample;
+            }
+            String name = ThresholdSimulationResponse.fromJson(sample.fields()).metric();
+            threshold = suggestThreshold(node, target, name);
         }
-        return buildRequest();
+        return simulate(node, target, threshold, since);
     }
 
-    /** Returns the metric that the node simulates if the request names none, from a simulation of one step. */
-    private String findDefaultMetric(NodeClient node) throws IOException {
-        NodeRequest request = CheckFlags.buildStoreRequest("/what-if", store)
-                .withParameter("threshold", 1)
-                .withParameter("from", "-" + STEP_MILLIS / 1_000 + "s");
-        return ThresholdSimulationResponse.fromJson(node.fetchJson(request.toString()))
-                .metric();
+    private NodeResponse simulate(NodeClient node, StoreArgument target, String tried, Duration period)
+            throws IOException {
+        return target.sendRequest(
+                node,
+                name -> CheckFlags.buildStoreRequest("/what-if", name)
+                        .withParameter("threshold", tried)
+                        .withParameter("from", "-" + period.toSeconds() + "s")
+                        .withParameter("metric", metric),
+                Duration.ZERO);
     }
 
     /** Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. */
-    private String suggestThreshold(NodeClient node) throws IOException {
+    private String suggestThreshold(NodeClient node, StoreArgument target, String name) throws IOException {
         List<Double> values = new ArrayList<>();
-        String name = metric == null ? findDefaultMetric(node) : metric;
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
         for (long remainingSteps = Math.ceilDiv(since.toMillis(), STEP_MILLIS);
                 remainingSteps > 0;
                 remainingSteps -= MAX_STEPS_PER_REQUEST) {
             long steps = Math.min(remainingSteps, MAX_STEPS_PER_REQUEST);
             long from = to - steps * STEP_MILLIS;
-            NodeRequest request = CheckFlags.buildStoreRequest("/history/stores", store)
+            NodeRequest request = CheckFlags.buildStoreRequest("/history/stores", target.name())
                     .withParameter("from", from)
                     .withParameter("to", to)
                     .withParameter("points", steps)

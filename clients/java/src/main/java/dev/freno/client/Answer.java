@@ -224,8 +224,9 @@ public final class Answer {
     }
 
     private String describeReason() {
+        String suggested = jsonTextField("SuggestedStore", "");
         return NO_SUCH_STORE.equals(jsonTextField("Reason", ""))
-                ? "there is no such store"
+                ? "there is no such store" + (suggested.isEmpty() ? "" : "; write " + suggested)
                 : message() + describeCause();
     }
 

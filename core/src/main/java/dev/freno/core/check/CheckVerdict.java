@@ -183,8 +183,20 @@ public sealed interface CheckVerdict {
      * @param threshold the threshold of a read check; 0 for a write check or an unsupported type
      * @param allowedIfUnknown whether the request asked to be allowed if the store does not exist
      * @param typeKnown whether freno supports the store's type
+     * @param suggestedStore the only store that has the requested name, with another type; null if there is none
      */
-    record UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown) implements CheckVerdict {
+    record UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown, @Nullable StoreKey suggestedStore)
+            implements CheckVerdict {
+        /** Creates a verdict that suggests no other store. */
+        public UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown) {
+            this(threshold, allowedIfUnknown, typeKnown, null);
+        }
+
+        /** Returns this verdict with the store that the client has probably meant. */
+        public UnknownStore withSuggestedStore(@Nullable StoreKey store) {
+            return new UnknownStore(threshold, allowedIfUnknown, typeKnown, store);
+        }
+
         /** Creates the verdict for an unconfigured store of a supported type. */
         public UnknownStore(double threshold, boolean allowedIfUnknown) {
             this(threshold, allowedIfUnknown, true);

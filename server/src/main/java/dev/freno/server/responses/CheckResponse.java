@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param host the database server that has the reported value or failure
  * @param rule the name of the throttle or exemption that decided the check
  * @param ruleReason the reason that the operator gave for that rule; null if none was given
+ * @param suggestedStore see {@link SuggestedStore}; null if the node suggests none
  */
 public record CheckResponse(
         int statusCode,
@@ -26,7 +27,8 @@ public record CheckResponse(
         @Nullable String reason,
         String host,
         String rule,
-        @Nullable String ruleReason) {
+        @Nullable String ruleReason,
+        @Nullable String suggestedStore) {
     public static CheckResponse fromJson(JsonFields json) {
         return new CheckResponse(
                 (int) json.getLong("StatusCode", 0),
@@ -38,6 +40,7 @@ public record CheckResponse(
                 json.getStringOrNull("Reason"),
                 json.getString("Host"),
                 json.getString("Rule"),
-                json.getStringOrNull("RuleReason"));
+                json.getStringOrNull("RuleReason"),
+                SuggestedStore.of(json));
     }
 }

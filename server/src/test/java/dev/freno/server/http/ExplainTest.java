@@ -2,6 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +58,19 @@ class ExplainTest {
         assertThat(text("/archiver/mysql/missing"))
                 .isEqualTo("archiver cannot write to missing: there is no such store.");
         assertThat(text("//mysql/ok")).isEqualTo("The request for ok names no app.");
+    }
+
+    @Test
+    void wrongStoreTypeIsAnsweredWithTheStoreToWrite() throws IOException {
+        String suggestion = "\"SuggestedStore\":\"mysql/ok\"";
+        for (String route : List.of("/check/archiver", "/stores", "/history/stores", "/what-if")) {
+            var answer = node.get(route + "/postgresql/ok");
+            assertThat(answer.status()).as(route).isEqualTo(404);
+            assertThat(answer.body()).as(route).contains(suggestion);
+            assertThat(node.get(route + "/postgresql/missing").body()).as(route).doesNotContain("SuggestedStore");
+        }
+        assertThat(node.get("/explain/archiver/postgresql/ok").body())
+                .contains("there is no such store. Write mysql/ok.", suggestion);
     }
 
     @Test

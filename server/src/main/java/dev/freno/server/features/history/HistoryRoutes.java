@@ -95,7 +95,7 @@ public final class HistoryRoutes {
             // to keep them in memory only briefly.
             return groupQuery.fetchMergedHistory(merged -> {
                 if (live == null && !merged.segment().seriesByStore().containsKey(name)) {
-                    throw unknownStoreError(name);
+                    throw unknownStoreError(call);
                 }
                 HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
                 StoreTimeSeries series = merged.segment().seriesOfStore(name);
@@ -150,15 +150,16 @@ public final class HistoryRoutes {
         return (report == null ? store.state().spec().metrics().getFirst() : report.mainMetric()).name();
     }
 
-    RequestRejectedException unknownStoreError(String name) {
+    RequestRejectedException unknownStoreError(RouteRequest call) {
         List<String> names = node.stores().allStores().stream()
                 .map(store -> store.key().toString())
                 .sorted()
                 .toList();
         String examples = String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())));
-        return RequestRejectedException.withStatus(
-                HttpResponseStatus.NOT_FOUND,
-                "No store " + RequestRejectedException.quoteAndTruncate(name) + ", but " + examples
+        return RequestRejectedException.unknownStore(
+                storeName(call),
+                node.stores().suggestStore(call.pathParameter("storeType"), call.pathParameter("storeName")),
+                ", but " + examples
                         + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
     }
 

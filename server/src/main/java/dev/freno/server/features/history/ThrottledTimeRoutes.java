@@ -64,7 +64,7 @@ public final class ThrottledTimeRoutes {
         String name = HistoryRoutes.storeName(call);
         LiveStore live = history.findStore(call);
         if (live == null) {
-            throw history.unknownStoreError(name);
+            throw history.unknownStoreError(call);
         }
         String threshold = call.queryParameter("threshold");
         if (threshold == null || threshold.isEmpty()) {

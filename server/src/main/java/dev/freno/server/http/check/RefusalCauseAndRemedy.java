@@ -113,7 +113,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case NO_SUCH_STORE ->
                 new RefusalCauseAndRemedy(
                         "No store has this name.",
-                        "`freno status` lists the stores. Name a PostgreSQL store with its type:"
+                        "`freno status` lists the stores. In a URL or a client, name a PostgreSQL store with its type:"
                                 + " `postgresql/STORE`.");
             case NOT_COLLECTED_YET ->
                 new RefusalCauseAndRemedy(

@@ -1,5 +1,6 @@
 package dev.freno.server.http.check;
 
+import dev.freno.server.responses.SuggestedStore;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
@@ -177,6 +178,7 @@ public final class VerdictFormatter {
             case CheckVerdict.AppDenied denied ->
                 json.put("Rule", denied.rule().displayName())
                         .putIfNotNull("RuleReason", denied.rule().origin().reason());
+            case CheckVerdict.UnknownStore unknown -> json.putIfNotNull(SuggestedStore.FIELD, unknown.suggestedStore());
             default -> {}
         }
     }

@@ -1,5 +1,7 @@
 package dev.freno.server.http.routes;
 
+import dev.freno.server.responses.SuggestedStore;
+import dev.freno.core.store.StoreKey;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
@@ -60,15 +62,14 @@ final class StoreRoutes {
         return HttpAnswer.json(json);
     }
 
-    HttpAnswer showStore(RouteRequest call) {
+    HttpAnswer showStore(RouteRequest call) throws RequestRejectedException {
         String type = call.pathParameter("storeType");
         String name = call.pathParameter("storeName");
         StoreReport report = findStoreReport(type, name);
-        return report == null
-                ? HttpAnswer.withMessage(
-                        HttpResponseStatus.NOT_FOUND.code(),
-                        "No store " + RequestRejectedException.quoteAndTruncate(type + "/" + name))
-                : HttpAnswer.json(writeStoreJson(JsonWriter.startObject(), report));
+        if (report == null) {
+            throw RequestRejectedException.unknownStore(type + "/" + name, node.stores().suggestStore(type, name), "");
+        }
+        return HttpAnswer.json(writeStoreJson(JsonWriter.startObject(), report));
     }
 
     /**
@@ -113,7 +114,10 @@ final class StoreRoutes {
                         report == null ? Map.of() : report.required(),
                         now);
         String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
-        return HttpAnswer.json(new CheckExplainer(explained, report, leader == null ? "" : leader).toResponse());
+        StoreKey suggested = node.stores().suggestStore(check.storeType(), check.storeName());
+        return HttpAnswer.json(
+                JsonWriter.startObject(new CheckExplainer(explained, report, leader == null ? "" : leader, suggested).toResponse())
+                        .putIfNotNull(SuggestedStore.FIELD, suggested));
     }
 
     private @Nullable StoreReport findStoreReport(String type, String name) {

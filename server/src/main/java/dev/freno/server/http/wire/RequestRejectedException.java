@@ -1,5 +1,10 @@
 package dev.freno.server.http.wire;
 
+import org.jspecify.annotations.Nullable;
+import dev.freno.server.responses.SuggestedStore;
+import dev.freno.server.responses.StatusResponse;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.core.store.StoreKey;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Thrown if a request is refused before it has had any effect. It carries the error response to send. */
@@ -16,6 +21,20 @@ public final class RequestRejectedException extends Exception {
     /** Creates a rejection with the standard JSON error body. */
     public static RequestRejectedException withStatus(HttpResponseStatus status, String message) {
         return new RequestRejectedException(HttpAnswer.withMessage(status.code(), message), message);
+    }
+
+    /**
+     * Creates the 404 for a store that does not exist.
+     *
+     * @param suggested the store that has the requested name with another type; null if there is none
+     * @param otherwise the end of the message if no store is suggested
+     */
+    public static RequestRejectedException unknownStore(String name, @Nullable StoreKey suggested, String otherwise) {
+        int status = HttpResponseStatus.NOT_FOUND.code();
+        String message = "No store " + quoteAndTruncate(name) + (suggested == null ? otherwise : ". Write " + suggested);
+        JsonWriter body = JsonWriter.startObject(new StatusResponse(status, message, null, null))
+                .putIfNotNull(SuggestedStore.FIELD, suggested);
+        return new RequestRejectedException(new HttpAnswer(status, HttpAnswer.JSON, body.finish()), message);
     }
 
     public static RequestRejectedException methodNotAllowed(HttpAnswer answer) {

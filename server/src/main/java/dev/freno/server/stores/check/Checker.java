@@ -204,7 +204,9 @@ public final class Checker {
         if (store != null) {
             blockLowPriorityChecks(store, request, verdict, now);
         }
-        return verdict;
+        return verdict instanceof CheckVerdict.UnknownStore unknown && !unknown.isAllowed()
+                ? unknown.withSuggestedStore(stores.suggestStore(request.storeType(), request.storeName()))
+                : verdict;
     }
 
     /**

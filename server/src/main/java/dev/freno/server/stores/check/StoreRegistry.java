@@ -1,5 +1,6 @@
 package dev.freno.server.stores.check;
 
+import java.util.Objects;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.store.StoreKey;
@@ -114,6 +115,18 @@ public final class StoreRegistry {
     public @Nullable LiveStore findStore(String type, String name) {
         Map<String, LiveStore> named = index.byType().get(type);
         return named == null ? null : named.get(name);
+    }
+
+    /**
+     * Returns the store that a request with a wrong type probably means: the only one with that name. Null if there is no
+     * such store, or if the type is right.
+     */
+    public @Nullable StoreKey suggestStore(String type, String name) {
+        List<StoreKey> namesakes = index.byType().values().stream()
+                .filter(named -> named.containsKey(name))
+                .map(named -> Objects.requireNonNull(named.get(name)).key())
+                .toList();
+        return namesakes.size() == 1 && !namesakes.getFirst().type().equals(type) ? namesakes.getFirst() : null;
     }
 
     /** Returns the store with this key; null if no such store is running. */

@@ -56,6 +56,7 @@ class NodeCommandsIT {
                 check -a job -s mysql/main2          | 1 | job must wait on mysql/main2: 127.0.0.1:
                 check -a job -s main3                | 1 | there is no such store
                 explain -a job -s main1              | 0 | job may write to main1 now
+                explain -a job -s main1 --details    | 0 | Throttle rules set for job
                 explain -a job -s main2 --low-priority | 1 | job must wait on main2
                 wait -a job -s main1                 | 0 | ''
                 stores                               | 0 | 1 of 2 stores refuses writes.

@@ -45,7 +45,7 @@ class PrintedTextTest {
     @ParameterizedTest
     @CsvSource({
         "/now,                   stores --hosts",
-        "/explain/app/mysql/main1, explain -a app -s main1",
+        "/explain/app/mysql/main1, explain -a app -s main1 --details",
         "/check/app/mysql/main1, check -a app -s main1",
         "/check/app/mysql/main1, wait -a app -s main1 --for 1ms",
         "/events,                events",

@@ -1,8 +1,8 @@
 package dev.freno.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.freno.cli.ServedDatabase.PASSWORD;
 import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.PostgresCluster;

@@ -1,15 +1,14 @@
 package dev.freno.cli.job;
 
-import java.time.Duration;
-import java.io.IOException;
-import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
-import dev.freno.cli.request.NodeRequest;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.CheckResponse;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

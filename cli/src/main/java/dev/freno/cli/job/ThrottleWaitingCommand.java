@@ -5,7 +5,6 @@ import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeCommand;
-import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.responses.CheckResponse;

@@ -1,11 +1,11 @@
 package dev.freno.cli.migration;
 
-import dev.freno.cli.request.StoreArgument;
-import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.command.Signals;
+import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeCommand;
+import dev.freno.cli.request.StoreArgument;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Terminal;
@@ -134,7 +134,8 @@ public final class CompareCommand extends NodeCommand {
         for (String name : stores) {
             StoreArgument store = new StoreArgument(name);
             if (!name.contains("/")) {
-                var _ = store.sendRequest(node, typed -> CheckFlags.buildRequest("/check", ANY_APP, typed), Duration.ZERO);
+                var _ = store.sendRequest(
+                        node, typed -> CheckFlags.buildRequest("/check", ANY_APP, typed), Duration.ZERO);
             }
             storesToCheck.add(store.name());
         }

@@ -1,11 +1,11 @@
 package dev.freno.cli.request;
 
-import java.time.Duration;
-import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.responses.CheckResponse;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,7 +24,8 @@ public final class CheckFlags {
             names = {"-s", "--store"},
             paramLabel = "STORE",
             required = true,
-            description = "Store to write to, for example main1; with its type, as in postgresql/orders, if two stores have the name.")
+            description =
+                    "Store to write to, for example main1; with its type, as in postgresql/orders, if two stores have the name.")
     private String store = "";
 
     @Option(names = "--low-priority", description = "Ask with low priority.")
@@ -84,8 +85,8 @@ public final class CheckFlags {
             case "OK", "THRESHOLD_EXCEEDED" ->
                 host + " is at " + formatNumber(check.value()) + ", the threshold is "
                         + formatNumber(check.threshold());
-            case "NO_SUCH_STORE" -> "there is no such store"
- + (check.suggestedStore() == null ? "" : "; write " + check.suggestedStore());
+            case "NO_SUCH_STORE" ->
+                "there is no such store" + (check.suggestedStore() == null ? "" : "; write " + check.suggestedStore());
             case "APP_DENIED", "EXEMPT" ->
                 (reason.equals("EXEMPT")
                                 ? "the app is exempted by the rule for "

@@ -1,11 +1,10 @@
 package dev.freno.cli.status;
 
-import java.io.IOException;
-import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
-import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeResponse;
+import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
 import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
@@ -21,6 +20,7 @@ import dev.freno.server.responses.StoreStatus.HostStatusRow;
 import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
 import dev.freno.server.responses.ThrottledAppsHistoryResponse;
 import dev.freno.server.responses.ThrottledAppsHistoryResponse.ThrottledAppEntry;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +51,9 @@ public final class QueryCommands {
         @Mixin
         private CheckFlags job = new CheckFlags();
 
+        @Option(names = "--details", description = "Also show the leader, the rules, and each metric and host.")
+        private boolean showsDetails;
+
         @Override
         protected NodeResponse sendRequest(NodeClient node) throws IOException {
             return job.sendRequest(node, "/explain", Duration.ZERO);
@@ -63,8 +66,10 @@ public final class QueryCommands {
             if (explanation.advice() != null) {
                 out.println("What to do: " + explanation.advice());
             }
-            out.println();
-            explanation.steps().forEach(step -> out.println(DisplayFormat.localizeTimestamps(step.text())));
+            if (showsDetails) {
+                out.println();
+                explanation.steps().forEach(step -> out.println(DisplayFormat.localizeTimestamps(step.text())));
+            }
         }
     }
 

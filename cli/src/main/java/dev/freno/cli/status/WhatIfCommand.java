@@ -1,11 +1,11 @@
 package dev.freno.cli.status;
 
-import dev.freno.cli.request.StoreArgument;
-import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.request.StoreArgument;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonFields;

@@ -185,8 +185,11 @@ public sealed interface CheckVerdict {
      * @param typeKnown whether freno supports the store's type
      * @param suggestedStore the only store that has the requested name, with another type; null if there is none
      */
-    record UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown, @Nullable StoreKey suggestedStore)
-            implements CheckVerdict {
+    record UnknownStore(
+            double threshold,
+            boolean allowedIfUnknown,
+            boolean typeKnown,
+            @Nullable StoreKey suggestedStore) implements CheckVerdict {
         /** Creates a verdict that suggests no other store. */
         public UnknownStore(double threshold, boolean allowedIfUnknown, boolean typeKnown) {
             this(threshold, allowedIfUnknown, typeKnown, null);

@@ -28,13 +28,24 @@ class CheckResponseTest {
                             "THRESHOLD_EXCEEDED",
                             "replica-1:3306",
                             "",
-                            null, null));
+                            null,
+                            null));
 
             node.sendJson("POST", "/exempt-app/archiver", "{\"reason\":\"invoices\"}");
 
             assertThat(check(node))
                     .isEqualTo(new CheckResponse(
-                            200, 5.5, 1.0, "", "mysql/over", "", "EXEMPT", "replica-1:3306", "archiver", "invoices", null));
+                            200,
+                            5.5,
+                            1.0,
+                            "",
+                            "mysql/over",
+                            "",
+                            "EXEMPT",
+                            "replica-1:3306",
+                            "archiver",
+                            "invoices",
+                            null));
         }
     }
 }

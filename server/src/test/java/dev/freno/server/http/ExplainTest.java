@@ -2,10 +2,10 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import dev.freno.server.http.RawHttpClient.Response;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

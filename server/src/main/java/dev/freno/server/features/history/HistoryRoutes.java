@@ -1,6 +1,5 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.stores.report.StoreReport;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.InstanceKey;
@@ -19,6 +18,7 @@ import dev.freno.server.responses.AppThrottledTime;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingTimeRange;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.report.StoreReport;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -159,8 +159,7 @@ public final class HistoryRoutes {
         return RequestRejectedException.unknownStore(
                 storeName(call),
                 node.stores().suggestStore(call.pathParameter("storeType"), call.pathParameter("storeName")),
-                ", but " + examples
-                        + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
+                ", but " + examples + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : ""));
     }
 
     private static Set<String> nonThrottlingMetricNames(@Nullable LiveStore store) {

@@ -76,12 +76,11 @@ public final class ThrottledTimeRoutes {
         MetricSpec metric = metrics.stream()
                 .filter(spec -> spec.name().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> RequestRejectedException.badRequest(
-                        RequestRejectedException.quoteAndTruncate(wanted) + " is no metric of "
-                                + name + ", which has "
-                                + String.join(
-                                        ", ",
-                                        metrics.stream().map(MetricSpec::name).toList())));
+                .orElseThrow(() -> RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(wanted)
+                        + " is no metric of "
+                        + name + ", which has "
+                        + String.join(
+                                ", ", metrics.stream().map(MetricSpec::name).toList())));
         ThresholdSimulation simulation = new ThresholdSimulation(
                 metric,
                 RequestParameters.parseThreshold(threshold),

@@ -1,6 +1,5 @@
 package dev.freno.server.http.check;
 
-import dev.freno.server.responses.SuggestedStore;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
@@ -10,6 +9,7 @@ import dev.freno.core.rules.Exemption;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.SuggestedStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;

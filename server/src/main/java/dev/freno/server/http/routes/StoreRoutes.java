@@ -1,7 +1,5 @@
 package dev.freno.server.http.routes;
 
-import dev.freno.server.responses.SuggestedStore;
-import dev.freno.core.store.StoreKey;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
@@ -10,6 +8,7 @@ import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
@@ -24,6 +23,7 @@ import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.SuggestedStore;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker.CheckExplanation;
 import dev.freno.server.stores.check.LiveStore;
@@ -67,7 +67,8 @@ final class StoreRoutes {
         String name = call.pathParameter("storeName");
         StoreReport report = findStoreReport(type, name);
         if (report == null) {
-            throw RequestRejectedException.unknownStore(type + "/" + name, node.stores().suggestStore(type, name), "");
+            throw RequestRejectedException.unknownStore(
+                    type + "/" + name, node.stores().suggestStore(type, name), "");
         }
         return HttpAnswer.json(writeStoreJson(JsonWriter.startObject(), report));
     }
@@ -115,9 +116,9 @@ final class StoreRoutes {
                         now);
         String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
         StoreKey suggested = node.stores().suggestStore(check.storeType(), check.storeName());
-        return HttpAnswer.json(
-                JsonWriter.startObject(new CheckExplainer(explained, report, leader == null ? "" : leader, suggested).toResponse())
-                        .putIfNotNull(SuggestedStore.FIELD, suggested));
+        return HttpAnswer.json(JsonWriter.startObject(
+                        new CheckExplainer(explained, report, leader == null ? "" : leader, suggested).toResponse())
+                .putIfNotNull(SuggestedStore.FIELD, suggested));
     }
 
     private @Nullable StoreReport findStoreReport(String type, String name) {

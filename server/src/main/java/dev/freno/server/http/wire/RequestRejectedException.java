@@ -1,11 +1,11 @@
 package dev.freno.server.http.wire;
 
-import org.jspecify.annotations.Nullable;
-import dev.freno.server.responses.SuggestedStore;
-import dev.freno.server.responses.StatusResponse;
-import dev.freno.server.net.JsonWriter;
 import dev.freno.core.store.StoreKey;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StatusResponse;
+import dev.freno.server.responses.SuggestedStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown if a request is refused before it has had any effect. It carries the error response to send. */
 public final class RequestRejectedException extends Exception {
@@ -31,7 +31,8 @@ public final class RequestRejectedException extends Exception {
      */
     public static RequestRejectedException unknownStore(String name, @Nullable StoreKey suggested, String otherwise) {
         int status = HttpResponseStatus.NOT_FOUND.code();
-        String message = "No store " + quoteAndTruncate(name) + (suggested == null ? otherwise : ". Write " + suggested);
+        String message =
+                "No store " + quoteAndTruncate(name) + (suggested == null ? otherwise : ". Write " + suggested);
         JsonWriter body = JsonWriter.startObject(new StatusResponse(status, message, null, null))
                 .putIfNotNull(SuggestedStore.FIELD, suggested);
         return new RequestRejectedException(new HttpAnswer(status, HttpAnswer.JSON, body.finish()), message);

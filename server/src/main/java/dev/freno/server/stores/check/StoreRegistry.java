@@ -1,6 +1,5 @@
 package dev.freno.server.stores.check;
 
-import java.util.Objects;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.store.StoreKey;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -209,7 +209,8 @@ public record StoreReport(
                 .filter(metric -> !metric.watchOnly() && !isLagOfPrimaryAlone(metric))
                 .toList();
         return holding.stream()
-                .filter(metric -> Objects.equals(metric.unit(), metrics.getFirst().unit()))
+                .filter(metric ->
+                        Objects.equals(metric.unit(), metrics.getFirst().unit()))
                 .findFirst()
                 .orElse(holding.isEmpty() ? metrics.getFirst() : holding.getFirst());
     }

@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import java.util.List;
 import static dev.freno.cli.LoginFixture.openProbeSession;
 import static dev.freno.cli.LoginFixture.query;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -102,6 +103,16 @@ class LoginsMySqlIT {
                         administrator,
                         "SET GLOBAL autocommit = 1, GLOBAL sql_select_limit = DEFAULT, GLOBAL completion_type = 0");
             }
+        }
+    }
+
+    /** Regression: searches saw uncommitted changes, or locked all rows that they read. */
+    @Test
+    void sessionOverridesAnIsolationLevelThatIsUnsafeForSearches() throws IOException, SQLException {
+        for (String level : List.of("READ UNCOMMITTED", "SERIALIZABLE")) {
+            logins.writeMyCnf("password=secret\ninit-command=SET SESSION TRANSACTION ISOLATION LEVEL " + level);
+            assertThat(query(logins.logIn(byTcp("job")), "SELECT @@transaction_isolation"))
+                    .isEqualTo("REPEATABLE-READ");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.freno.cli.login;
 
+import java.util.Set;
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.config.Secret;
@@ -44,6 +45,13 @@ final class CommandSessions {
     private static final String PREPARE_MYSQL_SESSION = "SET sql_mode = IF(@@global.sql_mode LIKE '%IGNORE_SPACE%',"
             + " @@sql_mode, REPLACE(@@sql_mode, 'IGNORE_SPACE', '')),"
             + " autocommit = 1, sql_select_limit = 18446744073709551615, completion_type = 0";
+
+    /**
+     * In {@code READ UNCOMMITTED}, a search would miss a row whose update is later rolled back. In {@code SERIALIZABLE},
+     * InnoDB would lock each row that a search or a count reads.
+     */
+    private static final Set<Integer> UNSAFE_ISOLATION_LEVELS =
+            Set.of(Connection.TRANSACTION_READ_UNCOMMITTED, Connection.TRANSACTION_SERIALIZABLE);
 
     private static final Pattern UNAVAILABLE_PLUGIN =
             Pattern.compile("Plugin '(?<ofServer>mysql_native_password)' is not loaded|'sha256_password'");
@@ -127,6 +135,9 @@ final class CommandSessions {
         }
         try {
             Sql.execute(connection, PREPARE_MYSQL_SESSION);
+            if (UNSAFE_ISOLATION_LEVELS.contains(connection.getTransactionIsolation())) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            }
         } catch (SQLException refused) {
             connection.close();
             throw refused;

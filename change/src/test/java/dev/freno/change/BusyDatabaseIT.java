@@ -420,4 +420,24 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(countRows("events")).isEqualTo(500);
         assertThat(updates.get()).isGreaterThan(10);
     }
+
+    /** Regression: after the first chunk, NOW() was the real time, so the job deleted rows that were too new. */
+    @Test
+    void sessionWithAFixedClockIsRefusedIfTheJobWouldResetTheClock() throws SQLException {
+        JobConnectionFactory inThePast = connectionsAfter("SET timestamp = 400");
+        executeSql("CREATE TABLE kept (n INT PRIMARY KEY)");
+        String old = "n <= UNIX_TIMESTAMP()";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(
+                        new ChangeTask.Delete("numbers", old + " AND n NOT IN (SELECT n FROM kept)", null), inThePast)))
+                .withMessageContaining("SET timestamp");
+        runToEnd(createJob(new ChangeTask.Delete("numbers", old, null), inThePast));
+        assertThat(countRows("numbers")).isEqualTo(600);
+    }
+
+    @Test
+    void sessionWithoutBinaryLogIsAcceptedOnAServerWithoutReplicas() throws SQLException {
+        runToEnd(createJob(new ChangeTask.Delete("numbers", "n > 500", null), connectionsAfter("SET sql_log_bin = 0")));
+        assertThat(countRows("numbers")).isEqualTo(500);
+    }
 }

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Passes SQL scripts to the {@code freno change} process. {@code ScriptContract} tests the individual kinds of
@@ -129,5 +131,23 @@ class ChangeScriptIT {
                 .isEqualTo(server.queryLong("select count(*) from script_it.c"))
                 .isEqualTo(300);
         assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(499);
+    }
+
+    /** Regression: only a script's SET was checked, so the replicas got neither the changes nor freno_jobs. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sessionVariables=sql_log_bin=0", "init-command=SET%20skip_replication=1"})
+    void addressThatTurnsReplicationOffIsRefused(String option) throws Exception {
+        String address = "mysql://" + lab.rootUser().name() + "@" + server.address() + "/script_it?" + option;
+        try (FrenoProcess job = FrenoProcess.start(
+                List.of("env", "MYSQL_PWD=" + lab.rootUser().password()),
+                directory,
+                "change",
+                "--database",
+                address,
+                "DELETE FROM t WHERE id > 9")) {
+            assertThat(job.awaitExit()).as(job.out()).isOne();
+            assertThat(job.err()).containsOnlyOnce("the other servers would get neither");
+        }
+        assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(500);
     }
 }

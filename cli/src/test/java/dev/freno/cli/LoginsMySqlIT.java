@@ -1,6 +1,5 @@
 package dev.freno.cli;
 
-import java.util.List;
 import static dev.freno.cli.LoginFixture.openProbeSession;
 import static dev.freno.cli.LoginFixture.query;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

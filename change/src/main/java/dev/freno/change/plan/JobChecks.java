@@ -70,8 +70,9 @@ final class JobChecks {
                 job.kind() == Job.Kind.STATEMENTS ? moveCheck.checkStatements(job.statements()) : List.of());
     }
 
-    /** Refuses a plan that its table cannot carry out, such as a key list for a table without a key. */
+    /** Refuses a plan that its session or its table cannot carry out, such as a key list for a table without a key. */
     static void checkPlan(Planning planning, ChangePlan plan) throws SQLException {
+        SessionSettingsCheck.check(planning, plan);
         if (!plan.key().isUnique()) {
             new KeylessTableCheck(planning.connection(), planning.dialect(), plan).check();
         }

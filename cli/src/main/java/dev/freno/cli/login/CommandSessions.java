@@ -1,6 +1,5 @@
 package dev.freno.cli.login;
 
-import java.util.Set;
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.config.Secret;
@@ -21,6 +20,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package dev.freno.change.chunk;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /** Adapts the number of rows per chunk so that each chunk takes about the target duration. Not thread-safe. */
 public final class ChunkSize {
@@ -23,16 +25,25 @@ public final class ChunkSize {
      */
     private static final int MAX_TIME_FACTOR = 4;
 
+    /** The overhead of a chunk is assumed to vary up to this multiple of its minimum. Anything beyond is an outlier. */
+    private static final int MAX_SPREAD_OF_FIXED_COST = 5;
+
+    private static final int REMEMBERED_CHUNKS = 16;
+
+    private record TimedChunk(int rows, long nanos) {}
+
     private final Duration targetTime;
     private final int fixedRows;
     private int rows = FIRST_ROWS;
     private double nanosPerChange = GUESSED_NANOS_PER_CHANGE;
 
     /**
-     * The overhead of a chunk that does not depend on its size, such as a subquery that sums another table. Measured on
-     * chunks of one row.
+     * The overhead of a chunk that does not depend on its size, such as a subquery that sums another table, or a
+     * statement-level trigger: the time of the quickest chunk since the last chunk of one row.
      */
     private long fixedNanos;
+
+    private final Deque<TimedChunk> latestChunks = new ArrayDeque<>();
 
     /**
      * Creates the chunk size of a new run, which starts with small chunks.
@@ -56,14 +67,34 @@ public final class ChunkSize {
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
     public void adaptToLastChunk(Duration time, int changed) {
         fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
+        latestChunks.add(new TimedChunk(rows, time.toNanos()));
+        if (latestChunks.size() > REMEMBERED_CHUNKS) {
+            latestChunks.remove();
+        }
+        // The rows may take as long as the overhead. Otherwise the overhead's variation alone would use up their time.
+        double overheadNanos = (double) Math.min(fixedNanos + variationNanos(), MAX_SPREAD_OF_FIXED_COST * fixedNanos);
+        double allowedNanos = Math.max((double) targetTime.toNanos(), overheadNanos);
         double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
         if (rows == 1) {
-            nanosPerChange = Math.max(GUESSED_NANOS_PER_CHANGE, nanosPerChange / 2);
+            nanosPerChange = GUESSED_NANOS_PER_CHANGE;
         } else if (changed > rows / 2) {
-            nanosPerChange = Math.max(nanos / changed, 0.9 * nanosPerChange);
+            nanosPerChange = Math.max((nanos - overheadNanos) / changed, 0.9 * nanosPerChange);
         }
-        double most = Math.min(MAX_ROWS, MAX_TIME_FACTOR * targetTime.toNanos() / nanosPerChange);
-        rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, targetTime.toNanos() / nanos)));
+        double most = Math.min(MAX_ROWS, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
+        rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, allowedNanos / nanos)));
+    }
+
+    /** Returns the most by which a recent chunk was slower than another one that had at least as many rows. */
+    private long variationNanos() {
+        long variation = 0;
+        for (TimedChunk smaller : latestChunks) {
+            for (TimedChunk larger : latestChunks) {
+                if (smaller.rows() <= larger.rows()) {
+                    variation = Math.max(variation, smaller.nanos() - larger.nanos());
+                }
+            }
+        }
+        return variation;
     }
 
     /** Reduces the size of the next chunk to at most this number of rows. Later chunks grow from there. */

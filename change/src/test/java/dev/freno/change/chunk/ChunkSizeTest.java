@@ -3,7 +3,10 @@ package dev.freno.change.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChunkSizeTest {
     private final ChunkSize size = new ChunkSize(Duration.ofMillis(100), 0);
@@ -31,7 +34,33 @@ class ChunkSizeTest {
             size.adaptToLastChunk(
                     Duration.ofMillis(150).plusNanos(100_000L * size.rowsPerChunk()), size.rowsPerChunk());
         }
-        assertThat(size.rowsPerChunk()).isBetween(900, 1_100);
+        assertThat(size.rowsPerChunk()).as("the rows take as long as the overhead").isBetween(1_400, 1_600);
+    }
+
+    /** Regression: the variation of a statement-level trigger counted as the cost of rows, so chunks had four rows. */
+    @ParameterizedTest
+    @CsvSource({"200, 350, 25", "2000, 3000, 25", "40, 120, 40", "100, 450, 40"})
+    void varyingFixedOverheadDoesNotShrinkChunks(int leastMillis, int mostMillis, int maxChunks) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            ChunkSize varying = new ChunkSize(Duration.ofMillis(50), 0);
+            int chunks = 0;
+            for (int left = 5_000; left > 0; chunks++) {
+                int rows = varying.rowsPerChunk();
+                left -= rows;
+                varying.adaptToLastChunk(
+                        Duration.ofMillis(random.nextInt(leastMillis, mostMillis)).plusNanos(5_000L * rows), rows);
+            }
+            assertThat(chunks).as("seed %d", seed).isLessThanOrEqualTo(maxChunks);
+        }
+    }
+
+    @Test
+    void slowRowsAreNotTakenForFixedOverhead() {
+        for (int i = 0; i < 50; i++) {
+            size.adaptToLastChunk(Duration.ofMillis(300L * size.rowsPerChunk()), size.rowsPerChunk());
+            assertThat(size.rowsPerChunk()).isLessThanOrEqualTo(2);
+        }
     }
 
     @Test

@@ -92,6 +92,10 @@ public final class ChangeJob implements AutoCloseable {
     private final Consumer<String> notices;
     private final TransactionRunner transactions;
     private final ChunkSize size;
+    private final SlowChunks slowChunks;
+
+    /** The size of a dry run's first chunk, which keeps shrinking if the caller repeats the dry run after a timeout. */
+    private final ChunkSize trialSize;
 
     // The job's plan and checkpoint storage are null until the first step has prepared the job.
     private @Nullable PlannedJob planned;
@@ -148,6 +152,8 @@ public final class ChangeJob implements AutoCloseable {
         this.notices = notices;
         this.transactions = new TransactionRunner(sessions);
         this.size = new ChunkSize(options.chunkTime(), options.fixedChunkRows());
+        this.trialSize = new ChunkSize(options.chunkTime(), 0);
+        this.slowChunks = new SlowChunks(transactions, notices);
     }
 
     /**
@@ -359,7 +365,7 @@ public final class ChangeJob implements AutoCloseable {
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
         ChunkExecutor started = ChunkExecutor.start(
-                transactions, Objects.requireNonNull(planned), checkpointStorage(), detector, size, earlierCheckpoint);
+                transactions, Objects.requireNonNull(planned), checkpointStorage(), detector, size, slowChunks, earlierCheckpoint);
         chunks = started;
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());
@@ -445,7 +451,7 @@ public final class ChangeJob implements AutoCloseable {
         try {
             ChangePlan plan = connectAndPlan().plan();
             CheckpointSetup checkpoint = CheckpointSetup.forDryRun(transactions, plan, options);
-            return new DryRun(transactions, plan).run(checkpoint.refusalIfStillMatching());
+            return new DryRun(transactions, plan, trialSize, slowChunks).run(checkpoint.refusalIfStillMatching());
         } finally {
             close();
         }

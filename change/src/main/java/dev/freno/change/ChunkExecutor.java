@@ -44,6 +44,8 @@ final class ChunkExecutor {
     private final ChunkTransaction writer;
     private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
+    private final SlowChunks slowChunks;
+    private final ChangePlan plan;
 
     /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
     private final long networkNanos;
@@ -60,6 +62,8 @@ final class ChunkExecutor {
             ChunkTransaction writer,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
+            SlowChunks slowChunks,
+            ChangePlan plan,
             long networkNanos,
             List<String> listParts,
             Checkpoint checkpoint) {
@@ -69,6 +73,8 @@ final class ChunkExecutor {
         this.writer = writer;
         this.detector = store.isDurable() ? detector : null;
         this.size = size;
+        this.slowChunks = slowChunks;
+        this.plan = plan;
         this.networkNanos = networkNanos;
         this.listParts = listParts;
         this.checkpoint = checkpoint;
@@ -86,6 +92,7 @@ final class ChunkExecutor {
             CheckpointSetup storage,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
+            SlowChunks slowChunks,
             @Nullable Checkpoint earlierCheckpoint)
             throws SQLException {
         ChangePlan plan = planned.plan();
@@ -120,7 +127,7 @@ final class ChunkExecutor {
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
             return new ChunkExecutor(
-                    transactions, store, chunker, writer, null, size, networkNanos, parts, earlierCheckpoint);
+                    transactions, store, chunker, writer, null, size, slowChunks, plan, networkNanos, parts, earlierCheckpoint);
         }
         JobPosition position = earlierCheckpoint == null
                 ? chunker.startPosition()
@@ -142,7 +149,7 @@ final class ChunkExecutor {
                         0)
                 .withProgress(position, list, sample);
         ChunkExecutor sequence =
-                new ChunkExecutor(transactions, store, chunker, writer, detector, size, networkNanos, parts, first);
+                new ChunkExecutor(transactions, store, chunker, writer, detector, size, slowChunks, plan, networkNanos, parts, first);
         if (first.state() == State.LISTING) {
             sequence.saveNextKeyListPart();
         } else {
@@ -196,6 +203,15 @@ final class ChunkExecutor {
 
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
     void executeNextChunk() throws SQLException {
+        try {
+            changeNextChunk();
+        } catch (SQLException failed) {
+            throw slowChunks.onFailure(failed, size, plan);
+        }
+        slowChunks.onSuccess(size, plan);
+    }
+
+    private void changeNextChunk() throws SQLException {
         Checkpoint before = checkpoint;
         Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rowsPerChunk());
         ChunkRows candidates = chunk.rows();

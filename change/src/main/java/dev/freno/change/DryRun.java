@@ -3,12 +3,14 @@ package dev.freno.change;
 import dev.freno.change.checkpoint.InMemoryCheckpointStore;
 import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.chunk.ChunkSize;
 import dev.freno.change.chunk.ChunkStrategy;
 import dev.freno.change.chunk.ChunkWriter;
 import dev.freno.change.chunk.Chunker;
 import dev.freno.change.chunk.KeyListChunker;
 import dev.freno.change.chunk.KeysetChunker;
 import dev.freno.change.chunk.MatchingKeys;
+import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
@@ -52,13 +54,17 @@ final class DryRun {
     private final Dialect dialect;
     private final ChangePlan plan;
     private final TableKey key;
+    private final ChunkSize size;
+    private final SlowChunks slowChunks;
     private final Set<String> warnings = new LinkedHashSet<>();
     private List<TableRowCount> tables;
     private long rows;
     private long changed;
     private long workedNanos;
 
-    DryRun(TransactionRunner transactions, ChangePlan plan) {
+    DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunks slowChunks) {
+        this.size = size;
+        this.slowChunks = slowChunks;
         this.transactions = transactions;
         this.dialect = transactions.dialect();
         this.plan = plan;
@@ -83,11 +89,7 @@ final class DryRun {
                         table.replace("`", "") + " cannot be tried: its engine, " + engine + ", does not undo changes");
             }
         }
-        if (plan.isDelete()) {
-            dialect.unindexedForeignKeys(connection, key.table())
-                    .forEach(columns -> warnings.add(
-                            columns + " refers to it without an index: each deleted row reads that whole table"));
-        }
+        warnings.addAll(SlowChunkCauses.findUnindexedForeignKeys(connection, dialect, plan));
         List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         boolean hasList = strategy.mustCollectKeysFirst();
@@ -138,19 +140,37 @@ final class DryRun {
 
     private JobPosition runTrialChunks(Chunker chunker, ChunkWriter writer, JobPosition before) throws SQLException {
         long worked = workedNanos;
-        JobPosition next = runTrialChunk(chunker, writer, before, FIRST_ROWS);
-        boolean wasQuick = workedNanos - worked < QUICK_NANOS;
-        return wasQuick && !next.finished() ? runTrialChunk(chunker, writer, next, MORE_ROWS) : next;
+        JobPosition next = runTrialChunkUntilItFits(chunker, writer, before, FIRST_ROWS);
+        boolean wasQuick = workedNanos - worked < QUICK_NANOS && size.rowsPerChunk() == FIRST_ROWS;
+        return wasQuick && !next.finished() ? runTrialChunkUntilItFits(chunker, writer, next, MORE_ROWS) : next;
     }
 
-    private JobPosition runTrialChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int size)
+    /** Repeats a chunk with fewer rows after each statement timeout. */
+    private JobPosition runTrialChunkUntilItFits(Chunker chunker, ChunkWriter writer, JobPosition before, int wantedRows)
             throws SQLException {
-        Chunker.Chunk chunk = chunker.nextChunk(before, size);
+        while (true) {
+            try {
+                boolean hasShrunk = size.rowsPerChunk() < FIRST_ROWS;
+                return runTrialChunk(chunker, writer, before, hasShrunk ? size.rowsPerChunk() : wantedRows);
+            } catch (RepeatChunkException repeated) {
+                throw repeated;
+            } catch (SQLException failed) {
+                if (!(slowChunks.onFailure(failed, size, plan) instanceof RepeatChunkException)) {
+                    throw failed;
+                }
+                transactions.rollback();
+            }
+        }
+    }
+
+    private JobPosition runTrialChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int chunkRows)
+            throws SQLException {
+        Chunker.Chunk chunk = chunker.nextChunk(before, chunkRows);
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
             transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
             ChunkWriter.Result result = writer.writeChunk(
-                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), size, null));
+                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
             transactions.rollback();
             changed += result.changed();
             tables = TableRowCount.sum(tables, result.tables());

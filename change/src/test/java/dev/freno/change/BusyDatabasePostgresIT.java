@@ -1,6 +1,7 @@
 package dev.freno.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -322,5 +323,38 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         runAgainst(job, "ALTER TABLE numbers ALTER n TYPE BIGINT");
 
         assertThat(countRows("counters")).isEqualTo(1_000);
+    }
+
+    /** Makes a delete of more than the given number of rows fail as if it had hit the statement timeout. */
+    private void timeOutAbove(int rows) throws SQLException {
+        executeSql(
+                "CREATE FUNCTION time_out() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF (SELECT count(*) FROM gone) > "
+                        + rows + " THEN RAISE query_canceled; END IF; RETURN NULL; END $$",
+                "CREATE TRIGGER time_out AFTER DELETE ON numbers REFERENCING OLD TABLE AS gone"
+                        + " FOR EACH STATEMENT EXECUTE FUNCTION time_out()");
+    }
+
+    /** Regression: a dry run repeated its 100 rows with ever longer timeouts, and a job only halved them. */
+    @Test
+    void chunkShrinksAfterATimeoutWithoutAskingForMoreTime() throws SQLException {
+        timeOutAbove(20);
+        ChangeTask purge = new ChangeTask.Delete("numbers", "n <= 300", null);
+
+        assertThat(createAdaptiveJob(purge).dryRun().changed()).isEqualTo(10);
+        assertThat(runToEnd(createAdaptiveJob(purge)).changed()).isEqualTo(300);
+    }
+
+    @Test
+    void timeoutOfOneRowNamesAForeignKeyWithoutAnIndexBelowACascade() throws SQLException {
+        executeSql(
+                "CREATE TABLE orders (id INT PRIMARY KEY REFERENCES numbers ON DELETE CASCADE)",
+                "CREATE TABLE items (id INT PRIMARY KEY, order_id INT REFERENCES orders ON DELETE CASCADE)");
+        timeOutAbove(0);
+        ChangeJob job = createAdaptiveJob(new ChangeTask.Delete("numbers", "n <= 300", null));
+
+        assertThatThrownBy(() -> runToEnd(job)).hasFieldOrPropertyWithValue("SQLState", "57014");
+
+        assertThat(notices.get(notices.size() - 1))
+                .contains("even the smallest chunk", "items (order_id) refers to ", "orders without an index");
     }
 }

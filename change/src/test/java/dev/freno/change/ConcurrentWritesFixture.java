@@ -113,6 +113,14 @@ abstract class ConcurrentWritesFixture {
         return job;
     }
 
+    /** Creates a job whose chunks adapt their size, beginning with 100 rows, and are never too slow. */
+    ChangeJob createAdaptiveJob(ChangeTask task) {
+        ChangeJob.Options options = new ChangeJob.Options("adaptive", System.nanoTime(), Duration.ofMinutes(1));
+        ChangeJob job = new ChangeJob(task, options, this::connect, notices::add);
+        jobs.add(job);
+        return job;
+    }
+
     /** Runs the job until it has committed one more chunk. */
     static StepResult.ChunkDone runOneChunk(ChangeJob job) throws SQLException {
         while (true) {

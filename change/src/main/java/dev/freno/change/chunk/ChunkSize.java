@@ -30,6 +30,18 @@ public final class ChunkSize {
 
     private static final int REMEMBERED_CHUNKS = 16;
 
+    /** After a timeout, a chunk has at most the size of the first chunk, and a tenth of the rows that have failed. */
+    private static final int DIVISOR_AFTER_TIMEOUT = 10;
+
+    /** How fast chunks may approach a size that has hit the statement timeout. */
+    private static final double CEILING_GROWTH = 1.05;
+
+    /** The user is told if this many chunks in a row have had at most {@link #TINY_ROWS}, and were slow. */
+    private static final int SLOW_TINY_CHUNKS = 3;
+
+    private static final int TINY_ROWS = 10;
+    private static final long LEAST_SLOW_NANOS = Duration.ofMillis(25).toNanos();
+
     private record TimedChunk(int rows, long nanos) {}
 
     private final Duration targetTime;
@@ -43,6 +55,10 @@ public final class ChunkSize {
      */
     private long fixedNanos;
 
+    /** The most rows that a chunk may have because of a recent timeout. */
+    private double ceiling = MAX_ROWS;
+
+    private int slowTinyChunks;
     private final Deque<TimedChunk> latestChunks = new ArrayDeque<>();
 
     /**
@@ -67,6 +83,8 @@ public final class ChunkSize {
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
     public void adaptToLastChunk(Duration time, int changed) {
         fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
+        boolean isSlow = time.toNanos() > Math.max(LEAST_SLOW_NANOS, targetTime.toNanos() / 2);
+        slowTinyChunks = rows <= TINY_ROWS && isSlow ? slowTinyChunks + 1 : 0;
         latestChunks.add(new TimedChunk(rows, time.toNanos()));
         if (latestChunks.size() > REMEMBERED_CHUNKS) {
             latestChunks.remove();
@@ -80,7 +98,8 @@ public final class ChunkSize {
         } else if (changed > rows / 2) {
             nanosPerChange = Math.max((nanos - overheadNanos) / changed, 0.9 * nanosPerChange);
         }
-        double most = Math.min(MAX_ROWS, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
+        ceiling = Math.min(MAX_ROWS, ceiling * CEILING_GROWTH);
+        double most = Math.min(ceiling, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
         rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, allowedNanos / nanos)));
     }
 
@@ -100,6 +119,18 @@ public final class ChunkSize {
     /** Reduces the size of the next chunk to at most this number of rows. Later chunks grow from there. */
     public void limitNextChunk(int maxRows) {
         rows = Math.max(1, Math.min(rows, maxRows));
+    }
+
+    public boolean areTinyChunksSlow() {
+        return slowTinyChunks >= SLOW_TINY_CHUNKS;
+    }
+
+    /** Shrinks the chunk after a statement timeout. Returns false if it cannot shrink, and so needs more time. */
+    public boolean shrinkAfterTimeout() {
+        boolean canShrink = fixedRows == 0 && rows > 1;
+        ceiling = canShrink ? rows / 2.0 : MAX_ROWS;
+        rows = Math.max(1, Math.min(FIRST_ROWS, rows / DIVISOR_AFTER_TIMEOUT));
+        return canShrink;
     }
 
     /** Halves the chunk size after a chunk has failed. */

@@ -55,12 +55,35 @@ class ChunkSizeTest {
         }
     }
 
+    /** Regression: each timeout halved the chunk and doubled the timeout, so the second retry wrote all large rows. */
+    @Test
+    void chunkShrinksToOneRowBeforeItNeedsMoreTime() {
+        for (int i = 0; i < 50; i++) {
+            size.adaptToLastChunk(Duration.ofMillis(1), 0);
+        }
+        for (int rows : new int[] {100, 10, 1}) {
+            assertThat(size.shrinkAfterTimeout()).isTrue();
+            assertThat(size.rowsPerChunk()).isEqualTo(rows);
+        }
+        assertThat(size.shrinkAfterTimeout()).isFalse();
+    }
+
+    @Test
+    void chunkStaysBelowTheSizeThatHasJustTimedOut() {
+        size.shrinkAfterTimeout();
+        for (int i = 0; i < 10; i++) {
+            size.adaptToLastChunk(Duration.ofMillis(1), size.rowsPerChunk());
+        }
+        assertThat(size.rowsPerChunk()).isBetween(50, 99);
+    }
+
     @Test
     void slowRowsAreNotTakenForFixedOverhead() {
         for (int i = 0; i < 50; i++) {
             size.adaptToLastChunk(Duration.ofMillis(300L * size.rowsPerChunk()), size.rowsPerChunk());
             assertThat(size.rowsPerChunk()).isLessThanOrEqualTo(2);
         }
+        assertThat(size.areTinyChunksSlow()).isTrue();
     }
 
     @Test

@@ -365,7 +365,13 @@ public final class ChangeJob implements AutoCloseable {
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
         ChunkExecutor started = ChunkExecutor.start(
-                transactions, Objects.requireNonNull(planned), checkpointStorage(), detector, size, slowChunks, earlierCheckpoint);
+                transactions,
+                Objects.requireNonNull(planned),
+                checkpointStorage(),
+                detector,
+                size,
+                slowChunks,
+                earlierCheckpoint);
         chunks = started;
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());

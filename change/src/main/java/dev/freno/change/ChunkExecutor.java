@@ -11,6 +11,7 @@ import dev.freno.change.chunk.ChunkStrategy;
 import dev.freno.change.chunk.ChunkWriter;
 import dev.freno.change.chunk.Chunker;
 import dev.freno.change.chunk.KeyListChunker;
+import dev.freno.change.chunk.LargeValues;
 import dev.freno.change.chunk.MatchingKeys;
 import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.plan.ChangePlan;
@@ -41,6 +42,7 @@ final class ChunkExecutor {
     private final TransactionRunner transactions;
     private final CheckpointStore store;
     private final Chunker chunker;
+    private final LargeValues largeValues;
     private final ChunkTransaction writer;
     private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
@@ -59,6 +61,7 @@ final class ChunkExecutor {
             TransactionRunner transactions,
             CheckpointStore store,
             Chunker chunker,
+            LargeValues largeValues,
             ChunkTransaction writer,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
@@ -70,6 +73,7 @@ final class ChunkExecutor {
         this.transactions = transactions;
         this.store = store;
         this.chunker = chunker;
+        this.largeValues = largeValues;
         this.writer = writer;
         this.detector = store.isDurable() ? detector : null;
         this.size = size;
@@ -127,7 +131,18 @@ final class ChunkExecutor {
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
             return new ChunkExecutor(
-                    transactions, store, chunker, writer, null, size, slowChunks, plan, networkNanos, parts, earlierCheckpoint);
+                    transactions,
+                    store,
+                    chunker,
+                    strategy.largeValues(),
+                    writer,
+                    null,
+                    size,
+                    slowChunks,
+                    plan,
+                    networkNanos,
+                    parts,
+                    earlierCheckpoint);
         }
         JobPosition position = earlierCheckpoint == null
                 ? chunker.startPosition()
@@ -148,8 +163,19 @@ final class ChunkExecutor {
                         plan.canRestartFromFirstRow(),
                         0)
                 .withProgress(position, list, sample);
-        ChunkExecutor sequence =
-                new ChunkExecutor(transactions, store, chunker, writer, detector, size, slowChunks, plan, networkNanos, parts, first);
+        ChunkExecutor sequence = new ChunkExecutor(
+                transactions,
+                store,
+                chunker,
+                strategy.largeValues(),
+                writer,
+                detector,
+                size,
+                slowChunks,
+                plan,
+                networkNanos,
+                parts,
+                first);
         if (first.state() == State.LISTING) {
             sequence.saveNextKeyListPart();
         } else {
@@ -213,7 +239,7 @@ final class ChunkExecutor {
 
     private void changeNextChunk() throws SQLException {
         Checkpoint before = checkpoint;
-        Chunker.Chunk chunk = chunker.nextChunk(before.position(), size.rowsPerChunk());
+        Chunker.Chunk chunk = largeValues.nextChunk(chunker, before.position(), size.rowsPerChunk());
         ChunkRows candidates = chunk.rows();
         long searchStartNanos = System.nanoTime();
         ChunkRows rows = candidates == null || before.list() != null ? candidates : writer.narrow(candidates);

@@ -9,6 +9,7 @@ import dev.freno.change.chunk.ChunkWriter;
 import dev.freno.change.chunk.Chunker;
 import dev.freno.change.chunk.KeyListChunker;
 import dev.freno.change.chunk.KeysetChunker;
+import dev.freno.change.chunk.LargeValues;
 import dev.freno.change.chunk.MatchingKeys;
 import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.plan.ChangePlan;
@@ -33,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Performs a dry run: changes a few chunks of a job, and rolls each chunk back. Not thread-safe. */
 final class DryRun {
@@ -57,6 +59,7 @@ final class DryRun {
     private final ChunkSize size;
     private final SlowChunks slowChunks;
     private final Set<String> warnings = new LinkedHashSet<>();
+    private @Nullable LargeValues largeValues;
     private List<TableRowCount> tables;
     private long rows;
     private long changed;
@@ -92,6 +95,7 @@ final class DryRun {
         warnings.addAll(SlowChunkCauses.findUnindexedForeignKeys(connection, dialect, plan));
         List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
+        largeValues = strategy.largeValues();
         boolean hasList = strategy.mustCollectKeysFirst();
         Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
         ChunkWriter writer = strategy.writer(hasList, refusalIfStillMatching);
@@ -146,8 +150,8 @@ final class DryRun {
     }
 
     /** Repeats a chunk with fewer rows after each statement timeout. */
-    private JobPosition runTrialChunkUntilItFits(Chunker chunker, ChunkWriter writer, JobPosition before, int wantedRows)
-            throws SQLException {
+    private JobPosition runTrialChunkUntilItFits(
+            Chunker chunker, ChunkWriter writer, JobPosition before, int wantedRows) throws SQLException {
         while (true) {
             try {
                 boolean hasShrunk = size.rowsPerChunk() < FIRST_ROWS;
@@ -165,7 +169,7 @@ final class DryRun {
 
     private JobPosition runTrialChunk(Chunker chunker, ChunkWriter writer, JobPosition before, int chunkRows)
             throws SQLException {
-        Chunker.Chunk chunk = chunker.nextChunk(before, chunkRows);
+        Chunker.Chunk chunk = Objects.requireNonNull(largeValues).nextChunk(chunker, before, chunkRows);
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
             transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());

@@ -42,7 +42,8 @@ final class SlowChunkCauses {
             for (String columns : dialect.unindexedForeignKeys(connection, table)) {
                 descriptions.add(
                         table.equals(tables.get(0))
-                                ? columns + " refers to " + table + " without an index: each deleted row reads that whole table"
+                                ? columns + " refers to " + table
+                                        + " without an index: each deleted row reads that whole table"
                                 : columns + " refers to " + table + " without an index: each row that is deleted from "
                                         + table + " with its parent reads that whole table");
             }
@@ -58,7 +59,8 @@ final class SlowChunkCauses {
         }
         Catalog catalog = Catalog.of(connection, dialect);
         boolean isChildrenFirst = plan.kind() instanceof JobKind.ChildrenFirstDelete;
-        List<String> tables = new ArrayList<>(List.of(plan.tables().get(plan.tables().size() - 1)));
+        List<String> tables =
+                new ArrayList<>(List.of(plan.tables().get(plan.tables().size() - 1)));
         for (int i = 0; i < tables.size(); i++) {
             for (ForeignKey key : catalog.foreignKeysTo(tables.get(i))) {
                 boolean deletesChildren = key.onDelete() == ForeignKey.ReferentialAction.CASCADE

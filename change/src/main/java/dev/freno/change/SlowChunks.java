@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * <p>Not thread-safe.
  */
 final class SlowChunks {
-    private static final String GENERAL_CAUSES = "Large values, an overloaded server, or dead rows that an old transaction"
-            + " keeps can cause that.";
+    private static final String GENERAL_CAUSES =
+            "Large values, an overloaded server, or dead rows that an old transaction" + " keeps can cause that.";
 
     private final TransactionRunner transactions;
     private final Consumer<String> notices;

@@ -21,6 +21,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
         implements KeylessTableContract,
                 EveryFormContract,
                 ChildRowsContract,
+                LargeValuesContract,
                 OpenTransactionContract,
                 MigrationContract,
                 ChangeRunnerContract {

@@ -59,6 +59,10 @@ public final class ChunkStrategy {
                 : new GroupBoundaries(key, matching, sql.groupColumns());
     }
 
+    public LargeValues largeValues() throws SQLException {
+        return new LargeValues(transactions, plan, sql);
+    }
+
     public ChunkSql chunkSql() {
         return sql;
     }

@@ -88,6 +88,11 @@ public interface Dialect {
     /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
     long estimatedRows(Connection connection, String table) throws SQLException;
 
+    /** Returns the average length of a table's rows according to the statistics of MySQL or MariaDB; 0 if unknown. */
+    default long averageRowBytes(Connection connection, String table) throws SQLException {
+        return 0;
+    }
+
     /** Whether {@code SELECT … FOR UPDATE} is allowed on a table, and returns all rows that a plain query returns. */
     default boolean canLockRows(Connection connection, String table) throws SQLException {
         return true;

@@ -282,6 +282,13 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public long averageRowBytes(Connection connection, String table) throws SQLException {
+        String select = "SELECT COALESCE(MAX(avg_row_length), 0) FROM information_schema.tables"
+                + " WHERE table_schema = ? AND table_name = ?";
+        return Long.parseLong(queryTableMetadata(connection, select, table).get(0));
+    }
+
+    @Override
     public @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
         Stream<String> own = queryTableMetadata(
                 connection,

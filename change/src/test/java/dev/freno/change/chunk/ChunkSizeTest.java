@@ -34,7 +34,9 @@ class ChunkSizeTest {
             size.adaptToLastChunk(
                     Duration.ofMillis(150).plusNanos(100_000L * size.rowsPerChunk()), size.rowsPerChunk());
         }
-        assertThat(size.rowsPerChunk()).as("the rows take as long as the overhead").isBetween(1_400, 1_600);
+        assertThat(size.rowsPerChunk())
+                .as("the rows take as long as the overhead")
+                .isBetween(1_400, 1_600);
     }
 
     /** Regression: the variation of a statement-level trigger counted as the cost of rows, so chunks had four rows. */
@@ -49,7 +51,9 @@ class ChunkSizeTest {
                 int rows = varying.rowsPerChunk();
                 left -= rows;
                 varying.adaptToLastChunk(
-                        Duration.ofMillis(random.nextInt(leastMillis, mostMillis)).plusNanos(5_000L * rows), rows);
+                        Duration.ofMillis(random.nextInt(leastMillis, mostMillis))
+                                .plusNanos(5_000L * rows),
+                        rows);
             }
             assertThat(chunks).as("seed %d", seed).isLessThanOrEqualTo(maxChunks);
         }

@@ -2,11 +2,14 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.cli.change.pace.SessionCounter;
 import dev.freno.lab.Eventually;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -181,6 +184,97 @@ abstract class ChangeRunContract {
             assertThat(job.out()).contains(result);
         }
         assertThat(queryLong("select count(*) from orders")).isEqualTo(rowsLeft);
+    }
+
+    /** Runs the statement in many sessions of the application, until the returned resource is closed. */
+    private AutoCloseable keepSessionsIn(String statement, String waitingSessionsQuery) throws SQLException {
+        int sessions = 42;
+        List<Statement> statements = new ArrayList<>();
+        for (int i = 0; i < sessions; i++) {
+            Connection connection = databases.connect("plain");
+            Statement running = connection.createStatement();
+            statements.add(running);
+            Thread.ofPlatform().daemon().start(() -> {
+                try (connection) {
+                    running.execute(statement);
+                } catch (SQLException cancelled) {
+                    // The test is over.
+                }
+            });
+        }
+        Eventually.eventually("the sessions", NodeFixture.SOON, () -> queryLong(waitingSessionsQuery) == sessions);
+        return () -> {
+            for (Statement running : statements) {
+                running.cancel();
+            }
+            Eventually.eventually("the sessions end", NodeFixture.SOON, () -> queryLong(waitingSessionsQuery) == 0);
+        };
+    }
+
+    /** Runs an update of 2,000 rows, without a freno service, and returns for how many seconds it gave way. */
+    private double secondsSlowedByLoad(Path directory, String account, String... flags) throws SQLException {
+        execute("delete from items");
+        execute(IntStream.rangeClosed(1, 2_000)
+                .mapToObj(id -> "(" + id + ", 0)")
+                .collect(Collectors.joining(", ", "insert into items values ", "")));
+        String url = databases.url().replace("//job@", "//" + account + "@");
+        Stream<String> job =
+                Stream.of("change", "--database", url, "--json", "--quiet", "UPDATE items SET order_id = 1 WHERE true");
+        try (FrenoProcess process = FrenoProcess.start(
+                directory, Stream.concat(job, Stream.of(flags)).toArray(String[]::new))) {
+            assertThat(process.awaitExit()).as(process.logs()).isZero();
+            assertThat(queryLong("select count(*) from items where order_id = 1"))
+                    .isEqualTo(2_000);
+            return Double.parseDouble(process.out().replaceFirst("(?s).*\"Load\":([\\d.]+).*", "$1"));
+        }
+    }
+
+    /** Creates the account {@code clerk}, which may only read and update {@code items}. */
+    private void createOrdinaryAccount() throws SQLException {
+        execute("drop user if exists clerk");
+        execute("create user clerk");
+        execute("grant select, update on items to clerk");
+        if (kind == TwinDatabases.ServerProduct.POSTGRESQL) {
+            execute("grant usage on schema public to clerk");
+        }
+    }
+
+    /** Regression: on PostgreSQL a job never gave way, and on MySQL it waited for ever, even with a higher --max-busy. */
+    @Test
+    void jobOfAnOrdinaryAccountGivesWayToManySessionsAndFinishes(@TempDir Path directory) throws Exception {
+        createOrdinaryAccount();
+        boolean isPostgres = kind == TwinDatabases.ServerProduct.POSTGRESQL;
+        try (AutoCloseable _ = keepSessionsIn(
+                "select " + slowCondition(),
+                isPostgres
+                        ? "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+                        : "select count(*) from information_schema.processlist where state = 'User sleep'")) {
+            assertThat(secondsSlowedByLoad(directory, "clerk", "--ignore-replicas"))
+                    .isPositive();
+            assertThat(secondsSlowedByLoad(directory, "clerk", "--ignore-replicas", "--ignore=load"))
+                    .isZero();
+            assertThat(secondsSlowedByLoad(directory, "job", "--max-busy=100")).isZero();
+        }
+    }
+
+    @Test
+    void sessionsThatWaitForALockAreActiveButDoNoWork() throws Exception {
+        boolean isPostgres = kind == TwinDatabases.ServerProduct.POSTGRESQL;
+        SessionCounter counter = isPostgres ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
+        String lock = isPostgres ? "select pg_advisory_lock(1)" : "select get_lock('leader', 600)";
+        try (Connection leader = databases.connect("plain");
+                Connection sampler = databases.connect("job")) {
+            TwinDatabases.execute(leader, List.of(lock));
+            try (AutoCloseable _ = keepSessionsIn(
+                    lock,
+                    isPostgres
+                            ? "select count(*) from pg_locks where not granted"
+                            : "select count(*) from information_schema.processlist where state = 'User lock'")) {
+                // MySQL's event scheduler counts as a running thread.
+                assertThat(counter.countActive(sampler, 0)).isBetween(42, 43);
+                assertThat(counter.countWaiting(sampler)).isEqualTo(42);
+            }
+        }
     }
 
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */

@@ -85,7 +85,7 @@ final class TwinDatabases implements AutoCloseable {
             throws SQLException {
         server.execute(
                 "create user job@'%' identified by ''",
-                "grant all on *.* to job@'%'", "create database job", "create database plain");
+                "grant all on *.* to job@'%' with grant option", "create database job", "create database plain");
         return new TwinDatabases(kind, server, end);
     }
 

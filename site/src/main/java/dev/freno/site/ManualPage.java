@@ -64,6 +64,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("How it works", "docs/databases.md", "Load on your servers"),
             new ManualPage("How it works", "docs/wrong-200.md", "When a 200 can be wrong"),
             new ManualPage("How it works", "docs/chunks.md", "How a job runs"),
+            new ManualPage("How it works", "docs/pace.md", "The pace of a job"),
             new ManualPage("How it works", "docs/change-guarantees.md", "Guarantees of a job"),
             new ManualPage("How it works", "docs/performance.md", "Performance"),
             new ManualPage("Reference", "docs/commands.md", "Commands"),

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param thisRun the rows that this run changed; in a dry run, the rows that were changed and rolled back
  * @param allRuns the changed rows, including those of the earlier runs that this run has resumed
  * @param held how long the job waited because its checks were refused
- * @param slowed how long the job paused to keep the replication lag below its limit
+ * @param heldBy the reason of the longest of those waits; null if there was none
+ * @param slowed how long the job paused although it was allowed to write
  */
 record ChangeResult(
         StopSwitch.@Nullable StopCause stoppedBy,
@@ -25,7 +26,8 @@ record ChangeResult(
         long keptRows,
         Duration elapsed,
         Duration held,
-        Duration slowed) {
+        @Nullable String heldBy,
+        Slowdowns slowed) {
 
     /** Returns the result as one line of JSON, with a final line break. */
     String toJson() {
@@ -47,13 +49,17 @@ record ChangeResult(
                     .put("RowsOfAllRuns", count.rows())
                     .closeObject();
         }
-        return json.closeArray()
+        json.closeArray()
                 .put("KeptRows", keptRows)
                 .put("Seconds", toSeconds(elapsed))
                 .put("HeldSeconds", toSeconds(held))
-                .put("SlowedSeconds", toSeconds(slowed))
-                .finish()
-                .toString();
+                .put("SlowedSeconds", toSeconds(slowed.total()))
+                .put("HeldBy", heldBy)
+                .openObject("SlowedBy");
+        for (Slowdowns.Cause cause : Slowdowns.Cause.values()) {
+            json.put(cause.jsonField, toSeconds(slowed.timeOf(cause)));
+        }
+        return json.closeObject().finish().toString();
     }
 
     private static double toSeconds(Duration time) {

@@ -137,7 +137,15 @@ public record ChangeSettings(
             boolean ignoresReplicas,
             List<String> ignored,
             @Nullable Double maxBusy)
-            implements ReplicaWatchOptions {}
+            implements ReplicaWatchOptions {
+        /** The value of {@code --ignore} that lets a job run at full speed beside the application. */
+        public static final String LOAD = "load";
+
+        /** Whether the job finds its own speed. With {@code --max-busy}, the user's number is the only limit on sessions. */
+        boolean givesWayToApplication() {
+            return maxBusy == null && !ignored.contains(LOAD);
+        }
+    }
 
     /**
      * The time limits and the speed of a {@code freno change} run.
@@ -147,15 +155,27 @@ public record ChangeSettings(
      * @param runTimeLimit how long the job may run; null for no limit
      * @param isGentle whether the job pauses after each chunk for as long as the chunk took, at most the chunk time
      * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
+     * @param maxRate the value of {@code --max-rate}: how many rows may change in a second; null for no limit
      */
     public record TimingOptions(
             Duration chunkTime,
             Duration lockTimeout,
             @Nullable Duration runTimeLimit,
             boolean isGentle,
-            boolean isChildrenFirst) {
+            boolean isChildrenFirst,
+            @Nullable Long maxRate) {
         private static final int TIMEOUT_IN_CHUNK_TIMES = 4;
         private static final Duration MIN_STATEMENT_TIMEOUT = Duration.ofSeconds(1);
+
+        /** Creates the options of a run without {@code --max-rate}. */
+        public TimingOptions(
+                Duration chunkTime,
+                Duration lockTimeout,
+                @Nullable Duration runTimeLimit,
+                boolean isGentle,
+                boolean isChildrenFirst) {
+            this(chunkTime, lockTimeout, runTimeLimit, isGentle, isChildrenFirst, null);
+        }
 
         /** Returns the timeout for a chunk's statement, without lock waits: four times the chunk time, at least 1 s. */
         Duration statementTimeout() {

@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.MatchingRowCounter;
 import dev.freno.change.RetryPolicy;
+import dev.freno.change.RowRateLimit;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class JobDryRun {
                 run.stop().throwIfStopRequested();
                 view.printLine((change.table().isEmpty() ? "" : change.table() + ": ")
                         + RowTotals.formatMatchingRows(rows)
-                        + estimateDuration(trial, rows));
+                        + estimateDuration(trial, rows, change.timing()));
             }
         } catch (SQLException failed) {
             run.stop().throwIfStopRequested();
@@ -94,14 +95,29 @@ final class JobDryRun {
     }
 
     /**
-     * Extrapolates the job's duration from the trial chunk. The estimate is a lower bound, because the trial did not
-     * commit.
+     * Extrapolates the job's duration from the trial chunks, with the pauses of {@code --gentle} or {@code --max-rate}. The
+     * estimate is a lower bound, because the trial did not commit.
      */
-    private static String estimateDuration(ChangeJob.DryRunResult trial, long rows) {
+    static String estimateDuration(ChangeJob.DryRunResult trial, long rows, ChangeSettings.TimingOptions timing) {
         if (trial.changed() == 0) {
             return ".";
         }
-        Duration total = trial.time().multipliedBy(rows).dividedBy(trial.changed());
-        return ": about " + ProgressPrinter.formatDuration(total) + ", if nothing holds the job.";
+        Duration total = trial.time()
+                .multipliedBy(timing.isGentle() ? 2 : 1)
+                .multipliedBy(rows)
+                .dividedBy(trial.changed());
+        String flag = timing.isGentle() ? " with --gentle" : "";
+        Long maxRate = timing.maxRate();
+        if (maxRate != null) {
+            Duration atMaxRate = Duration.ofSeconds(RowRateLimit.countRows(trial.tables()))
+                    .multipliedBy(rows)
+                    .dividedBy(trial.changed())
+                    .dividedBy(maxRate);
+            if (atMaxRate.compareTo(total) > 0) {
+                total = atMaxRate;
+                flag = " with --max-rate";
+            }
+        }
+        return ": about " + ProgressPrinter.formatDuration(total) + flag + ", if nothing holds the job.";
     }
 }

@@ -30,6 +30,12 @@ final class ProgressPrinter implements ThrottleListener {
     /** The status line mentions throttling only after the job has waited this long. */
     private static final long SHOWN_HOLD_MILLIS = 1_000;
 
+    /** The status line names the cause of the job's pauses until this long after the latest pause. */
+    private static final long SHOWN_SLOWDOWN_MILLIS = 2_000;
+
+    /** After the job has given way to the application for this long, freno says once how to turn that off. */
+    private static final Duration EXPLAINED_LOAD_TIME = Duration.ofSeconds(10);
+
     /** The final summary mentions waiting time only if the total reaches this duration. */
     private static final long SHOWN_WAIT_MILLIS = 100;
 
@@ -59,13 +65,12 @@ final class ProgressPrinter implements ThrottleListener {
     private Duration held = Duration.ZERO;
     private Duration longestHold = Duration.ZERO;
     private String longestHoldReason = "";
-    private Duration slowed = Duration.ZERO;
+    private Slowdowns slowed = Slowdowns.NONE;
 
-    /**
-     * How long the run had worked, not counting throttled time, when the last {@code --gentle} pause ended. The
-     * duration of the next chunk is measured from this value.
-     */
-    private Duration workedAtLastRest = Duration.ZERO;
+    /** The cause of the latest pause between two chunks, and when that pause ended. */
+    private Slowdowns.Cause lastSlowdown = Slowdowns.Cause.LOAD;
+
+    private long slowedMillis;
 
     /** Starts timing the run, with a clock that returns epoch milliseconds. */
     ProgressPrinter(RunLog log, String verb, LongSupplier clock) {
@@ -183,7 +188,9 @@ final class ProgressPrinter implements ThrottleListener {
     @Override
     public synchronized void waited(Duration time, Answer why) {
         if (why.isWritable()) {
-            slowed = slowed.plus(time);
+            slowed = slowed.plusNearLimit(WaitReasons.describeNearLimit(why), time);
+            lastSlowdown = Slowdowns.Cause.NEAR_LIMIT;
+            slowedMillis = clock.getAsLong();
         } else {
             held = held.plus(time);
             if (time.compareTo(longestHold) > 0) {
@@ -192,6 +199,17 @@ final class ProgressPrinter implements ThrottleListener {
             }
         }
         refusal = null;
+    }
+
+    /** Records a pause between two chunks, or a part of a long pause. */
+    synchronized void onSlowedDown(Slowdowns.Cause cause, Duration time) {
+        slowed = slowed.plus(cause, time);
+        lastSlowdown = cause;
+        slowedMillis = clock.getAsLong();
+        if (slowed.timeOf(Slowdowns.Cause.LOAD).compareTo(EXPLAINED_LOAD_TIME) >= 0) {
+            printLineOnce("The job gives way to other sessions of the primary, down to a tenth of its speed."
+                    + " With --ignore load, it would not.");
+        }
     }
 
     /** Whether the job has committed no chunk since this method was last called. */
@@ -213,18 +231,6 @@ final class ProgressPrinter implements ThrottleListener {
 
     private Duration elapsed() {
         return Duration.ofMillis(clock.getAsLong() - runBeganMillis);
-    }
-
-    /**
-     * Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to the limit. Call it
-     * exactly once after each chunk.
-     */
-    synchronized Duration pauseAfterChunk(Duration limit) {
-        Duration worked = elapsed().minus(held).minus(slowed);
-        Duration chunk = worked.minus(workedAtLastRest);
-        Duration rest = chunk.isNegative() ? Duration.ZERO : chunk.compareTo(limit) < 0 ? chunk : limit;
-        workedAtLastRest = worked.plus(rest);
-        return rest;
     }
 
     /** Redraws the progress line in a terminal, or else logs it every 30 seconds. Call it several times a second. */
@@ -261,7 +267,14 @@ final class ProgressPrinter implements ThrottleListener {
                 ? RowTotals.formatNumber(rows.isArchiveMove() ? rows.totalRows() / 2 : rows.totalRows()) + " "
                         + rows.pastTenseVerb(verb) + "  " + RowTotals.formatNumber(job.rowsPerSecond()) + "/s"
                 : rows.describe("", verb);
-        return (share + progress + "  " + job.describeEstimatedEnd(clock.getAsLong())).stripTrailing();
+        return (share + progress + "  " + job.describeEstimatedEnd(clock.getAsLong())).stripTrailing()
+                + describeCurrentSlowdown();
+    }
+
+    private String describeCurrentSlowdown() {
+        boolean isShown = clock.getAsLong() - slowedMillis <= SHOWN_SLOWDOWN_MILLIS
+                && slowed.timeOf(lastSlowdown).toMillis() >= SHOWN_HOLD_MILLIS;
+        return isShown ? "  slowed " + slowed.describe(lastSlowdown) : "";
     }
 
     private RowTotals sumRowTotalsOfAllJobs(Function<JobProgress, RowTotals> ofJob) {
@@ -326,13 +339,21 @@ final class ProgressPrinter implements ThrottleListener {
         return refusal == null ? held : held.plusMillis(clock.getAsLong() - refusedMillis);
     }
 
+    /** Returns the reason of the longest wait for a permission, which may be the current one; null if there was none. */
+    private @Nullable String describeMainHold() {
+        if (refusal != null && clock.getAsLong() - refusedMillis >= longestHold.toMillis()) {
+            return WaitReasons.describeRefusal(refusal);
+        }
+        return longestHoldReason.isEmpty() ? null : longestHoldReason;
+    }
+
     private String describeWaits() {
         String text = totalThrottledTime().toMillis() < SHOWN_WAIT_MILLIS
                 ? ""
                 : " Held for " + formatDuration(totalThrottledTime())
                         + (refusal == null ? " (" + longestHoldReason + ")" : "");
-        if (slowed.toMillis() >= SHOWN_WAIT_MILLIS) {
-            text += (text.isEmpty() ? " Slowed" : ", slowed") + " down for " + formatDuration(slowed);
+        if (!slowed.describeAll().isEmpty()) {
+            text += (text.isEmpty() ? " Slowed" : ", slowed") + " down " + slowed.describeAll();
         }
         return text.isEmpty() ? "" : text + ".";
     }
@@ -363,6 +384,7 @@ final class ProgressPrinter implements ThrottleListener {
                 keptRows,
                 elapsed(),
                 totalThrottledTime(),
+                describeMainHold(),
                 slowed);
     }
 }

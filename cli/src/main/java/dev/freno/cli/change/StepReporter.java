@@ -13,6 +13,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private final JobList jobs;
     private final RunContext run;
     private final ProgressPrinter view;
+    private final JobPacer pacer;
     private @Nullable BackgroundRowCounter count;
     private boolean needsCount;
 
@@ -20,10 +21,12 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         this.jobs = jobs;
         this.run = run;
         this.view = run.view();
+        this.pacer = new JobPacer(jobs.currentWork(), run);
     }
 
     @Override
     public void onStep(ChangeJob job, StepResult step) throws SQLException, InterruptedException {
+        pacer.recordStep(job, step);
         ChangeSettings change = jobs.currentWork();
         switch (step) {
             case StepResult.JobReady ready -> {
@@ -64,10 +67,6 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             started.start();
             run.stop().runInterruptibly(started::awaitCountBriefly);
         }
-        if (change.timing().isGentle()) {
-            Duration rest = view.pauseAfterChunk(change.timing().chunkTime());
-            run.stop().runInterruptibly(() -> Thread.sleep(rest));
-        }
         if (count != null) {
             count.recountIfDue();
         }
@@ -87,6 +86,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
 
     @Override
     public void awaitPermission(Duration lastChunkTime) throws SQLException, InterruptedException {
+        pacer.awaitNextChunk();
         run.stop().runInterruptibly(() -> run.throttler().awaitPermission(lastChunkTime));
     }
 

@@ -55,6 +55,18 @@ final class WaitReasons {
         return refusal.host().orElse("").replaceFirst(":(3306|5432)$", "").replaceFirst("^(standby|slot)\\.", "");
     }
 
+    /** Names what slows the job down although its checks pass, such as "the lag of db2". */
+    static String describeNearLimit(Answer permission) {
+        String host = shortHostName(permission);
+        return switch (permission.metric()) {
+            case "load", "busy" -> "the limit on active sessions";
+            case "slots" -> "the replication slot " + host;
+            case "archiver" -> "the WAL archiver";
+            case "", "lag", "standbys" -> host.isEmpty() ? "the replication lag" : "the lag of " + host;
+            default -> "the metric " + permission.metric();
+        };
+    }
+
     static String describeRefusal(Answer refusal) {
         String host = shortHostName(refusal);
         if (host.equals("standbys")) {

@@ -136,7 +136,8 @@ public final class ChangeCommand extends FrenoCommand {
     @Option(
             names = "--ignore",
             paramLabel = "NAME",
-            description = "Do not wait for the replica or replication slot of this name, for example slot.cdc.")
+            description = "Do not wait for the replica or replication slot of this name, for example slot.cdc. With"
+                    + " the name load, do not slow down for the application.")
     private List<String> ignored = List.of();
 
     @Option(
@@ -146,10 +147,14 @@ public final class ChangeCommand extends FrenoCommand {
             description = "How long a chunk should take (default: ${DEFAULT-VALUE}).")
     private Duration chunkTime = Duration.ofMillis(50);
 
+    @Option(names = "--max-rate", paramLabel = "ROWS", description = "Change at most this many rows a second.")
+    private @Nullable Long maxRate;
+
     @Option(
             names = "--max-busy",
             paramLabel = "N",
-            description = "Wait while the primary has more active sessions than this.")
+            description = "Wait while the primary has more active sessions than this (default: slow down when the"
+                    + " application suffers, but never wait).")
     private @Nullable Double maxBusy;
 
     @Option(
@@ -268,6 +273,9 @@ public final class ChangeCommand extends FrenoCommand {
         if (atMost != null && atMost < 0) {
             throw new IllegalArgumentException("--at-most is a number of rows, and cannot be negative");
         }
+        if (maxRate != null && maxRate < 1) {
+            throw new IllegalArgumentException("--max-rate is a number of rows a second, and must be at least 1");
+        }
         if (maxBusy != null && !(maxBusy > 0 && maxBusy < Double.POSITIVE_INFINITY)) {
             throw new IllegalArgumentException("--max-busy must be above 0, for example 8");
         }
@@ -275,6 +283,8 @@ public final class ChangeCommand extends FrenoCommand {
                         ? Stream.of("--store")
                         : Stream.of("--max-lag", "--max-busy", "--replica", "--ignore-replicas", "--ignore"))
                 .filter(spec.commandLine().getParseResult()::hasMatchedOption)
+                .filter(flag -> !flag.equals("--ignore")
+                        || !ignored.stream().allMatch(ChangeSettings.ThrottleOptions.LOAD::equals))
                 .toList();
         if (!unused.isEmpty()) {
             throw new IllegalArgumentException(String.join(", ", unused)
@@ -300,7 +310,8 @@ public final class ChangeCommand extends FrenoCommand {
                 task,
                 name == null ? "" : name,
                 guard,
-                new ChangeSettings.TimingOptions(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
+                new ChangeSettings.TimingOptions(
+                        chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst, maxRate),
                 atMost);
     }
 

@@ -31,7 +31,14 @@ class JsonResultPageTest {
             | `KeptRows` | integer | the rows that freno left unchanged although they may match |
             | `Seconds` | number | the duration of this run |
             | `HeldSeconds` | number | how long the run waited for permission to write |
-            | `SlowedSeconds` | number | how long the run paused to keep the replication lag low |
+            | `SlowedSeconds` | number | how long the run paused although it was allowed to write |
+            | `HeldBy` | string or `null` | the reason of the longest wait for permission, in words |
+            | `SlowedBy` | object | the parts of `SlowedSeconds`, in the next five fields |
+            | `Load` | number | pauses that gave way to the application on the primary |
+            | `NearLimit` | number | pauses because the lag, retained WAL or `--max-busy` was close to its limit |
+            | `MaxRate` | number | pauses for `--max-rate` |
+            | `Gentle` | number | pauses for `--gentle` |
+            | `Vacuum` | number | the time that `--vacuum` took |
             """;
 
     private static String describe(StopCause cause) {
@@ -53,7 +60,8 @@ class JsonResultPageTest {
                         0,
                         Duration.ofMillis(90_100),
                         Duration.ofMillis(12_500),
-                        Duration.ofMillis(3_200))
+                        "db2 is 1.4 s behind",
+                        Slowdowns.NONE.plus(Slowdowns.Cause.LOAD, Duration.ofMillis(3_200)))
                 .toJson();
     }
 

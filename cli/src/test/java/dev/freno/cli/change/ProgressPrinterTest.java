@@ -97,19 +97,31 @@ class ProgressPrinterTest {
                 .replaceFirst("^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +", "");
     }
 
-    /** With --gentle, the job rested for --chunk-time after each chunk, however short that was. */
     @Test
-    void gentlePauseEqualsTheChunksWorkingTimeUpToALimit() {
-        Duration most = Duration.ofMillis(50);
-        now += 10;
-        assertThat(view.pauseAfterChunk(most)).isEqualTo(Duration.ofMillis(10));
-        now += 10 + 300 + 20;
-        view.waited(Duration.ofMillis(300), answer("db2:3306", "lag"));
-        assertThat(view.pauseAfterChunk(most)).isEqualTo(Duration.ofMillis(20));
-        now += 20 + 400;
-        assertThat(view.pauseAfterChunk(most)).isEqualTo(most);
-        now -= 3_600_000;
-        assertThat(view.pauseAfterChunk(most)).isZero();
+    void progressLineShowsWhyAndForHowLongTheJobIsSlowWhileThatLasts() {
+        begin();
+        progressed(600, false);
+        now += 30_000;
+        view.onSlowedDown(Slowdowns.Cause.MAX_RATE, Duration.ofSeconds(27));
+        view.refreshProgress();
+        assertThat(printedText()).startsWith("30 %  600 deleted").endsWith("/s  slowed for 27 s by --max-rate");
+        assertThat(line()).doesNotContain("slowed");
+    }
+
+    @Test
+    void summaryAndJsonNameEachCauseOfASlowJob() {
+        begin();
+        progressed(1_200, true);
+        view.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(12));
+        view.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(8));
+        view.onSlowedDown(Slowdowns.Cause.GENTLE, Duration.ofSeconds(3));
+        view.waited(Duration.ofMillis(900), answer("db3", "lag"));
+        view.printFinishedSummary();
+        assertThat(printedText())
+                .containsOnlyOnce("--ignore load")
+                .endsWith(", slowed down for 20 s by the load on the primary and for 3.0 s by --gentle.");
+        assertThat(view.buildChangeResult(null, null, null, 0).toJson())
+                .contains("\"SlowedSeconds\":23", "\"HeldBy\":\"db3 is 4.2 s behind\"", "\"Load\":20", "\"Gentle\":3");
     }
 
     @Test

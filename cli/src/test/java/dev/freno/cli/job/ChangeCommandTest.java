@@ -24,6 +24,9 @@ class ChangeCommandTest {
                 "--file no-such.sql | there is no file no-such.sql",
                 "--file a.sql DELETE | either one script",
                 "purge.sql | write --file before it",
+                "--max-rate 0 DELETE | must be at least 1",
+                "--freno http://127.0.0.1:1 --ignore load DELETE | --store is missing",
+                "--freno http://127.0.0.1:1 --ignore load --ignore db3 DELETE | --ignore: not with --freno",
                 "--at-most -1 DELETE | cannot be negative",
             })
     void incompleteOrConflictingFlagsOfChangeAreExplained(String options, String message) {

@@ -1,0 +1,97 @@
+package dev.freno.cli.change;
+
+import dev.freno.change.ChangeJob;
+import dev.freno.change.RowRateLimit;
+import dev.freno.change.StepResult;
+import dev.freno.change.sql.TransactionRunner;
+import dev.freno.cli.change.Slowdowns.Cause;
+import dev.freno.cli.change.pace.SpeedController;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pauses between the chunks of a run: for the application's load, for {@code --max-rate}, and for {@code --gentle}. These
+ * pauses overlap, so only the longest counts. Not thread-safe.
+ */
+final class JobPacer {
+    /** A long pause is reported in pieces of this length, so that the progress line stays current. */
+    private static final long LONGEST_SLEEP_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final ChangeSettings.TimingOptions timing;
+    private final RunContext run;
+    private final @Nullable RowRateLimit rateLimit;
+    private final @Nullable LoadSampler load;
+
+    private Cause cause = Cause.LOAD;
+    private long chunkEndNanos = System.nanoTime();
+    private Duration pause = Duration.ZERO;
+
+    /** The job's connection, if the application's load is to be sampled during the pause. */
+    private @Nullable TransactionRunner sampledSession;
+
+    JobPacer(ChangeSettings change, RunContext run) {
+        this.timing = change.timing();
+        this.run = run;
+        Long maxRate = timing.maxRate();
+        this.rateLimit = maxRate == null ? null : new RowRateLimit(maxRate, System.nanoTime());
+        this.load = change.throttling().givesWayToApplication() ? new LoadSampler(run) : null;
+    }
+
+    /** Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to {@code --chunk-time}. */
+    static Duration gentlePauseAfter(Duration chunk, ChangeSettings.TimingOptions timing) {
+        return !timing.isGentle()
+                ? Duration.ZERO
+                : chunk.compareTo(timing.chunkTime()) < 0 ? chunk : timing.chunkTime();
+    }
+
+    /** Decides on the pause after a step. Call it at once, while the application's requests still queue behind the chunk. */
+    void recordStep(ChangeJob job, StepResult step) {
+        long nowNanos = System.nanoTime();
+        if (rateLimit != null) {
+            rateLimit.recordStep(job, step, nowNanos);
+        }
+        if (!(step instanceof StepResult.ChunkDone chunk)) {
+            return;
+        }
+        chunkEndNanos = nowNanos;
+        cause = Cause.MAX_RATE;
+        pause = rateLimit == null ? Duration.ZERO : rateLimit.remainingPause(nowNanos);
+        sampledSession = null;
+        if (chunk.isLast()) {
+            return;
+        }
+        extendPause(gentlePauseAfter(chunk.time(), timing), Cause.GENTLE);
+        // A job that --max-rate keeps below the lowest speed needs no samples.
+        boolean isSlowEnough = chunk.time().toNanos() <= SpeedController.MIN_SPEED * pause.toNanos();
+        if (load != null && !isSlowEnough) {
+            sampledSession = job.sessionBetweenSteps();
+            extendPause(load.sampleAfterChunk(sampledSession, chunk.time()), Cause.LOAD);
+        }
+    }
+
+    private void extendPause(Duration atLeast, Cause why) {
+        if (atLeast.compareTo(pause) > 0) {
+            pause = atLeast;
+            cause = why;
+        }
+    }
+
+    /** Waits for what is left of the pause after the last chunk. */
+    void awaitNextChunk() throws SQLException, InterruptedException {
+        long endNanos = chunkEndNanos + pause.toNanos();
+        for (long fromNanos = System.nanoTime(); endNanos - fromNanos > 0; ) {
+            long sleepNanos = load == null || sampledSession == null ? LONGEST_SLEEP_NANOS : load.nanosUntilSample();
+            Duration sleep = Duration.ofNanos(Math.min(endNanos - fromNanos, sleepNanos));
+            run.stop().runInterruptibly(() -> Thread.sleep(sleep));
+            if (load != null && sampledSession != null) {
+                long nowNanos = System.nanoTime();
+                load.sampleDuringPause(
+                        sampledSession, nowNanos - fromNanos, Duration.ofNanos(nowNanos - chunkEndNanos));
+            }
+            long toNanos = System.nanoTime();
+            run.view().onSlowedDown(cause, Duration.ofNanos(toNanos - fromNanos));
+            fromNanos = toNanos;
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.freno.cli.change.pace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.change.pace.SimulatedPrimary.Job;
+import java.time.Duration;
+import java.util.function.DoubleUnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the controller in simulated time. The seeds are fixed, so each run gives the same figures. */
+class SpeedControllerTest {
+    private static final Duration CHUNK = Duration.ofMillis(50);
+    private static final int MINUTE = 60;
+    private static final int HOUR = 3_600;
+
+    private static SimulatedPrimary twoCores(long seed, DoubleUnaryOperator utilisationAt) {
+        return new SimulatedPrimary(seed, 2, utilisationAt);
+    }
+
+    private static double p95BesideFixedSpeed(SimulatedPrimary primary, double speed) {
+        primary.startJobAt(speed);
+        return primary.runFor(MINUTE).takeP95();
+    }
+
+    @Test
+    void jobNeverPausesOnAnIdleServer() {
+        SimulatedPrimary primary = twoCores(1, _ -> 0.002);
+        Job job = primary.startControlledJob();
+        primary.runFor(10 * MINUTE);
+        assertThat(job.pausedTime).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void steadyApplicationKeepsItsLatency(long seed) {
+        double alone = twoCores(seed, _ -> 0.6).runFor(MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(seed, _ -> 0.6);
+        Job job = primary.startControlledJob();
+
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(2 * alone);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.14);
+        assertThat(p95BesideFixedSpeed(twoCores(seed, _ -> 0.6), 1)).isGreaterThan(2.5 * alone);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void jobGivesWayDuringASurgeAndSoBeatsAFixedPauseOfTheSameSpeed(long seed) {
+        DoubleUnaryOperator surge = time -> time > 20 && time < 40 ? 0.8 : 0.1;
+        double alone = twoCores(seed, surge).runFor(MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(seed, surge);
+        Job job = primary.startControlledJob();
+        double p95 = primary.runFor(MINUTE).takeP95();
+
+        assertThat(p95).isLessThan(2 * alone);
+        assertThat(p95).isLessThan(p95BesideFixedSpeed(twoCores(seed, surge), job.shareOfTimeWorked()));
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.4);
+    }
+
+    @Test
+    void jobGivesWayIfOnlyTheDiskIsShared() {
+        SimulatedPrimary primary = new SimulatedPrimary(1, 8, _ -> 0.15);
+        primary.diskSpeedBesideJob = 0.2;
+        Job job = primary.startControlledJob();
+        primary.runFor(MINUTE);
+        assertThat(job.shareOfTimeWorked()).isLessThan(0.2);
+    }
+
+    @Test
+    void jobIsHardlySlowedByAnApplicationThatDoesNotSuffer() {
+        SimulatedPrimary primary = new SimulatedPrimary(1, 16, _ -> 0.3);
+        primary.diskSpeedBesideJob = 1;
+        primary.poolSize = 64;
+        Job job = primary.startControlledJob();
+        primary.runFor(2 * MINUTE);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.85);
+    }
+
+    /** The pool is exhausted most of the time, so the count of sessions cannot rise, however long the queue gets. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void jobDoesNotPushANearlySaturatedServerOverTheEdge(long seed) {
+        double alone = twoCores(seed, _ -> 0.9).runFor(MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(seed, _ -> 0.9);
+        primary.startControlledJob();
+
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(4 * alone);
+        assertThat(p95BesideFixedSpeed(twoCores(seed, _ -> 0.9), 1)).isGreaterThan(40 * alone);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 60})
+    void jobKeepsATenthOfItsSpeedOnAServerThatIsAlwaysOverloaded(int poolSize) {
+        SimulatedPrimary primary = twoCores(1, _ -> 1.2);
+        primary.poolSize = poolSize;
+        Job job = primary.startControlledJob();
+        primary.runFor(2 * MINUTE);
+        assertThat(job.shareOfTimeWorked()).isBetween(0.095, 0.12);
+    }
+
+    @Test
+    void controllerFollowsALoadThatDriftsOverHours() {
+        DoubleUnaryOperator day = time -> 0.32 - 0.3 * Math.cos(2 * Math.PI * time / (4 * HOUR));
+        double aloneAtNoon = twoCores(1, _ -> 0.62).runFor(10 * MINUTE).takeP95();
+        double aloneInTheEvening = twoCores(1, _ -> 0.32).runFor(10 * MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(1, day);
+        Job job = primary.startControlledJob();
+
+        primary.runFor(2 * HOUR - 5 * MINUTE);
+        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.6 * aloneAtNoon);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.14);
+
+        primary.runFor(50 * MINUTE);
+        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.7 * aloneInTheEvening);
+
+        primary.runFor(50 * MINUTE);
+        primary.runFor(10 * MINUTE);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.95);
+    }
+
+    /** Each job tolerates its own share of extra latency. */
+    @Test
+    void twoJobsShareWhatTheApplicationLeaves() {
+        double alone = twoCores(1, _ -> 0.6).runFor(5 * MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(1, _ -> 0.6);
+        Job first = primary.startControlledJob();
+        primary.runFor(10.013);
+        Job second = primary.startControlledJob();
+
+        assertThat(primary.runFor(5 * MINUTE).takeP95()).isLessThan(2.5 * alone);
+        assertThat(first.shareOfTimeWorked() / second.shareOfTimeWorked()).isBetween(0.5, 2.0);
+    }
+
+    @Test
+    void secondJobOnAnIdleMySqlServerIsNotTakenForTheApplication() {
+        SimulatedPrimary primary = twoCores(1, _ -> 0.002);
+        primary.countsOtherJobs = true;
+        Job first = primary.startControlledJob();
+        primary.runFor(10.013);
+        Job second = primary.startControlledJob();
+        primary.runFor(5 * MINUTE);
+        assertThat(Math.min(first.shareOfTimeWorked(), second.shareOfTimeWorked()))
+                .isGreaterThan(0.95);
+    }
+
+    @Test
+    void sessionsThatOnlyWaitDoNotSlowAJobOnAnIdleServer() {
+        SimulatedPrimary primary = twoCores(1, _ -> 0.002);
+        primary.waitingSessions = 45;
+        Job job = primary.startControlledJob();
+        primary.runFor(MINUTE);
+        assertThat(job.pausedTime).isZero();
+
+        primary.waitingSessions = 90;
+        primary.runFor(2 * MINUTE);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.8);
+    }
+
+    @Test
+    void sessionsThatOnlyWaitDoNotHideASufferingApplication() {
+        double alone = twoCores(1, _ -> 0.6).runFor(2 * MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(1, _ -> 0.6);
+        primary.waitingSessions = 45;
+        primary.startControlledJob();
+        assertThat(primary.runFor(2 * MINUTE).takeP95()).isLessThan(2 * alone);
+    }
+
+    @Test
+    void shortJobDoesNotWaitForTheNormalLoadToBeMeasured() {
+        SimulatedPrimary primary = new SimulatedPrimary(1, 16, _ -> 0.3);
+        primary.diskSpeedBesideJob = 1;
+        Job job = primary.startControlledJob();
+        primary.runFor(0.22);
+        assertThat(job.pausedTime).isZero();
+    }
+
+    @Test
+    void crowdSlowsAJobFromItsFirstChunk() {
+        SpeedController controller = new SpeedController();
+        controller.recordSample(60, CHUNK, Duration.ZERO);
+        assertThat(controller.pauseAfter(CHUNK)).isEqualTo(CHUNK.multipliedBy(9));
+        assertThat(controller.pauseAfter(Duration.ofHours(1))).isEqualTo(Duration.ofSeconds(45));
+    }
+}

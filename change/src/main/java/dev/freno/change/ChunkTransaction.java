@@ -1,8 +1,8 @@
 package dev.freno.change;
 
 import dev.freno.change.chunk.CandidateFilter;
+import dev.freno.change.chunk.ChunkLocks;
 import dev.freno.change.chunk.ChunkWriter;
-import dev.freno.change.chunk.LockFirstChunkWriter;
 import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.cost.ChunkSql;
 import dev.freno.change.plan.ChangePlan;
@@ -27,7 +27,7 @@ final class ChunkTransaction {
     /** A foreign key violation is final if it occurs this often in a row. */
     private static final int MAX_FOREIGN_KEY_VIOLATIONS = 4;
 
-    /** After this many serialization failures in a row, the next chunks use a {@link LockFirstChunkWriter}. */
+    /** After this many serialization failures in a row, the next chunks use {@link ChunkLocks}. */
     private static final int MAX_SERIALIZATION_FAILURES = 4;
 
     private static final int CHUNKS_THAT_LOCK_FIRST = 1_000;
@@ -48,8 +48,10 @@ final class ChunkTransaction {
     private final boolean retriesForeignKeyViolations;
     private int foreignKeyViolations;
     private int serializationFailures;
-    private @Nullable ChunkWriter lockFirstWriter;
     private int chunksToLockFirst;
+
+    /** Null until a chunk needs them. */
+    private @Nullable ChunkLocks locks;
 
     /** The result of {@link ErrorHandlers#maySwallowErrors}; null until it is needed. */
     private @Nullable Boolean maySwallowErrors;
@@ -83,21 +85,23 @@ final class ChunkTransaction {
      */
     <T> T run(ChunkWriter.Request request, BeforeCommit<T> beforeCommit) throws SQLException {
         try {
-            ChunkWriter chosen = chooseWriter();
+            boolean locksFirst = shouldLockFirst(request);
+            boolean hasOneSnapshot = needsRepeatableRead && !locksFirst;
             transactions.beginChunk(
                     hasLockTimeout ? TransactionPurpose.CHANGE : TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT,
-                    chosen.needsRepeatableRead());
+                    hasOneSnapshot);
             sql.prepareTransaction(transactions.connection());
             if (!canRollBack) {
                 transactions.requireWritableServer();
                 schema.confirm(transactions.connection(), false);
             }
-            ChunkWriter.Result result = chosen.writeChunk(transactions.connection(), request);
+            long lockNanos = lockRows(request, locksFirst);
+            ChunkWriter.Result result = writer.writeChunk(transactions.connection(), request);
             if (canRollBack) {
                 repeatIfLockTimeoutWasSwallowed(result);
-                schema.confirm(transactions.connection(), chosen.needsRepeatableRead());
+                schema.confirm(transactions.connection(), hasOneSnapshot);
             }
-            T saved = beforeCommit.run(transactions.connection(), result);
+            T saved = beforeCommit.run(transactions.connection(), result.plusNanos(lockNanos));
             transactions.commit();
             foreignKeyViolations = 0;
             serializationFailures = 0;
@@ -120,19 +124,39 @@ final class ChunkTransaction {
         }
     }
 
-    private ChunkWriter chooseWriter() throws SQLException {
-        boolean wouldHideConflicts = maySwallowErrors == null
-                && needsRepeatableRead
-                && transactions.dialect() instanceof PostgreSqlDialect
-                && transactions.runReadOnly(TransactionPurpose.CHANGE, this::maySwallowErrors);
-        if (wouldHideConflicts || serializationFailures >= MAX_SERIALIZATION_FAILURES) {
-            lockFirstWriter = transactions.runReadOnly(
-                    TransactionPurpose.CHANGE,
-                    connection -> LockFirstChunkWriter.wrap(connection, transactions.dialect(), plan, writer));
-            serializationFailures = 0;
-            chunksToLockFirst = Boolean.TRUE.equals(maySwallowErrors) ? Integer.MAX_VALUE : CHUNKS_THAT_LOCK_FIRST;
+    /** Decides whether locks replace {@code REPEATABLE READ} for the next chunk, which only PostgreSQL ever needs. */
+    private boolean shouldLockFirst(ChunkWriter.Request request) throws SQLException {
+        if (!needsRepeatableRead || !(transactions.dialect() instanceof PostgreSqlDialect)) {
+            return false;
         }
-        return lockFirstWriter != null && chunksToLockFirst > 0 ? lockFirstWriter : writer;
+        if (serializationFailures >= MAX_SERIALIZATION_FAILURES) {
+            serializationFailures = 0;
+            chunksToLockFirst = CHUNKS_THAT_LOCK_FIRST;
+        }
+        if (maySwallowErrors == null) {
+            transactions.runReadOnly(TransactionPurpose.CHANGE, this::maySwallowErrors);
+        }
+        boolean avoidsConflicts = chunksToLockFirst > 0 || Boolean.TRUE.equals(maySwallowErrors);
+        if (!avoidsConflicts && !plan.triggers().mayReadTables()) {
+            return false;
+        }
+        if (locks == null) {
+            locks = transactions.runReadOnly(
+                    TransactionPurpose.CHANGE,
+                    connection -> new ChunkLocks(connection, transactions.dialect(), plan, writer));
+        }
+        return locks.canReplaceSnapshot(request) && (avoidsConflicts || locks.coverWhatTheChunkChanges());
+    }
+
+    /** Takes the locks that a chunk needs before its writer runs, if any, and returns how long that took. */
+    private long lockRows(ChunkWriter.Request request, boolean locksFirst) throws SQLException {
+        long began = System.nanoTime();
+        if (locks != null && locksFirst) {
+            locks.lockRows(transactions.connection(), request);
+        } else if (locks != null && plan.triggers().mayReadTables()) {
+            locks.repeatIfRowsAreLocked(transactions.connection(), request);
+        }
+        return System.nanoTime() - began;
     }
 
     private boolean maySwallowErrors(Connection connection) throws SQLException {

@@ -19,6 +19,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link BusyDatabaseContract} on PostgreSQL. */
 @Tag("slow")
@@ -148,6 +151,85 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("freno_jobs")).as("it needs no key list").isOne();
         assertThat(countRows("users")).isOne();
         assertThat(countRows("subs WHERE active = 1")).isOne();
+    }
+
+    /** Creates the users, with a trigger that keeps a user who is on hold. Only the users 149 and 150 are closed. */
+    private void createUsersWithHolds(String keyColumn) throws SQLException {
+        createUsers(keyColumn, "CASCADE");
+        executeSql(
+                "DROP TABLE IF EXISTS holds",
+                "CREATE TABLE holds (usr INT)",
+                "UPDATE users SET closed = 1 WHERE id IN (149, 150)",
+                "CREATE OR REPLACE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN"
+                        + " IF EXISTS (SELECT 1 FROM holds WHERE usr = OLD.id) THEN RETURN NULL; END IF; RETURN OLD; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON users FOR EACH ROW EXECUTE FUNCTION keep()",
+                "GRANT SELECT, DELETE ON users, subs, holds, numbers TO busy_job");
+    }
+
+    /** Regression: the trigger read the snapshot from before the wait, and so let the job delete a user on hold. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "id INT PRIMARY KEY | false | DELETE FROM users WHERE id IN (SELECT n FROM numbers) AND {chunk}",
+                "id INT PRIMARY KEY | true | DELETE FROM users WHERE id IN (SELECT n FROM numbers) AND {chunk}",
+                "id INT PRIMARY KEY | true | DELETE FROM users WHERE closed = 1 AND {chunk}",
+                "id INT | false | DELETE FROM users WHERE id IN (SELECT n FROM numbers) AND {chunk}",
+                "id INT PRIMARY KEY | false | DELETE FROM users WHERE id > (SELECT avg(id) FROM users) AND {chunk}",
+                "id INT PRIMARY KEY | false | DELETE FROM users USING numbers WHERE n = id AND users.{chunk}",
+                "id INT PRIMARY KEY | false | DELETE FROM holds WHERE usr IN (SELECT -id FROM users WHERE {chunk});"
+                        + " DELETE FROM users WHERE {chunk}",
+            })
+    void triggerSeesARowThatIsCommittedWhileTheChunkWaits(String keyColumn, boolean lacksUpdateRight, String sql)
+            throws Exception {
+        createUsersWithHolds(keyColumn);
+        ChangeTask task = new ChangeTask.Statements("users", List.of(sql));
+
+        runAgainst(
+                createJob(task, lacksUpdateRight ? connectionsForAccount(JOB) : this::connect),
+                "SELECT 1 FROM users WHERE id = 150 FOR SHARE",
+                "INSERT INTO holds VALUES (150)");
+
+        assertThat(countRows("users WHERE id = 149")).isZero();
+        assertThat(countRows("users WHERE id = 150")).isOne();
+    }
+
+    @Test
+    void triggerThatTakesALockAndThenLooksSeesTheCommittedRow() throws Exception {
+        createUsersWithHolds("id INT PRIMARY KEY");
+        executeSql(
+                "CREATE FUNCTION await() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN PERFORM pg_advisory_xact_lock(OLD.id); RETURN OLD; END'",
+                "CREATE TRIGGER await BEFORE DELETE ON users FOR EACH ROW EXECUTE FUNCTION await()");
+
+        runAgainst(
+                createJob(new ChangeTask.Delete("users", WITHOUT_ACTIVE_SUB, null)),
+                "SELECT pg_advisory_xact_lock(150)",
+                "INSERT INTO holds VALUES (150)");
+
+        assertThat(countRows("users")).isOne();
+    }
+
+    /** The role that may not lock the subscriptions must stay in REPEATABLE READ to notice the change. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deleteWithATriggerKeepsARowThatAnOpenTransactionUsesAgain(boolean lacksUpdateRight) throws Exception {
+        for (String race : List.of(REACTIVATE, SUBSCRIBE, PAY)) {
+            createUsersWithHolds("id INT PRIMARY KEY");
+            executeSql(
+                    "GRANT SELECT ON payments TO busy_job",
+                    "ALTER TABLE subs ADD renews INT REFERENCES subs ON DELETE CASCADE",
+                    "UPDATE subs SET renews = id WHERE id = 149");
+
+            runAgainst(
+                    createJob(
+                            new ChangeTask.Delete("users", race.equals(PAY) ? INACTIVE : WITHOUT_ACTIVE_SUB, null),
+                            lacksUpdateRight ? connectionsForAccount(JOB) : this::connect),
+                    race);
+
+            assertThat(countRows("users WHERE id = 150")).as(race).isOne();
+            assertThat(countRows("users")).as(race).isOne();
+        }
     }
 
     /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */

@@ -55,6 +55,10 @@ public interface ChunkWriter {
         public static Result of(long changed, List<TableRowCount> tables, long nanos) {
             return new Result(changed, tables, nanos, 0, List.of(), null, true);
         }
+
+        public Result plusNanos(long more) {
+            return new Result(changed, tables, nanos + more, kept, unverifiedKeys, checksum, isComplete);
+        }
     }
 
     /**

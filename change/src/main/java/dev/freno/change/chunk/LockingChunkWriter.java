@@ -76,9 +76,19 @@ public final class LockingChunkWriter implements ChunkWriter {
                 && !(dialect instanceof PostgreSqlDialect);
         return plan.readsOtherRows()
                 || needsGapLocks
-                || !selector.canLockRows()
+                || (!selector.canLockRows() && !testsConditionAgain())
                 || (plan.kind() instanceof JobKind.ChildrenFirstDelete family
                         && !family.childTables().canLockAllTables());
+    }
+
+    /**
+     * Whether the {@code DELETE} has the job's condition besides the keys. That replaces the locks for a role that may not
+     * take them, because it lacks the right {@code UPDATE} or is subject to row level security.
+     */
+    boolean testsConditionAgain() {
+        return !selector.canLockRows()
+                && plan.kind() instanceof JobKind.Delete
+                && matching.analysis().isUnaffectedByOwnWrites();
     }
 
     @Override
@@ -86,15 +96,20 @@ public final class LockingChunkWriter implements ChunkWriter {
         long began = System.nanoTime();
         List<RowKey> keys = selector.lockMatchingRows(connection, request.rows());
         long searchNanos = System.nanoTime() - began;
-        Result result = changeLockedRows(connection, keys, request.size());
-        return new Result(
-                result.changed(),
-                result.tables(),
-                searchNanos + result.nanos(),
-                result.kept(),
-                List.of(),
-                null,
-                result.isComplete());
+        Result result = testsConditionAgain() && !keys.isEmpty()
+                ? deleteIfStillMatching(connection, keys)
+                : changeLockedRows(connection, keys, request.size());
+        return result.plusNanos(searchNanos);
+    }
+
+    private Result deleteIfStillMatching(Connection connection, List<RowKey> keys) throws SQLException {
+        Result result = new StatementChunkWriter(plan, selector.statementsWithCondition())
+                .writeChunk(connection, new Request(new ChunkRows.ByKeys(keys), Long.MAX_VALUE, keys.size(), null));
+        long kept = result.changed() < keys.size()
+                ? selector.selectMatchingKeys(connection, matching.where(), keys)
+                        .size()
+                : 0;
+        return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
     }
 
     /**

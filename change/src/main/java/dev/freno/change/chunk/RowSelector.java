@@ -8,6 +8,7 @@ import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.sql.SqlTemplate;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -36,9 +37,9 @@ public final class RowSelector {
     /**
      * Creates a selector for the rows of a job's table, without accessing the database.
      *
-     * @param canLock false if the account cannot use {@code FOR UPDATE}. The transaction must then use
-     *     {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another session has changed, or has
-     *     inserted a child row for
+     * @param canLock false if the account cannot use {@code FOR UPDATE}. The change must then test the
+     *     condition again, or run in {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another
+     *     session has changed, or has inserted a child row for
      */
     public RowSelector(ChangePlan plan, ChangeWithWhereClause matching, ChunkSql sql, boolean canLock) {
         this.plan = plan;
@@ -49,6 +50,10 @@ public final class RowSelector {
 
     public boolean canLockRows() {
         return canLock;
+    }
+
+    List<SqlTemplate> statementsWithCondition() {
+        return sql.statements();
     }
 
     /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */

@@ -33,7 +33,8 @@ public record ChangePlan(
         JobKind kind,
         Copying copying,
         RepeatSafety repeatSafety,
-        boolean readsOtherRows) {
+        boolean readsOtherRows,
+        FiredTriggers triggers) {
 
     /**
      * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
@@ -99,7 +100,7 @@ public record ChangePlan(
 
     /** Returns this plan for another unique key of the same table. */
     public ChangePlan withKey(TableKey otherKey) {
-        return new ChangePlan(job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows);
+        return new ChangePlan(job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows, triggers);
     }
 
     /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */

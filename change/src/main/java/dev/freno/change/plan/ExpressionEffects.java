@@ -47,6 +47,7 @@ public final class ExpressionEffects {
     private String orderDependentCall = "";
     private boolean isRandom;
     private boolean readsClock;
+    private boolean runsUnreadableCode;
 
     private ExpressionEffects(Catalog catalog, SqlTokenizer syntax) {
         this.catalog = catalog;
@@ -187,6 +188,7 @@ public final class ExpressionEffects {
                     isRandom && routine.isImmutable() ? "the random but IMMUTABLE " + routine.name() + "()" : "");
             isRandom |= wasRandom;
         } else if (!isUnderstoodWithoutSource(behavior)) {
+            runsUnreadableCode |= behavior != Routine.Behavior.UNKNOWN_RESULT;
             unknowns.add(new Unknown("calls " + routine.name() + "(), which can read any table", null));
         }
     }
@@ -208,6 +210,17 @@ public final class ExpressionEffects {
 
     List<Unknown> unknowns() {
         return unknowns;
+    }
+
+    /** Whether a view, a routine or the SQL itself may read a table. */
+    public boolean mayRead(TableId table) {
+        return !unknowns.isEmpty()
+                || reads.stream().anyMatch(read -> read.table().sharesRowsWith(table));
+    }
+
+    /** Whether a routine is called that can run any statement, because it has {@code EXECUTE} or no readable source. */
+    boolean runsUnreadableCode() {
+        return runsUnreadableCode;
     }
 
     /** Returns all routines that are called, directly or by other routines. */

@@ -112,7 +112,8 @@ final class JobPlanner {
                 kind,
                 job.copying(),
                 repeatSafety,
-                effects.readsOtherRows());
+                effects.readsOtherRows(),
+                FiredTriggers.of(job, effects));
     }
 
     private ChangeWithWhereClause describeRows(JobChecks.Findings findings) throws SQLException {

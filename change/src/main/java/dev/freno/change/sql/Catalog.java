@@ -89,6 +89,11 @@ public interface Catalog {
      */
     List<TableId> findTables(Collection<Name> names, Set<String> schemas) throws SQLException;
 
+    /** Returns the OID of a PostgreSQL table, which also works in a schema that the role may not use. */
+    default String objectId(TableId table) throws SQLException {
+        return "0";
+    }
+
     /** Returns the canonical names of all tables in the same schema as the given table. */
     List<String> tablesInSameSchema(String table) throws SQLException;
 

@@ -106,6 +106,11 @@ final class PostgreSqlCatalog implements Catalog {
         return oids.getOrDefault(canonicalName(table), "0");
     }
 
+    @Override
+    public String objectId(TableId table) throws SQLException {
+        return oidOf(table.name());
+    }
+
     private TableId toTableId(Map<String, String> row) {
         String name = row.getOrDefault("name", "");
         TableId.Kind kind = "t".equals(row.get("is_view"))

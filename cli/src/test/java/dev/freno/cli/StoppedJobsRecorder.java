@@ -25,6 +25,16 @@ final class StoppedJobsRecorder {
     private static final String CHECKPOINT_COLUMNS =
             "name, work, done_to, ends_at, about, chunks, seen, changed, finished";
 
+    /**
+     * Reports a lock timeout for each chunk after the first that changes rows. Locked rows would not do on MariaDB, which
+     * locks all rows of such a small table for the first chunk of a key list. The first job has created {@code freno_jobs}.
+     */
+    private static final String FAIL_SECOND_CHUNK = """
+            create trigger fail_second_chunk before update on freno_jobs for each row
+            if old.changed > 0 and new.chunks > old.chunks and new.work not like '%script_start%' then
+              signal sqlstate 'HY000' set mysql_errno = 1205;
+            end if""";
+
     private StoppedJobsRecorder() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -33,9 +43,13 @@ final class StoppedJobsRecorder {
         List<StoppedJob> jobs = StoppedJob.listFor(release, product);
         try (TwinDatabases databases = TwinDatabases.start(product)) {
             databases.resetBothDatabases(StoppedJob.createTables(jobs));
-            for (StoppedJob job : jobs) {
-                startAndStop(arguments[0], databases, job);
+            startAndStop(arguments[0], databases, jobs.getFirst(), lockSecondChunk(jobs.getFirst()));
+            boolean isPostgres = product == ServerProduct.POSTGRESQL;
+            TwinDatabases.execute(databases.jobConnection(), isPostgres ? List.of() : List.of(FAIL_SECOND_CHUNK));
+            for (StoppedJob job : jobs.subList(1, jobs.size())) {
+                startAndStop(arguments[0], databases, job, isPostgres ? lockSecondChunk(job) : List.of());
             }
+            TwinDatabases.execute(databases.jobConnection(), isPostgres ? List.of() : List.of("drop trigger fail_second_chunk"));
             List<String> statements = describeChangedRows(databases);
             statements.addAll(describeCheckpoints(databases));
             Files.writeString(
@@ -48,19 +62,20 @@ final class StoppedJobsRecorder {
     }
 
     /** Holds locks on rows of the job's second chunk, so that the job cannot finish before it is stopped. */
-    private static void startAndStop(String launcher, TwinDatabases databases, StoppedJob job)
+    private static List<String> lockSecondChunk(StoppedJob job) {
+        return List.of(job.copiesRows()
+                ? "insert into " + job.copyTable() + " values (198, 0, 0)"
+                : "select * from " + job.table() + " where id in (198, 199) for update");
+    }
+
+    private static void startAndStop(String launcher, TwinDatabases databases, StoppedJob job, List<String> locks)
             throws IOException, SQLException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(launcher));
         command.addAll(job.command(databases));
         try (Connection blocker = databases.connect("job")) {
             blocker.setAutoCommit(false);
-            TwinDatabases.execute(
-                    blocker,
-                    List.of(
-                            job.copiesRows()
-                                    ? "insert into " + job.copyTable() + " values (198, 0, 0)"
-                                    : "select * from " + job.table() + " where id in (198, 199) for update"));
-            Process process = new ProcessBuilder(command).inheritIO().start();
+            TwinDatabases.execute(blocker, locks);
+Process process = new ProcessBuilder(command).inheritIO().start();
             try {
                 Eventually.eventually("a change by " + job, () -> !process.isAlive() || hasChangedRows(databases, job));
                 if (!process.isAlive()) {

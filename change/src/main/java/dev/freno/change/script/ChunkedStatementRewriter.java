@@ -189,7 +189,10 @@ final class ChunkedStatementRewriter {
             tasks.add(ParsedJob.ofChange(userText, simple.sql));
         }
         if (query.sources.size() > 1) {
-            tasks.addAll(chunkingCandidatesPerTable(query, targets));
+            // Releases 1.3 and 1.4 ran a MySQL UPDATE with several assignments as a join. That form stays the first
+            // choice, because the sample of rows in their checkpoints covers the columns of that form.
+            boolean prefersJoin = isUpdateWithJoin && !query.sql.isPostgres() && query.splitAtCommas(query.assignments()).size() > 1;
+            tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
         }
         return tasks;
     }

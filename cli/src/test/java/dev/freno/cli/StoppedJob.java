@@ -64,11 +64,20 @@ record StoppedJob(String table, List<String> plain, List<String> arguments) {
     /** Returns jobs that freno could split by another table, or could run with or without their join. */
     private static List<StoppedJob> withSeveralPossibleRewrites(ServerProduct product) {
         return List.of(
-                ofSql("join_copied", "INSERT INTO #_copy SELECT t.* FROM # t JOIN flags f ON f.id = 301 - t.id WHERE f.a = 1"),
-                ofSql("two_values", product == ServerProduct.POSTGRESQL
-                        ? "UPDATE # t SET n = t.n + 1, a = 0 FROM flags f WHERE f.id = t.id AND f.a = 0"
-                        : "UPDATE # t JOIN flags f ON f.id = t.id SET t.n = t.n + 1, t.a = 0 WHERE f.a = 0"),
-                of("named", "update # set n = 1 where a = 0", "--name", "nightly", "UPDATE # SET n = n + 1 WHERE a = 0"));
+                ofSql(
+                        "join_copied",
+                        "INSERT INTO #_copy SELECT t.* FROM # t JOIN flags f ON f.id = 301 - t.id WHERE f.a = 1"),
+                ofSql(
+                        "two_values",
+                        product == ServerProduct.POSTGRESQL
+                                ? "UPDATE # t SET n = t.n + 1, a = 0 FROM flags f WHERE f.id = t.id AND f.a = 0"
+                                : "UPDATE # t JOIN flags f ON f.id = t.id SET t.n = t.n + 1, t.a = 0 WHERE f.a = 0"),
+                of(
+                        "named",
+                        "update # set n = 1 where a = 0",
+                        "--name",
+                        "nightly",
+                        "UPDATE # SET n = n + 1 WHERE a = 0"));
     }
 
     private static List<StoppedJob> withOwnChunks() {

@@ -49,7 +49,8 @@ final class StoppedJobsRecorder {
             for (StoppedJob job : jobs.subList(1, jobs.size())) {
                 startAndStop(arguments[0], databases, job, isPostgres ? lockSecondChunk(job) : List.of());
             }
-            TwinDatabases.execute(databases.jobConnection(), isPostgres ? List.of() : List.of("drop trigger fail_second_chunk"));
+            TwinDatabases.execute(
+                    databases.jobConnection(), isPostgres ? List.of() : List.of("drop trigger fail_second_chunk"));
             List<String> statements = describeChangedRows(databases);
             statements.addAll(describeCheckpoints(databases));
             Files.writeString(
@@ -63,9 +64,10 @@ final class StoppedJobsRecorder {
 
     /** Holds locks on rows of the job's second chunk, so that the job cannot finish before it is stopped. */
     private static List<String> lockSecondChunk(StoppedJob job) {
-        return List.of(job.copiesRows()
-                ? "insert into " + job.copyTable() + " values (198, 0, 0)"
-                : "select * from " + job.table() + " where id in (198, 199) for update");
+        return List.of(
+                job.copiesRows()
+                        ? "insert into " + job.copyTable() + " values (198, 0, 0)"
+                        : "select * from " + job.table() + " where id in (198, 199) for update");
     }
 
     private static void startAndStop(String launcher, TwinDatabases databases, StoppedJob job, List<String> locks)
@@ -75,7 +77,7 @@ final class StoppedJobsRecorder {
         try (Connection blocker = databases.connect("job")) {
             blocker.setAutoCommit(false);
             TwinDatabases.execute(blocker, locks);
-Process process = new ProcessBuilder(command).inheritIO().start();
+            Process process = new ProcessBuilder(command).inheritIO().start();
             try {
                 Eventually.eventually("a change by " + job, () -> !process.isAlive() || hasChangedRows(databases, job));
                 if (!process.isAlive()) {

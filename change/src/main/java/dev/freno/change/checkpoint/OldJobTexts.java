@@ -3,7 +3,6 @@ package dev.freno.change.checkpoint;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery;
 
 /**
  * Recognises the checkpoints of releases 1.1 to 1.4, only to resume them. Those releases stored the statements that they
@@ -38,7 +37,7 @@ final class OldJobTexts {
         }
         SqlTemplate last = job.statements().get(job.statements().size() - 1);
         return isTextOf(stored, job)
-                || (isFormat2(stored) && ParsedQuery.findChangedTables(last).size() == 1);
+                || (isFormat2(stored) && last.tree().changedTables().size() == 1);
     }
 
     private static boolean isTextOf(String stored, ChangeTask task) {

@@ -6,7 +6,9 @@ import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TableRowCount;
 import dev.freno.change.sql.UniqueKeyFinder;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -37,12 +39,12 @@ final class MultiTableRowCounter {
 
     MultiTableRowCounter(Connection connection, SqlTemplate statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        ParsedQuery query = new ParsedQuery(statement, 0);
-        List<ParsedQuery.FromItem> targets = query.changedTables();
+        RowChange query = (RowChange) statement.tree();
+        List<FromItem> targets = query.changedItems();
         List<String> tables = new ArrayList<>();
         List<String> counts = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        for (ParsedQuery.FromItem target : targets) {
+        for (FromItem target : targets) {
             List<String> key = UniqueKeyFinder.findColumns(connection, dialect, target.table());
             String name = target.table().replace("`", "");
             if (key.isEmpty()
@@ -58,10 +60,11 @@ final class MultiTableRowCounter {
                         .collect(Collectors.joining(", ", "COUNT(DISTINCT ", ")")));
             }
         }
-        this.action = query.startsWithKeyword("DELETE") ? TableRowCount.Action.DELETED : TableRowCount.Action.UPDATED;
+        this.action =
+                query instanceof SqlStatement.Delete ? TableRowCount.Action.DELETED : TableRowCount.Action.UPDATED;
         this.countedTables = List.copyOf(tables);
-        this.select = statement.of("SELECT " + String.join(", ", counts) + " FROM " + query.fromClause() + " WHERE "
-                + query.whereCondition() + " FOR UPDATE");
+        this.select = statement.of("SELECT " + String.join(", ", counts) + " FROM " + query.fromText() + " WHERE "
+                + query.whereText() + " FOR UPDATE");
         this.uncountedTables = others.stream().distinct().collect(Collectors.joining(" and "));
     }
 

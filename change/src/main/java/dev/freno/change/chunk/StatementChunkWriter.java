@@ -7,7 +7,7 @@ import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.RowChange;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -111,7 +111,7 @@ public final class StatementChunkWriter implements ChunkWriter {
             SqlTemplate sql = statements.get(statement);
             boolean hasSeveralTargets = plan.kind() instanceof JobKind.Statements
                     && (sql.tokenEquals(0, "DELETE") || sql.tokenEquals(0, "UPDATE"))
-                    && new ParsedQuery(sql, 0).changedTables().size() > 1;
+                    && ((RowChange) sql.tree()).changedItems().size() > 1;
             targetCounts.put(statement, hasSeveralTargets ? new MultiTableRowCounter(connection, sql) : null);
         }
         return targetCounts.get(statement);

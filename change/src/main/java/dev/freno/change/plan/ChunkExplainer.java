@@ -4,6 +4,7 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
+import dev.freno.change.syntax.RowChange;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -73,15 +74,15 @@ final class ChunkExplainer {
         // MariaDB reports "Impossible WHERE" for a condition with a subquery only in a SELECT, so a SELECT is
         // explained.
         SqlTemplate full = statement.of(sql);
-        int where = full.findKeyword(0, "WHERE");
-        boolean isChange =
-                (full.tokenEquals(0, "DELETE") || full.tokenEquals(0, "UPDATE")) && where < full.tokens.size();
-        String query = isChange
-                ? "SELECT 1 FROM " + SingleTableChange.buildFromClause(full) + " "
-                        + full.textOfTokenRange(where, full.findKeyword(where, "RETURNING"))
+        String query = statement.tree() instanceof RowChange change && change.with() == null && change.where() != null
+                ? toSelect((RowChange) full.tree())
                 : sql;
         return Sql.queryRows(connection, dialect.explainPrefix() + query).stream()
                 .anyMatch(step -> OUTER_SELECT_TYPES.contains(step.getOrDefault("select_type", ""))
                         && !"Impossible WHERE".equals(step.get("extra")));
+    }
+
+    private static String toSelect(RowChange change) {
+        return "SELECT 1 FROM " + change.fromText() + " WHERE " + change.whereText();
     }
 }

@@ -9,7 +9,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -176,15 +176,14 @@ final class JobPlanner {
 
     /** Converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax, so that a chunk avoids a table scan. */
     private static SqlTemplate rewriteToAvoidFullScans(SqlTemplate statement) {
-        if (statement.isPostgres() || !statement.tokenEquals(0, "DELETE") || !statement.tokenEquals(1, "FROM")) {
+        if (statement.isPostgres()
+                || !statement.tokenEquals(1, "FROM")
+                || !(statement.tree() instanceof SqlStatement.Delete delete)
+                || !delete.isOnPlainTable()) {
             return statement;
         }
         // Rewrite DELETE FROM t as DELETE t FROM t. MariaDB before 11.1 optimizes IN (SELECT …) into a join only in
         // that multi-table syntax.
-        ParsedQuery delete = new ParsedQuery(statement, 0);
-        ParsedQuery.FromItem target = delete.sources.get(0);
-        boolean isSimple =
-                delete.sources.size() == 1 && target.isBare() && target.alias().isEmpty() && delete.tail == delete.end;
-        return isSimple ? statement.of(statement.replaceTokens(1, 1, target.table())) : statement;
+        return statement.of(statement.replaceTokens(1, 1, delete.fromText()));
     }
 }

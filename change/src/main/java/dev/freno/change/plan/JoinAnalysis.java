@@ -6,9 +6,10 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.UniqueKeyFinder;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.FromItem;
-import dev.freno.change.syntax.ParsedQuery.JoinType;
+import dev.freno.change.syntax.ColumnEquality;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,18 +29,17 @@ final class JoinAnalysis {
     private final Connection connection;
     private final Dialect dialect;
     private final Catalog catalog;
-    private final ParsedQuery query;
+    private final RowChange query;
     private final SqlTemplate sql;
     private final FromItem chunkedTable;
     private final TableKey key;
 
-    private JoinAnalysis(
-            Connection connection, Dialect dialect, ParsedQuery query, FromItem chunkedTable, TableKey key) {
+    private JoinAnalysis(Connection connection, Dialect dialect, RowChange query, FromItem chunkedTable, TableKey key) {
         this.connection = connection;
         this.dialect = dialect;
         this.catalog = Catalog.of(connection, dialect);
         this.query = query;
-        this.sql = query.sql;
+        this.sql = query.span().source();
         this.chunkedTable = chunkedTable;
         this.key = key;
     }
@@ -51,23 +51,26 @@ final class JoinAnalysis {
     static @Nullable JoinAnalysis of(Connection connection, Dialect dialect, SqlTemplate statement, TableKey key) {
         List<Integer> chunks = statement.chunkPlaceholderIndexes();
         int verb = chunks.size() == 1 ? statement.enclosingQueryStart(chunks.get(0)) : -1;
-        if (!statement.isKeyword(verb, Set.of("DELETE", "UPDATE"))) {
+        RowChange query = statement.tree().descendants(RowChange.class).stream()
+                .filter(change -> change.verbIndex() == verb)
+                .findFirst()
+                .orElse(null);
+        if (query == null) {
             return null;
         }
-        ParsedQuery query = new ParsedQuery(statement, verb);
         List<String> alias = statement
                 .of(statement.tokens.get(chunks.get(0)).tableAliasPrefix())
                 .qualifiedNameAt(0);
         List<FromItem> drivers = alias.isEmpty()
-                ? query.changedTables()
-                : query.sources.stream()
-                        .filter(source -> query.isTableNameOrAlias(alias.get(alias.size() - 1), source))
+                ? query.changedItems()
+                : query.fromItems().stream()
+                        .filter(source -> source.isQualifiedBy(alias.get(alias.size() - 1)))
                         .toList();
         return drivers.size() == 1 ? new JoinAnalysis(connection, dialect, query, drivers.get(0), key) : null;
     }
 
     boolean changesSeveralTables() {
-        return query.changedTables().size() > 1;
+        return query.changedItems().size() > 1;
     }
 
     /**
@@ -76,7 +79,7 @@ final class JoinAnalysis {
      * query checks the data.
      */
     boolean changesEachRowInOneChunk() throws SQLException {
-        List<FromItem> targets = query.changedTables();
+        List<FromItem> targets = query.changedItems();
         List<String> tables = new ArrayList<>();
         for (FromItem target : targets) {
             tables.add(catalog.resolveExisting(target.table()).name());
@@ -85,9 +88,9 @@ final class JoinAnalysis {
         if (areTargetsDistinct && descendantsOfChunkedTable().containsAll(targets)) {
             return true;
         }
-        if (!query.startsWithKeyword("DELETE")
+        if (!(query instanceof SqlStatement.Delete)
                 || !key.isUnique()
-                || query.sources.stream().anyMatch(source -> source.join() != JoinType.INNER)) {
+                || query.fromItems().stream().anyMatch(source -> !source.isInnerJoined())) {
             return false;
         }
         for (String table : Set.copyOf(tables)) {
@@ -107,7 +110,7 @@ final class JoinAnalysis {
         for (int i = 0; i < descendants.size(); i++) {
             FromItem parent = descendants.get(i);
             List<List<String>> parentKeys = UniqueKeyFinder.findAll(connection, dialect, parent.table());
-            for (FromItem child : query.sources) {
+            for (FromItem child : query.fromItems()) {
                 if (!child.table().isEmpty()
                         && !descendants.contains(child)
                         && parentKeys.stream()
@@ -122,11 +125,8 @@ final class JoinAnalysis {
     }
 
     private boolean isJoinedOnParentColumn(FromItem child, FromItem parent, String column) {
-        return query.columnEqualities(child).stream()
-                .anyMatch(equality -> equality.left().size() > 1
-                        && query.isTableNameOrAlias(
-                                equality.left().get(equality.left().size() - 2), child)
-                        && query.refersToColumn(equality.right(), parent, column));
+        return ColumnEquality.findFor(query, child).stream()
+                .anyMatch(equality -> equality.startsAt(child) && parent.isColumn(equality.right(), column));
     }
 
     /**
@@ -138,8 +138,8 @@ final class JoinAnalysis {
         if (columns.isEmpty()) {
             return true;
         }
-        String rows = " FROM " + query.fromClause() + " WHERE "
-                + sql.of(query.whereCondition()).replacePlaceholders(alias -> "TRUE");
+        String rows = " FROM " + query.fromText() + " WHERE "
+                + sql.of(query.whereText()).replacePlaceholders(alias -> "TRUE");
         String pairs = uses.stream()
                 .map(use -> "SELECT DISTINCT " + aliasedColumnList(use, columns, "t") + ", "
                         + aliasedColumnList(chunkedTable, key.columnNames(), "d") + rows)

@@ -10,7 +10,6 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableId;
-import dev.freno.change.syntax.ParsedQuery;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -93,7 +92,7 @@ final class KeylessTableCheck {
         SqlTemplate first = plan.statements().get(0);
         boolean isCopy = plan.statements().size() == 1
                 && first.splitStatements().size() == 1
-                && ParsedQuery.findChangedTables(first).isEmpty()
+                && first.tree().changedTables().isEmpty()
                 && first.chunkPlaceholderIndexes().stream()
                         .allMatch(chunk -> first.tokens.get(chunk).group() < 0)
                 && first.containsKeyword(Set.of("INSERT", "REPLACE"));

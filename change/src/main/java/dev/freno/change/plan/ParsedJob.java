@@ -4,7 +4,8 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -84,16 +85,11 @@ public record ParsedJob(
      * as it is. One with an alias, a modifier or a join gets a {@code {chunk}}, whose effect the server must confirm.
      */
     public static ParsedJob ofChange(UserText userText, SqlTemplate statement) {
-        ParsedQuery query = new ParsedQuery(statement, 0);
-        ParsedQuery.FromItem target = query.sources.get(0);
-        boolean isSimple = query.sources.size() == 1
-                && target.isBare()
-                && target.alias().isEmpty()
-                && query.tail == query.end
-                && query.tokenIndexAfterModifiers() == query.verb + 1;
-        return isSimple
+        RowChange change = (RowChange) statement.tree();
+        FromItem target = change.fromItems().get(0);
+        return change.isOnPlainTable()
                 ? new ParsedJob(userText, target.table(), List.of(statement), null)
-                : new ParsedJob(userText, null, List.of(statement.of(query.withChunkPlaceholder(target))), null);
+                : new ParsedJob(userText, null, List.of(change.withChunkOf(target)), null);
     }
 
     static boolean isSetting(SqlTemplate statement) {

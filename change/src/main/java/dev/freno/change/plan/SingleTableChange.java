@@ -3,11 +3,9 @@ package dev.freno.change.plan;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,58 +28,38 @@ record SingleTableChange(String statementHead, String from, String alias, String
      * @return null for other statements, such as an {@code UPDATE} with a join
      */
     static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
-        int tokenCount = statement.tokens.size();
-        int where = statement.findKeyword(0, "WHERE");
-        int set = statement.findKeyword(0, "SET");
-        boolean isDelete = statement.tokenEquals(0, "DELETE");
-        boolean isUpdate = statement.tokenEquals(0, "UPDATE") && statement.findKeyword(set, "FROM") == tokenCount;
+        if (!(statement.tree() instanceof RowChange change) || change.with() != null) {
+            return null;
+        }
+        Expression where = change.where();
         int chunk = statement.chunkPlaceholderIndexes().get(0);
-        if (where == tokenCount
-                || chunk < where
-                || !(isDelete || isUpdate)
-                || statement.findKeyword(0, UNSUPPORTED_CLAUSES) < tokenCount) {
+        if (where == null
+                || !where.span().contains(chunk)
+                || statement.findKeyword(0, UNSUPPORTED_CLAUSES) < statement.tokens.size()) {
             return null;
         }
         String alias = statement.tokens.get(chunk).tableAliasPrefix();
-        String from = buildFromClause(statement);
-        String condition =
-                statement.of(statement.textOfTokenRange(where + 1, tokenCount)).replacePlaceholders(name -> "TRUE");
-        boolean isJoin = from.contains("(") || new ParsedQuery(statement, 0).sources.size() > 1;
-        if (!isJoin) {
-
-            return new SingleTableChange(statement.textOfTokenRange(0, where), from, alias, condition);
+        String from = change.fromText();
+        String condition = statement.of(where.text()).replacePlaceholders(name -> "TRUE");
+        if (!from.contains("(") && change.fromItems().size() == 1) {
+            return new SingleTableChange(
+                    statement.textOfTokenRange(0, change.whereClause().start()), from, alias, condition);
         }
         List<String> aliasedKeyColumns = key.of(alias).columnNames();
         String keys = "(" + String.join(", ", key.columnNames()) + ") IN (SELECT "
                 + String.join(", ", aliasedKeyColumns) + " FROM " + from + " WHERE " + condition + ")";
-        String verb = statement.textOfTokenRange(0, new ParsedQuery(statement, 0).tokenIndexAfterModifiers());
-        return isDelete ? new SingleTableChange(verb + " FROM " + key.table(), key.table(), "", keys) : null;
-    }
-
-    /**
-     * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
-     * SELECT}.
-     */
-    static String buildFromClause(SqlTemplate statement) {
-        int start = new ParsedQuery(statement, 0).sources.get(0).start();
-        int first = statement.isPostgres() && statement.tokenEquals(start, "ONLY") ? start + 1 : start;
-        int end = statement.findKeyword(first, statement.tokenEquals(0, "DELETE") ? "WHERE" : "SET");
-        int using = statement.syntax.isPostgres ? statement.findKeyword(first, "USING") : end;
-        return using < end
-                ? statement.textOfTokenRange(first, using) + ", " + statement.textOfTokenRange(using + 1, end)
-                : statement.textOfTokenRange(first, end);
+        return change instanceof SqlStatement.Delete
+                ? new SingleTableChange(change.verbText() + " FROM " + key.table(), key.table(), "", keys)
+                : null;
     }
 
     /** Splits a statement without an alias, a join or {@code {chunk}}, and gives its table the quoted name. */
     static SingleTableChange ofSimpleStatement(SqlTemplate statement, String table) {
-        Expression where = Objects.requireNonNull(((RowSelection) statement.tree()).where());
-        String head = statement.tree() instanceof SqlStatement.Update update
-                ? "UPDATE " + table + " SET "
-                        + statement.textOfTokenRange(
-                                update.assignments().get(0).span().start(),
-                                where.span().start() - 1)
+        RowChange change = (RowChange) statement.tree();
+        String head = change instanceof SqlStatement.Update update
+                ? "UPDATE " + table + " SET " + update.assignmentsText()
                 : "DELETE FROM " + table;
-        return new SingleTableChange(head, table, "", where.text());
+        return new SingleTableChange(head, table, "", change.whereText());
     }
 
     String chunkPlaceholder() {

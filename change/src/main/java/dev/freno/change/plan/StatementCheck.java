@@ -8,7 +8,6 @@ import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Node;
-import dev.freno.change.syntax.ParsedQuery;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowSelection;
@@ -57,8 +56,8 @@ final class StatementCheck {
      * @throws RefusedException if the statement changes no table, or several
      */
     static String changedTable(SqlTemplate statement) {
-        Set<String> changed = statement.splitStatements().stream()
-                .flatMap(part -> ParsedQuery.findChangedTables(part).stream())
+        Set<String> changed = statement.tree().changedTables().stream()
+                .map(table -> table.name().text())
                 .collect(Collectors.toSet());
         if (changed.size() != 1) {
             throw new RefusedException(

@@ -1,9 +1,11 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.FromItem;
-import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import dev.freno.change.syntax.ColumnEquality;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,39 +27,39 @@ final class AntiJoins {
      * @return null if the join is no anti-join, or if the statement uses the joined table elsewhere
      */
     static @Nullable SqlTemplate rewriteLeftJoin(
-            ParsedQuery query, FromItem source, List<String> key, List<String> dateColumns) {
-        SqlTemplate sql = query.sql;
-        if (!sql.tokenEquals(source.end(), "ON")
-                || query.sources.stream()
-                        .anyMatch(other ->
-                                other.join() == ParsedQuery.JoinType.OTHER || sql.tokenEquals(other.end(), "USING"))) {
+            RowChange change, FromItem joined, List<String> key, List<String> dateColumns) {
+        SqlTemplate sql = change.span().source();
+        Expression on = joined.on();
+        if (on == null || !change.fromItems().stream().allMatch(FromItem::hasSimpleJoin)) {
             return null;
         }
         List<String> neverNull =
                 new ArrayList<>(key.stream().map(sql::unquoteIdentifier).toList());
-        query.columnEqualities(source).stream()
-                .map(ParsedQuery.ColumnEquality::left)
-                .filter(name -> name.size() == 2 && query.isTableNameOrAlias(name.get(0), source))
-                .forEach(name -> neverNull.add(name.get(1)));
-        for (TokenRange part : query.conjuncts(query.where + 1, query.tail)) {
-            List<String> name = sql.qualifiedNameAt(part.start());
+        ColumnEquality.findFor(change, joined).stream()
+                .filter(equality -> equality.left().size() == 2 && equality.startsAt(joined))
+                .forEach(equality -> neverNull.add(equality.left().get(1)));
+        for (Expression term : change.whereTerms()) {
+            Span test = term.span();
+            List<String> name = sql.qualifiedNameAt(test.start());
             boolean demandsNoRow = name.size() == 2
-                    && sql.normalizedTokens(part.start() + 3, part.end()).equals(List.of("IS", "NULL"))
-                    && neverNull.stream().anyMatch(column -> query.refersToColumn(name, source, column))
-                    && dateColumns.stream()
-                            .noneMatch(column -> query.refersToColumn(name, source, sql.unquoteIdentifier(column)));
-            boolean isUsedElsewhere = IntStream.range(0, sql.tokens.size())
-                    .filter(i -> i != part.start() && (i < source.start() || i >= source.conditionEnd()))
-                    .anyMatch(i -> sql.tokenEquals(i + 1, ".")
-                            && !sql.qualifiedNameAt(i).isEmpty()
-                            && query.isTableNameOrAlias(sql.qualifiedNameAt(i).get(0), source));
-            if (demandsNoRow && !isUsedElsewhere) {
-                String absence = "NOT EXISTS (SELECT 1 FROM " + sql.textOfTokenRange(source.start(), source.end())
-                        + " WHERE " + sql.textOfTokenRange(source.end() + 1, source.conditionEnd()) + ")";
-                SqlTemplate withAbsence = sql.of(sql.replaceTokens(part.start(), part.end(), absence));
-                return sql.of(withAbsence.replaceTokens(source.joinStart(), source.conditionEnd(), ""));
+                    && sql.normalizedTokens(test.start() + 3, test.end()).equals(List.of("IS", "NULL"))
+                    && neverNull.stream().anyMatch(column -> joined.isColumn(name, column))
+                    && dateColumns.stream().noneMatch(column -> joined.isColumn(name, sql.unquoteIdentifier(column)));
+            if (demandsNoRow && !isUsedElsewhere(joined, test)) {
+                String absence = "NOT EXISTS (SELECT 1 FROM " + joined.source().text() + " WHERE " + on.text() + ")";
+                Span join = joined.spanWithJoin();
+                return sql.of(sql.of(test.replaceWith(absence)).replaceTokens(join.start(), join.end(), ""));
             }
         }
         return null;
+    }
+
+    /** Whether the name of a joined table qualifies a column outside of its join and of the test for NULL. */
+    private static boolean isUsedElsewhere(FromItem joined, Span test) {
+        SqlTemplate sql = test.source();
+        return IntStream.range(0, sql.tokens.size())
+                .filter(i -> i != test.start() && !joined.spanWithJoin().contains(i) && sql.tokenEquals(i + 1, "."))
+                .mapToObj(sql::qualifiedNameAt)
+                .anyMatch(name -> !name.isEmpty() && joined.isQualifiedBy(name.get(0)));
     }
 }

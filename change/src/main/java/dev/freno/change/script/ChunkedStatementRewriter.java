@@ -14,9 +14,14 @@ import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableId;
 import dev.freno.change.sql.UniqueKeyFinder;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.FromItem;
-import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlStatement.Assignment;
+import dev.freno.change.syntax.TableSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -24,6 +29,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -73,26 +79,37 @@ final class ChunkedStatementRewriter {
     }
 
     private List<ParsedJob> candidatesForValidatedStatement(SqlTemplate statement) throws SQLException {
-        if (statement.tokenEquals(0, "DELETE") || statement.tokenEquals(0, "UPDATE")) {
-            ParsedQuery change = qualifyAssignments(new ParsedQuery(statement, 0));
+        if (statement.tree() instanceof RowChange written && written.with() == null) {
+            RowChange change = qualifyAssignments(written);
             return candidatesForDeleteOrUpdate(mayDropJoins(change) ? withoutAntiJoins(change) : change);
         }
-        ParsedQuery query = findMainQuery(statement);
+        RowSelection query = findMainQuery(statement);
         if (query == null) {
             throw new RefusedException(
                     Reason.UNSUPPORTED_STATEMENT,
                     "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
         }
-
-        List<ParsedJob> tasks = new ArrayList<>(chunkingCandidatesPerTable(
-                query, query.startsWithKeyword("SELECT") ? query.sources : query.changedTables()));
+        if (query instanceof RowChange change) {
+            return chunkingCandidatesPerTable(change, change.changedItems());
+        }
         // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
-        ParsedQuery inner = query.startsWithKeyword("SELECT") ? query.subquery(query.sources.get(0)) : null;
-        while (inner != null && !inner.sources.isEmpty()) {
-            tasks.addAll(chunkingCandidatesPerTable(inner, inner.sources));
-            inner = inner.subquery(inner.sources.get(0));
+        List<ParsedJob> tasks = new ArrayList<>();
+        for (RowSelection inner = query;
+                inner != null && !inner.from().isEmpty();
+                inner = findFirstDerivedTable(inner)) {
+            tasks.addAll(chunkingCandidatesPerTable(inner, inner.fromItems()));
         }
         return tasks;
+    }
+
+    /** Returns the {@code SELECT} with which a query's first item begins; null if that item is no such subquery. */
+    private static @Nullable Select findFirstDerivedTable(RowSelection query) {
+        TableSource first = query.fromItems().get(0).source();
+        return first.descendants(Select.class).stream()
+                .filter(select -> select.span().start() == first.span().start() + 1
+                        && !select.items().isEmpty())
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -102,46 +119,53 @@ final class ChunkedStatementRewriter {
     ParsedJob createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
         validate(copy);
         validate(delete);
-        ParsedQuery deleted = singleTableQuery(delete);
-        ParsedQuery copied = singleTableQuery(copy);
-        if (deleted == null || copied == null) {
-            throw new IllegalStateException("not a move: " + copy);
-        }
+        RowSelection deleted = Objects.requireNonNull(singleTableQuery(delete));
+        RowSelection copied = Objects.requireNonNull(singleTableQuery(copy));
         // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
-        FromItem source = deleted.sources.get(0);
-        String rows = deleted.sql.textOfTokenRange(source.start(), deleted.tail);
-        copied = new ParsedQuery(
-                copy.of(copied.sql.replaceTokens(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
+        SqlTemplate sameRows = copy.of(
+                tableAndCondition(copied).replaceWith(tableAndCondition(deleted).text()));
+        FromItem source = deleted.fromItems().get(0);
         return new ParsedJob(
                 userText,
                 null,
-                List.of(copy.of(copied.withChunkPlaceholder(source)), delete.of(deleted.withChunkPlaceholder(source))),
+                List.of(
+                        Objects.requireNonNull(findMainQuery(sameRows)).withChunkOf(source),
+                        deleted.withChunkOf(source)),
                 null);
+    }
+
+    private static Span tableAndCondition(RowSelection query) {
+        return new Span(
+                query.span().source(),
+                query.from().get(0).span().start(),
+                query.whereClause().end());
     }
 
     /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
     static boolean isCopyAndDelete(SqlTemplate copy, SqlTemplate delete) {
-        ParsedQuery copied =
+        RowSelection copied =
                 copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE") ? singleTableQuery(copy) : null;
-        ParsedQuery deleted = delete.tokenEquals(0, "DELETE") ? singleTableQuery(delete) : null;
+        RowSelection deleted = delete.tokenEquals(0, "DELETE") ? singleTableQuery(delete) : null;
         return copied != null && deleted != null && fromAndWhereTokens(copied).equals(fromAndWhereTokens(deleted));
     }
 
-    private static List<String> fromAndWhereTokens(ParsedQuery query) {
-        List<String> words =
-                new ArrayList<>(query.sql.normalizedTokens(query.sources.get(0).start(), query.where));
-        words.addAll(query.hasWhere() ? query.sql.normalizedTokens(query.where + 1, query.tail) : List.of("TRUE"));
+    private static List<String> fromAndWhereTokens(RowSelection query) {
+        Span rows = tableAndCondition(query);
+        List<String> words = new ArrayList<>(rows.source().normalizedTokens(rows.start(), rows.end()));
+        words.addAll(query.where() == null ? List.of("WHERE", "TRUE") : List.of());
         return words;
     }
 
     /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
-    private static @Nullable ParsedQuery singleTableQuery(SqlTemplate statement) {
-        ParsedQuery query = findMainQuery(statement);
-        if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
+    private static @Nullable RowSelection singleTableQuery(SqlTemplate statement) {
+        RowSelection query = findMainQuery(statement);
+        if (query == null
+                || query.fromItems().size() != 1
+                || !query.fromItems().get(0).isBare()) {
             return null;
         }
-        return query.startsWithKeyword("DELETE")
-                ? SingleTableRewriter.withoutJoin(query, query.sources.get(0))
+        return query instanceof SqlStatement.Delete delete
+                ? SingleTableRewriter.withoutJoin(delete, query.fromItems().get(0))
                 : SingleTableRewriter.withoutAlias(query);
     }
 
@@ -150,16 +174,15 @@ final class ChunkedStatementRewriter {
      * or the {@code DELETE} or {@code UPDATE} in a {@code WITH} statement. Null if there is no such query, as in
      * {@code INSERT … VALUES}.
      */
-    static @Nullable ParsedQuery findMainQuery(SqlTemplate statement) {
+    static @Nullable RowSelection findMainQuery(SqlTemplate statement) {
         boolean isInsert = statement.tokenEquals(0, "INSERT") || statement.tokenEquals(0, "REPLACE");
         Set<String> verbs = isInsert ? Set.of("SELECT") : Set.of("DELETE", "UPDATE");
         int end = isInsert ? statement.findKeyword(0, "VALUES", "SET") : statement.tokens.size();
-        ParsedQuery query = IntStream.range(0, end)
-                .filter(i -> statement.beginsQuery(i) && statement.isKeyword(i, verbs))
-                .mapToObj(i -> new ParsedQuery(statement, i))
-                .findFirst()
+        RowSelection query = statement.tree().descendants(RowSelection.class).stream()
+                .filter(part -> part.verbIndex() < end && statement.isKeyword(part.verbIndex(), verbs))
+                .min(Comparator.comparingInt(RowSelection::verbIndex))
                 .orElse(null);
-        return query == null || query.sources.isEmpty() ? null : query;
+        return query == null || query.fromItems().isEmpty() ? null : query;
     }
 
     /**
@@ -169,71 +192,75 @@ final class ChunkedStatementRewriter {
         ServerCheck.requireValid(connection, statement);
     }
 
-    private List<ParsedJob> candidatesForDeleteOrUpdate(ParsedQuery query) throws SQLException {
-        List<FromItem> targets = query.changedTables();
-        if (query.tail < query.end
+    private List<ParsedJob> candidatesForDeleteOrUpdate(RowChange query) throws SQLException {
+        List<FromItem> targets = query.changedItems();
+        if (query.hasClausesAfterWhere()
                 || targets.stream().anyMatch(target -> target.table().isEmpty())) {
             return List.of();
         }
         if (targets.size() != 1) {
-            return targets.isEmpty() ? List.of() : chunkingCandidatesPerTable(query, query.sources);
+            return targets.isEmpty() ? List.of() : chunkingCandidatesPerTable(query, query.fromItems());
         }
         List<ParsedJob> tasks = new ArrayList<>();
-        ParsedQuery single = SingleTableRewriter.withoutJoin(query, targets.get(0));
-        boolean isUpdateWithJoin = query.sources.size() > 1 && query.startsWithKeyword("UPDATE");
-        if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin(single))) {
-            boolean mayFlatten = single.sql.containsKeyword(Set.of("SELECT")) && isIdentifiedByKeyName(targets.get(0));
-            ParsedQuery simple = mayFlatten
+        RowChange single = SingleTableRewriter.withoutJoin(query, targets.get(0));
+        boolean isUpdateWithJoin = query.fromItems().size() > 1 && query instanceof SqlStatement.Update;
+        if (single != null && (!isUpdateWithJoin || isSetClauseIndependentOfJoin((SqlStatement.Update) single))) {
+            boolean mayFlatten =
+                    single.span().source().containsKeyword(Set.of("SELECT")) && isIdentifiedByKeyName(targets.get(0));
+            SqlTemplate simple = mayFlatten
                     ? SingleTableRewriter.flattenSameTableInSubquery(single, rowIdentifierColumns(targets.get(0)))
-                    : single;
-            tasks.add(ParsedJob.ofChange(userText, simple.sql));
+                    : single.span().source();
+            tasks.add(ParsedJob.ofChange(userText, simple));
         }
-        if (query.sources.size() > 1) {
+        if (query.fromItems().size() > 1) {
             // Releases 1.3 and 1.4 ran a MySQL UPDATE with several assignments as a join. That form stays the first
             // choice, because the sample of rows in their checkpoints covers the columns of that form.
-            boolean prefersJoin = isUpdateWithJoin && !query.sql.isPostgres() && query.splitAtCommas(query.assignments()).size() > 1;
+            boolean prefersJoin = query instanceof SqlStatement.Update update
+                    && !query.span().source().isPostgres()
+                    && update.assignments().size() > 1;
             tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
         }
         return tasks;
     }
 
     /** In an {@code UPDATE} with a join, MariaDB can compute {@code SET a = b, b = a} from the old values. Without one, it does not. */
-    private boolean mayDropJoins(ParsedQuery change) throws SQLException {
-        return change.sql.isPostgres()
-                || !change.startsWithKeyword("UPDATE")
-                || change.sources.size() == 1
-                || change.changedTables().size() != 1
-                || change.changedTables().get(0).table().isEmpty()
-                || areAssignmentsIndependentOfEachOther(change);
+    private boolean mayDropJoins(RowChange change) throws SQLException {
+        return change.span().source().isPostgres()
+                || !(change instanceof SqlStatement.Update update)
+                || change.fromItems().size() == 1
+                || change.changedItems().size() != 1
+                || change.changedItems().get(0).table().isEmpty()
+                || areAssignmentsIndependentOfEachOther(update);
     }
 
     /**
      * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
      */
-    private ParsedQuery withoutAntiJoins(ParsedQuery query) throws SQLException {
-        ParsedQuery result = query;
-        for (int i = query.sources.size() - 1;
-                i > 0 && !query.sql.isPostgres() && query.changedTables().size() == 1;
+    private RowChange withoutAntiJoins(RowChange query) throws SQLException {
+        RowChange result = query;
+        for (int i = query.fromItems().size() - 1;
+                i > 0
+                        && !query.span().source().isPostgres()
+                        && query.changedItems().size() == 1;
                 i--) {
-            FromItem source = result.sources.get(i);
-            if (source.join() == ParsedQuery.JoinType.LEFT
-                    && !result.changedTables().contains(source)) {
+            FromItem source = result.fromItems().get(i);
+            if (source.isLeftJoined() && !result.changedItems().contains(source)) {
                 SqlTemplate rewritten = AntiJoins.rewriteLeftJoin(
                         result,
                         source,
                         UniqueKeyFinder.findColumns(connection, dialect, source.table()),
-                        findDateColumns(result, source));
+                        findDateColumns(source));
                 // Validate the rewritten statement. The rewrite moves the left-joined table into a NOT EXISTS subquery,
                 // so an unqualified column of that table elsewhere in the statement no longer resolves.
-                result = rewritten != null && isValid(rewritten) ? new ParsedQuery(rewritten, 0) : result;
+                result = rewritten != null && isValid(rewritten) ? (RowChange) rewritten.tree() : result;
             }
         }
         return result;
     }
 
     /** Returns the quoted names of the date columns of a table or a derived table. */
-    private List<String> findDateColumns(ParsedQuery query, FromItem source) throws SQLException {
-        String select = "SELECT * FROM " + query.sql.textOfTokenRange(source.start(), source.end()) + " LIMIT 0";
+    private List<String> findDateColumns(FromItem source) throws SQLException {
+        String select = "SELECT * FROM " + source.source().text() + " LIMIT 0";
         List<String> dates = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(select);
                 ResultSet empty = statement.executeQuery()) {
@@ -246,7 +273,9 @@ final class ChunkedStatementRewriter {
         } catch (SQLException unreadable) {
             // The account may read only some columns, or the subquery is LATERAL. Any column can then be a date.
             rethrowIfRetryable(unreadable);
-            return query.sql.tokens.stream().map(token -> token.text()).toList();
+            return source.span().source().tokens.stream()
+                    .map(token -> token.text())
+                    .toList();
         }
         return dates;
     }
@@ -271,29 +300,30 @@ final class ChunkedStatementRewriter {
     }
 
     /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
-    private boolean isSetClauseIndependentOfJoin(ParsedQuery withoutJoin) throws SQLException {
-        SqlTemplate sql = withoutJoin.sql;
+    private boolean isSetClauseIndependentOfJoin(SqlStatement.Update withoutJoin) throws SQLException {
+        SqlTemplate sql = withoutJoin.span().source();
         return (sql.isPostgres() || areAssignmentsIndependentOfEachOther(withoutJoin))
-                && isValid(sql.of(sql.replaceTokens(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+                && isValid(sql.of(withoutJoin.whereClause().replaceWith("WHERE FALSE")));
     }
 
     /**
      * Returns whether no new value reads a column that an earlier assignment can change, directly or as a generated
      * column. In a single-table {@code UPDATE}, MySQL lets each assignment see the results of the earlier ones.
      */
-    private boolean areAssignmentsIndependentOfEachOther(ParsedQuery update) throws SQLException {
-        SqlTemplate sql = update.sql;
-        List<TokenRange> assignments = update.splitAtCommas(update.assignments());
+    private boolean areAssignmentsIndependentOfEachOther(SqlStatement.Update update) throws SQLException {
+        SqlTemplate sql = update.span().source();
+        List<Span> assignments =
+                update.assignments().stream().map(Assignment::span).toList();
         if (assignments.size() == 1) {
             return true;
         }
-        String table = dialect.quotedTableName(
-                connection, update.changedTables().get(0).table());
+        String table =
+                dialect.quotedTableName(connection, update.changedItems().get(0).table());
         Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         Sql.queryRows(connection, "SHOW COLUMNS FROM " + table)
                 .forEach(column -> changed.add(column.getOrDefault("field", "")));
         dialect.writableColumns(connection, table).forEach(column -> changed.remove(sql.unquoteIdentifier(column)));
-        for (TokenRange assignment : assignments) {
+        for (Span assignment : assignments) {
             List<String> column = sql.qualifiedNameAt(assignment.start());
             if (IntStream.range(assignment.start() + 2 * column.size(), assignment.end())
                     .anyMatch(i -> sql.qualifiedNameAt(i).stream().anyMatch(changed::contains))) {
@@ -314,11 +344,10 @@ final class ChunkedStatementRewriter {
         }
     }
 
-    private List<ParsedJob> chunkingCandidatesPerTable(ParsedQuery query, List<FromItem> sources) {
+    private List<ParsedJob> chunkingCandidatesPerTable(RowSelection query, List<FromItem> sources) {
         return sources.stream()
                 .filter(source -> !source.table().isEmpty())
-                .map(source -> new ParsedJob(
-                        userText, source.table(), List.of(query.sql.of(query.withChunkPlaceholder(source))), null))
+                .map(source -> new ParsedJob(userText, source.table(), List.of(query.withChunkOf(source)), null))
                 .toList();
     }
 
@@ -326,17 +355,19 @@ final class ChunkedStatementRewriter {
      * Adds the table's name or alias to each unqualified column in the {@code SET} clause of a multi-table
      * {@code UPDATE}. MySQL resolves such columns itself, but freno's planner needs the qualifier.
      */
-    private ParsedQuery qualifyAssignments(ParsedQuery query) throws SQLException {
-        SqlTemplate sql = query.sql;
-        if (!query.startsWithKeyword("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
+    private RowChange qualifyAssignments(RowChange query) throws SQLException {
+        SqlTemplate sql = query.span().source();
+        if (!(query instanceof SqlStatement.Update update)
+                || sql.isPostgres()
+                || query.fromItems().size() == 1) {
             return query;
         }
         SqlTemplate qualified = sql;
-        List<TokenRange> assignments = query.splitAtCommas(query.assignments());
+        List<Assignment> assignments = update.assignments();
         for (int i = assignments.size() - 1; i >= 0; i--) {
-            int at = assignments.get(i).start();
+            int at = assignments.get(i).span().start();
             List<String> name = sql.qualifiedNameAt(at);
-            for (FromItem source : name.size() == 1 ? query.sources : List.<FromItem>of()) {
+            for (FromItem source : name.size() == 1 ? query.fromItems() : List.<FromItem>of()) {
                 if (!source.table().isEmpty()
                         && dialect.writableColumns(connection, source.table()).stream()
                                 .anyMatch(
@@ -347,7 +378,7 @@ final class ChunkedStatementRewriter {
                 }
             }
         }
-        return new ParsedQuery(qualified, 0);
+        return (RowChange) qualified.tree();
     }
 
     /**
@@ -407,8 +438,8 @@ final class ChunkedStatementRewriter {
         if (!statement.tokenEquals(0, "DELETE")) {
             return null;
         }
-        ParsedQuery query = new ParsedQuery(statement, 0);
-        List<FromItem> targets = query.changedTables();
+        RowChange query = (RowChange) statement.tree();
+        List<FromItem> targets = query.changedItems();
         if (targets.size() < 2
                 || targets.stream().map(FromItem::table).distinct().count() > 1) {
             return null;
@@ -420,7 +451,7 @@ final class ChunkedStatementRewriter {
                         + key.stream()
                                 .map(column -> target.qualifier() + "." + column)
                                 .collect(Collectors.joining(", "))
-                        + " FROM " + query.fromClause() + " WHERE " + query.whereCondition() + ") AS found)")
+                        + " FROM " + query.fromText() + " WHERE " + query.whereText() + ") AS found)")
                 .collect(Collectors.joining(" OR ", "DELETE FROM " + table + " WHERE ", ""));
     }
 }

@@ -8,8 +8,9 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.UniqueKeyFinder;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.FromItem;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.RowSelection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -53,21 +54,21 @@ final class RowLimit {
 
     private static List<String> buildMatchingRowQueries(Connection connection, Dialect dialect, SqlTemplate statement)
             throws SQLException {
-        ParsedQuery query = ChunkedStatementRewriter.findMainQuery(CteInliner.inline(statement));
+        RowSelection query = ChunkedStatementRewriter.findMainQuery(CteInliner.inline(statement));
         if (query == null
-                || query.sql.tokenEquals(query.tail, "UNION")
-                || (!query.startsWithKeyword("SELECT") && query.changedTables().isEmpty())) {
+                || query.span().source().tokenEquals(query.whereClause().end(), "UNION")
+                || (query instanceof RowChange change && change.changedItems().isEmpty())) {
             throw new RefusedException(
                     Reason.UNSUPPORTED_SYNTAX,
                     "--at-most cannot count the rows of this:\n  " + ScriptText.abbreviate(statement.toString()),
                     List.of());
         }
-        String rows = " FROM " + query.fromClause() + (query.hasWhere() ? " WHERE " + query.whereCondition() : "");
-        if (query.startsWithKeyword("SELECT") || query.sources.size() == 1) {
+        String rows = " FROM " + query.fromText() + (query.where() != null ? " WHERE " + query.whereText() : "");
+        if (!(query instanceof RowChange change) || query.fromItems().size() == 1) {
             return List.of("SELECT 1 AS one" + rows);
         }
         List<String> selects = new ArrayList<>();
-        for (FromItem target : query.changedTables()) {
+        for (FromItem target : change.changedItems()) {
             List<String> key = UniqueKeyFinder.findColumns(connection, dialect, target.table()).stream()
                     .map(column -> target.qualifier() + "." + column)
                     .toList();

@@ -18,7 +18,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.SqlStatement;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -301,10 +301,10 @@ final class ScriptPlanner {
                         remedy.delete() == null ? List.of() : script.replace(start, end, List.of(remedy.delete())));
             }
         }
-        if (last.tokenEquals(0, "DELETE")) {
-            new ParsedQuery(last, 0)
-                    .changedTables()
-                    .forEach(target -> purgedTables.add(unqualifiedName(target.table())));
+        if (last.tree() instanceof SqlStatement.Delete delete) {
+            delete.targets()
+                    .forEach(target ->
+                            purgedTables.add(unqualifiedName(target.name().text())));
         }
         addJob(Objects.requireNonNull(task), plan, hashStatementsUpTo(end), statements.subList(start, end), warnings);
     }

@@ -5,7 +5,7 @@ import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import dev.freno.change.syntax.Span;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -112,9 +112,9 @@ final class SessionSettings {
      * Returns the reason why freno cannot apply a {@code SET} statement to a job; null if the statement is supported.
      */
     static @Nullable RefusalReason checkSetting(SqlTemplate setting) {
-        for (TokenRange item : setting.tokenEquals(0, "SET") || setting.tokenEquals(0, "RESET")
+        for (Span item : setting.tokenEquals(0, "SET") || setting.tokenEquals(0, "RESET")
                 ? splitAssignments(setting)
-                : List.<TokenRange>of()) {
+                : List.<Span>of()) {
             String name = systemVariableName(setting, item);
             if (SET_BY_FRENO.contains(name)
                     || (setting.containsKeyword(Set.of("ISOLATION")) && !setting.containsKeyword(Set.of("ONLY")))) {
@@ -148,7 +148,7 @@ final class SessionSettings {
     }
 
     /** Returns whether an assignment may read a table, or reads a user variable that the same statement assigns. */
-    private static boolean hasChangingValue(SqlTemplate setting, TokenRange item) {
+    private static boolean hasChangingValue(SqlTemplate setting, Span item) {
         List<String> assigned = assignedUserVariables(setting);
         return IntStream.range(item.start(), item.end())
                 .anyMatch(i -> setting.tokenEquals(i, "FROM")
@@ -159,8 +159,8 @@ final class SessionSettings {
                         || assigned.stream().anyMatch(UserVariables.variableAtToken(setting, i)::equalsIgnoreCase));
     }
 
-    private static String removeAssignmentFromSet(SqlTemplate setting, TokenRange item) {
-        List<TokenRange> items = splitAssignments(setting);
+    private static String removeAssignmentFromSet(SqlTemplate setting, Span item) {
+        List<Span> items = splitAssignments(setting);
         return items.size() == 1 || setting.containsKeyword(Set.of("ISOLATION"))
                 ? ""
                 : item.equals(items.get(0))
@@ -172,14 +172,14 @@ final class SessionSettings {
      * Splits a {@code SET} statement into its assignments. On MySQL, commas separate assignments; on PostgreSQL, commas
      * separate the values of a single setting.
      */
-    private static List<TokenRange> splitAssignments(SqlTemplate set) {
-        List<TokenRange> items = new ArrayList<>();
+    private static List<Span> splitAssignments(SqlTemplate set) {
+        List<Span> items = new ArrayList<>();
         int start = 1;
         boolean hasList = !set.isPostgres() && !set.tokenEquals(1, "ROLE");
         for (int i = 1; i <= set.tokens.size(); i++) {
             if (i == set.tokens.size()
                     || (hasList && set.tokenEquals(i, ",") && set.tokens.get(i).group() < 0)) {
-                items.add(new TokenRange(start, i));
+                items.add(new Span(set, start, i));
                 start = i + 1;
             }
         }
@@ -190,7 +190,7 @@ final class SessionSettings {
      * Returns the lower-case name of the variable that an assignment sets, or a keyword such as {@code global} that
      * stands in its place; empty for a user variable.
      */
-    private static String systemVariableName(SqlTemplate set, TokenRange item) {
+    private static String systemVariableName(SqlTemplate set, Span item) {
         int at = set.tokenEquals(item.start(), "@") && set.tokenEquals(item.start() + 1, "@")
                 ? item.start() + 2
                 : item.start();
@@ -206,7 +206,7 @@ final class SessionSettings {
     /** Returns the names of the user variables that a statement assigns, including the leading {@code @}. */
     static List<String> assignedUserVariables(SqlTemplate statement) {
         List<Integer> starts = statement.tokenEquals(0, "SET")
-                ? splitAssignments(statement).stream().map(TokenRange::start).toList()
+                ? splitAssignments(statement).stream().map(Span::start).toList()
                 : List.of();
         int into = statement.findKeyword(0, "INTO");
         List<String> variables = new ArrayList<>();

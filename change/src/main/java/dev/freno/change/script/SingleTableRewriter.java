@@ -1,10 +1,15 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery;
-import dev.freno.change.syntax.ParsedQuery.FromItem;
-import dev.freno.change.syntax.ParsedQuery.JoinType;
-import dev.freno.change.syntax.ParsedQuery.TokenRange;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.Name;
+import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,56 +39,39 @@ final class SingleTableRewriter {
 
     private SingleTableRewriter() {}
 
-    /**
-     * Rewrites a statement so that its joins become an {@code EXISTS} condition on the target table; null if
-     * impossible.
-     */
-    static @Nullable ParsedQuery withoutJoin(ParsedQuery query, FromItem target) {
-        boolean namesTableOnce = query.startsWithKeyword("UPDATE") || query.sql.tokenEquals(query.verb + 1, "FROM");
-        if (query.verb == 0
-                && query.sources.size() == 1
-                && query.tail == query.end
-                && namesTableOnce
-                && target.isBare()
-                && target.alias().isEmpty()
-                && target.start() <= 2) {
-            return query;
+    /** Rewrites a statement so that its joins become an {@code EXISTS} condition on the target table; null if impossible. */
+    static @Nullable RowChange withoutJoin(RowChange change, FromItem target) {
+        SqlTemplate sql = change.span().source();
+        boolean isUpdate = change instanceof SqlStatement.Update;
+        if (change.isOnPlainTable() && (isUpdate || sql.tokenEquals(1, "FROM"))) {
+            return change;
         }
-        String condition =
-                query.sources.size() == 1 ? query.whereCondition() : rewriteJoinAsWhereCondition(query, target);
+        String condition = change.fromItems().size() == 1 ? change.whereText() : rewriteJoinAsCondition(change, target);
         if (condition == null) {
             return null;
         }
-        SqlTemplate sql = query.sql;
-        String verb = sql.textOfTokenRange(query.verb, query.tokenIndexAfterModifiers());
-        String table = sql.textOfTokenRange(target.start(), target.end());
-        String change;
-        if (query.startsWithKeyword("UPDATE")) {
-            TokenRange set = query.assignments();
-            change = verb + " " + table + " SET " + sql.textOfTokenRange(set.start(), set.end());
+        String head;
+        if (change instanceof SqlStatement.Update update) {
+            head = change.verbText() + " " + target.source().text() + " SET " + update.assignmentsText();
         } else {
             // MariaDB before 11.6 accepts an alias or an index hint only in the multi-table DELETE syntax.
-            boolean isShort =
-                    sql.isPostgres() || (target.isBare() && target.alias().isEmpty());
-            change = verb + (isShort ? "" : " " + target.qualifier()) + " FROM " + table;
+            boolean isShort = sql.isPostgres() || (target.isBare() && target.alias() == null);
+            head = change.verbText() + (isShort ? "" : " " + target.qualifier()) + " FROM "
+                    + target.source().text();
         }
-        return withoutAlias(new ParsedQuery(sql.of(change + " WHERE " + condition), 0));
+        return (RowChange)
+                withoutAlias((RowChange) sql.of(head + " WHERE " + condition).tree());
     }
 
-    private static @Nullable String rewriteJoinAsWhereCondition(ParsedQuery query, FromItem target) {
-        SqlTemplate sql = query.sql;
-        boolean isUnsupported = query.sources.stream()
-                .anyMatch(source -> source.join() == JoinType.OTHER
-                        || (source.end() < source.conditionEnd() && sql.tokenEquals(source.end(), "USING")));
-        if (isUnsupported && !sql.isPostgres()) {
+    private static @Nullable String rewriteJoinAsCondition(RowChange change, FromItem target) {
+        if (!change.span().source().isPostgres() && !change.fromItems().stream().allMatch(FromItem::hasSimpleJoin)) {
             return null;
         }
         List<String> outer = new ArrayList<>();
         List<String> inner = new ArrayList<>();
-        String from = joinedTablesClause(query, target, inner);
-        for (TokenRange part : query.conjuncts(query.where + 1, query.tail)) {
-            (readsOnlyTargetTable(query, part, target) ? outer : inner)
-                    .add("(" + sql.textOfTokenRange(part.start(), part.end()) + ")");
+        String from = joinedTablesClause(change, target, inner);
+        for (Expression term : change.whereTerms()) {
+            (readsOnlyTargetTable(term.span(), target) ? outer : inner).add("(" + term.text() + ")");
         }
         outer.add("EXISTS (SELECT 1 FROM " + from + (inner.isEmpty() ? "" : " WHERE " + String.join(" AND ", inner))
                 + ")");
@@ -95,28 +83,30 @@ final class SingleTableRewriter {
      *
      * @param conditions receives the join conditions that must move into the subquery's {@code WHERE} clause
      */
-    private static String joinedTablesClause(ParsedQuery query, FromItem target, List<String> conditions) {
-        SqlTemplate sql = query.sql;
-        int end = query.sources.get(query.sources.size() - 1).conditionEnd();
+    private static String joinedTablesClause(RowChange change, FromItem target, List<String> conditions) {
+        SqlTemplate sql = change.span().source();
+        List<FromItem> items = change.fromItems();
+        int end = items.get(items.size() - 1).spanWithJoin().end();
         if (sql.isPostgres()) {
-            return sql.textOfTokenRange(query.sources.get(1).start(), end);
+            return sql.textOfTokenRange(items.get(1).span().start(), end);
         }
-        if (query.sources.stream().anyMatch(source -> source.join() == JoinType.LEFT)) {
+        if (items.stream().anyMatch(FromItem::isLeftJoined)) {
             // Replace the target table by a one-row derived table, because a LEFT JOIN needs a left side. If the target
             // itself is left-joined, use an inner join, since a missing target row cannot be changed anyway.
-            boolean isOuter = target.join() == JoinType.LEFT;
-            return (sql.textOfTokenRange(query.sources.get(0).start(), isOuter ? target.joinStart() : target.start())
-                            + (isOuter ? " JOIN" : "") + " (SELECT 1 AS freno_row) AS freno_row "
-                            + sql.textOfTokenRange(target.end(), end))
+            Span replaced = target.isLeftJoined() ? target.spanWithJoin() : target.span();
+            return (sql.textOfTokenRange(items.get(0).span().start(), replaced.start())
+                            + (target.isLeftJoined() ? " JOIN" : "") + " (SELECT 1 AS freno_row) AS freno_row "
+                            + sql.textOfTokenRange(target.span().end(), end))
                     .strip();
         }
         List<String> others = new ArrayList<>();
-        for (FromItem source : query.sources) {
-            if (!source.equals(target)) {
-                others.add(sql.textOfTokenRange(source.start(), source.end()));
+        for (FromItem item : items) {
+            if (!item.equals(target)) {
+                others.add(item.source().text());
             }
-            if (source.end() < source.conditionEnd()) {
-                conditions.add("(" + sql.textOfTokenRange(source.end() + 1, source.conditionEnd()) + ")");
+            Expression on = item.on();
+            if (on != null) {
+                conditions.add("(" + on.text() + ")");
             }
         }
         return String.join(", ", others);
@@ -126,12 +116,12 @@ final class SingleTableRewriter {
      * Returns whether a condition certainly reads only the target table. Such a condition stays outside of the
      * {@code EXISTS} subquery, where it can use the target table's indexes.
      */
-    private static boolean readsOnlyTargetTable(ParsedQuery query, TokenRange condition, FromItem target) {
-        SqlTemplate sql = query.sql;
+    private static boolean readsOnlyTargetTable(Span condition, FromItem target) {
+        SqlTemplate sql = condition.source();
         return IntStream.range(condition.start(), condition.end()).allMatch(i -> {
             List<String> name = sql.qualifiedNameAt(i);
             if (name.size() > 1 && !sql.tokenEquals(i - 1, ".")) {
-                return query.isTableNameOrAlias(name.get(name.size() - 2), target);
+                return target.isQualifiedBy(name.get(name.size() - 2));
             }
             return name.isEmpty()
                     || sql.tokenEquals(i - 1, ".")
@@ -147,84 +137,89 @@ final class SingleTableRewriter {
      * Replaces the alias of a query's only table by the table's name. Returns the query unchanged if the name or the
      * alias means something else in a subquery, or if the alias is used as a whole-row reference.
      */
-    static ParsedQuery withoutAlias(ParsedQuery query) {
-        SqlTemplate sql = query.sql;
-        FromItem source = query.sources.get(0);
-        if (!source.isBare() || source.alias().isEmpty()) {
+    static RowSelection withoutAlias(RowSelection query) {
+        SqlTemplate sql = query.span().source();
+        FromItem item = query.fromItems().get(0);
+        Name name = item.name();
+        int verb = query.verbIndex();
+        if (name == null
+                || !item.isBare()
+                || item.alias() == null
+                || sql.tree().descendants(RowSelection.class).stream()
+                        .anyMatch(inner -> inner.verbIndex() > verb && mayUseQualifier(inner, name.last()))) {
             return query;
         }
-        int nameEnd = source.start() + 2 * sql.qualifiedNameAt(source.start()).size() - 1;
+        int nameEnd = name.span().end();
         String table = sql.textOfTokenRange(nameEnd - 1, nameEnd);
-        int deletedAlias =
-                query.startsWithKeyword("DELETE") && !sql.tokenEquals(query.tokenIndexAfterModifiers(), "FROM")
-                        ? query.tokenIndexAfterModifiers()
-                        : -1;
-        if (ParsedQuery.findAllQueries(sql).stream()
-                .anyMatch(inner ->
-                        inner.verb > query.verb && usesTableNameOrAlias(inner, sql.unquoteIdentifier(table)))) {
-            return query;
-        }
+        // MySQL's DELETE o FROM orders o also names the alias before FROM.
+        int afterVerb = query instanceof SqlStatement.Delete delete
+                ? verb + 1 + delete.modifiers().size()
+                : -1;
         SqlTemplate renamed = sql;
-        for (int i = sql.tokens.size() - 1; i > query.verb; i--) {
-            List<String> name = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
-            boolean isAlias = !name.isEmpty() && query.isTableNameOrAlias(name.get(0), source);
-            if (i == source.end() - 1) {
-                renamed = sql.of(renamed.replaceTokens(nameEnd, source.end(), ""));
-            } else if (i == deletedAlias) {
+        for (int i = sql.tokens.size() - 1; i > verb; i--) {
+            List<String> used = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
+            if (i == item.span().end() - 1) {
+                renamed = sql.of(renamed.replaceTokens(nameEnd, item.span().end(), ""));
+            } else if (i == afterVerb && !sql.tokenEquals(i, "FROM")) {
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, ""));
-            } else if (isAlias && (i < source.start() || i >= source.end())) {
+            } else if (!used.isEmpty()
+                    && item.isQualifiedBy(used.get(0))
+                    && !item.span().contains(i)) {
                 if (!sql.tokenEquals(i + 1, ".")) {
                     return query;
                 }
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, table));
             }
         }
-        return new ParsedQuery(renamed, query.verb);
+        return renamed.tree().descendants(RowSelection.class).stream()
+                .filter(same -> same.verbIndex() == verb)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns whether a query may use this table name or alias. A parenthesised join is assumed to use any name. */
-    private static boolean usesTableNameOrAlias(ParsedQuery query, String name) {
-        return query.sources.stream()
-                .anyMatch(source -> query.isTableNameOrAlias(name, source)
-                        || (source.qualifier().isEmpty() && query.sql.tokenEquals(source.start(), "(")));
+    private static boolean mayUseQualifier(RowSelection query, String name) {
+        return query.fromItems().stream()
+                .anyMatch(item -> item.isQualifiedBy(name)
+                        || (item.qualifier().isEmpty()
+                                && item.span().tokens().get(0).matches("(")));
     }
 
     /**
      * Simplifies {@code WHERE id IN (SELECT id FROM t WHERE …)} to the inner condition, so that the job needs no key
      * list. That pattern remains when the {@code LIMIT} is removed from the statement of a batching loop.
      *
-     * @param identifiers the unquoted, lower-case names of the columns that each identify a row of the table
+     * @param identifiers the unquoted names of the columns that each identify a row of the table
      */
-    static ParsedQuery flattenSameTableInSubquery(ParsedQuery query, Set<String> identifiers) {
-        SqlTemplate sql = query.sql;
-        FromItem target = query.sources.get(0);
-        List<String> column = sql.qualifiedNameAt(query.where + 1);
-        int open = query.where + 2 * column.size() + 1;
-        if (!sql.tokenEquals(open - 1, "IN")
-                || !sql.tokenEquals(open, "(")
-                || !sql.tokenEquals(open + 1, "SELECT")
-                || !target.isBare()) {
-            return query;
+    static SqlTemplate flattenSameTableInSubquery(RowChange change, Set<String> identifiers) {
+        SqlTemplate sql = change.span().source();
+        FromItem target = change.fromItems().get(0);
+        Expression where = change.where();
+        if (where == null
+                || where.subqueries().size() != 1
+                || !(where.subqueries().get(0).body() instanceof Select inner)
+                || inner.where() == null
+                || inner.items().size() != 1
+                || inner.fromItems().size() != 1) {
+            return sql;
         }
-        ParsedQuery inner = new ParsedQuery(sql, open + 1);
-        List<String> selected = sql.qualifiedNameAt(inner.verb + 1);
-        boolean isOfOwnKeys = inner.end == query.tail - 1
-                && inner.tail == inner.end
-                && inner.hasWhere()
-                && inner.sources.size() == 1
-                && target.alias().isEmpty()
-                && inner.sources.get(0).isBare()
-                && inner.sources.get(0).table().equals(target.table())
-                && sql.tokenEquals(inner.verb + 2 * selected.size(), "FROM")
-                && identifiers.stream()
-                        .anyMatch(identifier -> query.refersToColumn(column, target, identifier)
-                                && inner.refersToColumn(selected, inner.sources.get(0), identifier));
+        List<String> column = sql.qualifiedNameAt(where.span().start());
+        int in = where.span().start() + 2 * column.size() - 1;
+        List<String> selected = sql.qualifiedNameAt(inner.span().start() + 1);
+        FromItem source = inner.fromItems().get(0);
+        boolean isOfOwnKeys = sql.tokenEquals(in, "IN")
+                && inner.span().start() == in + 2
+                && inner.whereClause().end() == where.span().end() - 1
+                && sql.tokenEquals(inner.span().start() + 2 * selected.size(), "FROM")
+                && target.isBare()
+                && target.alias() == null
+                && source.isBare()
+                && source.table().equals(target.table())
+                && identifiers.stream().anyMatch(key -> target.isColumn(column, key) && source.isColumn(selected, key));
         if (!isOfOwnKeys) {
-            return query;
+            return sql;
         }
-        ParsedQuery plain = withoutAlias(new ParsedQuery(sql.of(sql.textOfTokenRange(inner.verb, inner.end)), 0));
-        return plain.sources.get(0).alias().isEmpty()
-                ? new ParsedQuery(sql.of(sql.replaceTokens(query.where + 1, query.tail, plain.whereCondition())), 0)
-                : query;
+        RowSelection plain = withoutAlias((Select) ((Query) sql.of(inner.text()).tree()).body());
+        return plain.fromItems().get(0).alias() == null ? sql.of(where.span().replaceWith(plain.whereText())) : sql;
     }
 }

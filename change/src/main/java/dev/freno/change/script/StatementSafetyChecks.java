@@ -1,8 +1,18 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ParsedQuery;
+import dev.freno.change.syntax.ColumnEquality;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.FromItem;
+import dev.freno.change.syntax.Node;
+import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody;
+import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.SqlStatement;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +33,7 @@ final class StatementSafetyChecks {
 
     /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
     static @Nullable RefusalReason checkDataChange(SqlTemplate statement) {
-        List<ParsedQuery> queries = ParsedQuery.findAllQueries(statement);
+
         if (numbersRowsInOrder(statement)) {
             return new RefusalReason(
                     "freno chooses the order of the chunks, so the rows would not get their numbers in the order of"
@@ -31,7 +41,7 @@ final class StatementSafetyChecks {
                             + " the numbers into a table of their own",
                     null);
         }
-        for (ParsedQuery query : queries) {
+        for (SqlStatement query : statement.tree().descendants(SqlStatement.class)) {
             if (hasBatchLimit(query)) {
                 return new RefusalReason(
                         "a statement with LIMIT is usually the body of a loop. freno is that loop: it changes all rows"
@@ -39,8 +49,8 @@ final class StatementSafetyChecks {
                         withoutLimit(query));
             }
         }
-        for (ParsedQuery query : queries) {
-            RefusalReason objection = query.startsWithKeyword("SELECT") ? null : checkDeleteOrUpdate(query);
+        for (RowChange change : statement.tree().descendants(RowChange.class)) {
+            RefusalReason objection = checkDeleteOrUpdate(change);
             if (objection != null) {
                 return objection;
             }
@@ -58,29 +68,34 @@ final class StatementSafetyChecks {
     }
 
     static boolean containsBatchLimit(SqlTemplate statement) {
-        return ParsedQuery.findAllQueries(statement).stream().anyMatch(StatementSafetyChecks::hasBatchLimit);
+        return statement.tree().descendants(SqlStatement.class).stream().anyMatch(StatementSafetyChecks::hasBatchLimit);
     }
 
-    private static @Nullable RefusalReason checkDeleteOrUpdate(ParsedQuery query) {
-        SqlTemplate sql = query.sql;
-        if (!query.hasWhere()) {
+    private static @Nullable RefusalReason checkDeleteOrUpdate(RowChange change) {
+        SqlTemplate sql = change.span().source();
+        if (change.where() == null) {
             return new RefusalReason(
                     "this statement has no WHERE. If it is meant for all rows, write WHERE true",
-                    query.withCondition("true"));
+                    change.withCondition("true").toString());
         }
-        if (sql.tokenEquals(query.tail, "ORDER")) {
-            int end = query.findKeyword(query.tail, query.end, "RETURNING");
+        int afterWhere = change.whereClause().end();
+        if (change.orderBy() != null) {
             return new RefusalReason(
                     "freno chooses the order of the chunks, so it cannot honour ORDER BY",
-                    sql.replaceTokens(query.tail, end, ""));
+                    sql.replaceTokens(afterWhere, endBeforeReturning(change), ""));
         }
-        if (sql.tokenEquals(query.tail, "RETURNING")
-                && sql.tokens.get(query.verb).group() < 0) {
+        if (sql.tokenEquals(afterWhere, "RETURNING") && change.equals(sql.tree())) {
             return new RefusalReason(
                     "freno does not print the rows of RETURNING. If you need them, copy them to a table first",
-                    sql.replaceTokens(query.tail, query.end, ""));
+                    sql.replaceTokens(afterWhere, change.span().end(), ""));
         }
         return null;
+    }
+
+    private static int endBeforeReturning(RowChange change) {
+        return change.returning().isEmpty()
+                ? change.span().end()
+                : change.returning().get(0).span().start() - 1;
     }
 
     /**
@@ -105,12 +120,30 @@ final class StatementSafetyChecks {
      * {@code LIMIT} that selects the rows to keep does not count: one with an offset, one inside {@code NOT IN} or an
      * outer join, or one in a scalar subquery.
      */
-    private static boolean hasBatchLimit(ParsedQuery query) {
-        SqlTemplate sql = query.sql;
-        int limit = query.findKeyword(query.tail, query.end, "LIMIT", "FETCH");
-        boolean hasOffset =
-                query.findKeyword(query.tail, query.end, "OFFSET") < query.end || sql.tokenEquals(limit + 2, ",");
-        return limit < query.end && !hasOffset && selectsRowsToChange(sql, query.verb);
+    private static boolean hasBatchLimit(SqlStatement part) {
+        if (part instanceof RowChange change) {
+            return isLimitWithoutOffset(change.limit());
+        }
+        if (!(part instanceof Query query) || !isLimitWithoutOffset(query.limit())) {
+            return false;
+        }
+        Select select = findSelectBesideLimit(query);
+        return select != null && selectsRowsToChange(query.span().source(), select.verbIndex());
+    }
+
+    private static boolean isLimitWithoutOffset(Query.@Nullable Limit limit) {
+        return limit != null && !limit.hasOffset();
+    }
+
+    /** Returns the {@code SELECT} of a query, or the first one of its {@code UNION} that is not in parentheses. */
+    private static @Nullable Select findSelectBesideLimit(Query query) {
+        List<QueryBody> parts =
+                query.body() instanceof QueryBody.SetOperation union ? union.operands() : List.of(query.body());
+        return parts.stream()
+                .filter(Select.class::isInstance)
+                .map(Select.class::cast)
+                .findFirst()
+                .orElse(null);
     }
 
     private static boolean selectsRowsToChange(SqlTemplate sql, int verb) {
@@ -119,43 +152,52 @@ final class StatementSafetyChecks {
         if (!sql.tokenEquals(verb, "SELECT") || open < 0 || sql.isKeyword(outerVerb, Set.of("INSERT", "REPLACE"))) {
             return true;
         }
-        if (outerVerb < 0) {
-            return false; // The subquery belongs to a WITH clause that could not be inlined.
+        RowSelection outer = sql.tree().descendants(RowSelection.class).stream()
+                .filter(query -> query.verbIndex() == outerVerb)
+                .findFirst()
+                .orElse(null);
+        if (outer == null) {
+            return false; // The subquery belongs to a MERGE, or to a WITH clause that could not be inlined.
         }
-        ParsedQuery outer = new ParsedQuery(sql, outerVerb);
         int before = open - 1;
         while (sql.tokenEquals(before, "(") || sql.tokenEquals(before, "ARRAY")) {
             before--;
         }
         boolean isMembership = (sql.tokenEquals(before, "IN") && !sql.tokenEquals(before - 1, "NOT"))
                 || (sql.tokenEquals(before, "ANY") && sql.tokenEquals(before - 1, "="));
-        boolean isRequired = outer.conjuncts(outer.where + 1, outer.tail).stream()
+        boolean isRequired = outer.whereTerms().stream()
+                .map(Expression::span)
                 .anyMatch(part -> part.start() < open && open < part.end() && !sql.tokenEquals(part.start(), "NOT"));
-        boolean isJoined = outer.sources.stream()
-                .anyMatch(source -> source.start() == open
-                        && source.join() == ParsedQuery.JoinType.INNER
-                        && (outer.sources.size() == 1
-                                || sql.tokenEquals(source.end(), "USING")
-                                || isJoinedByEquality(outer, source)));
+        boolean isJoined = outer.fromItems().stream()
+                .anyMatch(item -> item.span().start() == open
+                        && item.isInnerJoined()
+                        && (outer.fromItems().size() == 1
+                                || !item.using().isEmpty()
+                                || isJoinedByEquality(outer, item)));
         return ((isMembership && isRequired) || isJoined) && selectsRowsToChange(sql, outerVerb);
     }
 
-    private static boolean isJoinedByEquality(ParsedQuery outer, ParsedQuery.FromItem source) {
-        return outer.columnEqualities(source).stream()
-                .map(ParsedQuery.ColumnEquality::left)
-                .anyMatch(name -> name.size() == 1 || outer.isTableNameOrAlias(name.get(name.size() - 2), source));
+    private static boolean isJoinedByEquality(RowSelection outer, FromItem item) {
+        return ColumnEquality.findFor(outer, item).stream()
+                .anyMatch(equality -> equality.left().size() == 1 || equality.startsAt(item));
     }
 
     /**
      * Removes a batching loop's {@code LIMIT} from a query, along with {@code ORDER BY} and
      * {@code FOR UPDATE SKIP LOCKED}.
      */
-    private static String withoutLimit(ParsedQuery query) {
-        int start = query.findKeyword(query.tail, query.end, "ORDER", "LIMIT", "FETCH", "FOR");
-        if (query.sql.tokenEquals(query.verb + 1, "DISTINCT") && query.sql.tokenEquals(query.verb + 2, "ON")) {
-            // Keep the ORDER BY, which determines the row that DISTINCT ON returns.
-            start = query.findKeyword(query.tail, query.end, "LIMIT", "FETCH");
+    private static String withoutLimit(SqlStatement part) {
+        SqlTemplate sql = part.span().source();
+        if (part instanceof RowChange change) {
+            return sql.replaceTokens(change.whereClause().end(), endBeforeReturning(change), "");
         }
-        return query.sql.replaceTokens(start, query.findKeyword(start, query.end, "RETURNING", "ON"), "");
+        Query query = (Query) part;
+        // Keep the ORDER BY that determines the row which DISTINCT ON returns.
+        boolean needsOrder = !Objects.requireNonNull(findSelectBesideLimit(query))
+                .distinctOn()
+                .isEmpty();
+        Query.OrderBy orderBy = query.orderBy();
+        Node kept = needsOrder && orderBy != null ? orderBy : query.body();
+        return sql.replaceTokens(kept.span().end(), query.span().end(), "");
     }
 }

@@ -1,6 +1,7 @@
 package dev.freno.change.syntax;
 
 import dev.freno.change.syntax.QueryBody.SelectItem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,25 @@ import org.jspecify.annotations.Nullable;
 public sealed interface SqlStatement extends Node
         permits Query, SqlStatement.Delete, SqlStatement.Update, SqlStatement.Insert, SqlStatement.Merge {
     @Nullable With with();
+
+    /** Returns the tables in which this statement, or a statement in its {@code WITH} clause, updates or deletes rows. */
+    default List<TableSource.Table> changedTables() {
+        List<TableSource.Table> tables = new ArrayList<>();
+        for (SqlStatement part : descendants(SqlStatement.class)) {
+            if (part instanceof Merge merge) {
+                tables.add(merge.target());
+            } else if (part instanceof Delete delete) {
+                tables.addAll(delete.targets());
+            } else if (part instanceof Update update) {
+                for (TableSource.Factor factor : update.factors()) {
+                    if (factor instanceof TableSource.Table table && update.assignsTo(table)) {
+                        tables.add(table);
+                    }
+                }
+            }
+        }
+        return tables;
+    }
 
     /** MySQL's keywords after {@code DELETE}, {@code UPDATE}, {@code INSERT} and {@code REPLACE}. */
     enum Modifier {
@@ -34,7 +54,7 @@ public sealed interface SqlStatement extends Node
             Query.@Nullable OrderBy orderBy,
             Query.@Nullable Limit limit,
             List<SelectItem> returning)
-            implements SqlStatement, RowSelection {
+            implements SqlStatement, RowChange {
         @Override
         public List<Node> children() {
             return Nodes.of(with, from, where, orderBy, limit, returning);
@@ -55,10 +75,28 @@ public sealed interface SqlStatement extends Node
             Query.@Nullable OrderBy orderBy,
             Query.@Nullable Limit limit,
             List<SelectItem> returning)
-            implements SqlStatement, RowSelection {
+            implements SqlStatement, RowChange {
         @Override
         public List<Node> children() {
             return Nodes.of(with, from, assignments, where, orderBy, limit, returning);
+        }
+
+        /** Returns the text of the assignments, without the keyword {@code SET}. */
+        public String assignmentsText() {
+            return span.source()
+                    .textOfTokenRange(
+                            assignments.get(0).span().start(),
+                            assignments.get(assignments.size() - 1).span().end());
+        }
+
+        /** Whether an assignment can change a table. Among several tables, MySQL's must name it. */
+        private boolean assignsTo(TableSource.Table table) {
+            List<TableSource.Factor> factors = factors();
+            return (span.source().isPostgres() || factors.size() == 1)
+                    ? table.equals(factors.get(0))
+                    : assignments.stream()
+                            .anyMatch(assignment ->
+                                    assignment.columns().get(0).qualifier().equalsIgnoreCase(table.qualifier()));
         }
     }
 

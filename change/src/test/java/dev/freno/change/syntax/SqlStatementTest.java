@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ParsedQueryTest {
+class SqlStatementTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             my | DELETE FROM `s`.`my t` WHERE {chunk} | `s`.`my t`
@@ -23,6 +24,9 @@ class ParsedQueryTest {
         boolean isPostgres = server.equals("pg");
         SqlTemplate sql = new SqlTemplate(new SqlTokenizer(isPostgres, !isPostgres, !isPostgres), statement);
 
-        assertThat(String.join(", ", ParsedQuery.findChangedTables(sql))).isEqualTo(changed);
+        assertThat(sql.tree().changedTables().stream()
+                        .map(table -> table.name().text())
+                        .collect(Collectors.joining(", ")))
+                .isEqualTo(changed);
     }
 }

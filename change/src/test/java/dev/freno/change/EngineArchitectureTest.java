@@ -67,13 +67,17 @@ class EngineArchitectureTest {
     @Test
     void eachCheckOfAJobIsPartOfTheOneList() {
         Set<JavaClass> checks = ENGINE.stream()
-                .filter(type -> type.getPackageName().equals(ROOT + ".plan") && type.getSimpleName().matches(".*Checks?"))
+                .filter(type -> type.getPackageName().equals(ROOT + ".plan")
+                        && type.getSimpleName().matches(".*Checks?"))
                 .collect(Collectors.toSet());
         Set<JavaClass> reached = new HashSet<>(Set.of(ENGINE.get(ROOT + ".plan.JobChecks")));
         for (int known = 0; known < reached.size(); ) {
             known = reached.size();
             for (JavaClass check : List.copyOf(reached)) {
-                check.getAccessesFromSelf().stream().map(JavaAccess::getTargetOwner).filter(checks::contains).forEach(reached::add);
+                check.getAccessesFromSelf().stream()
+                        .map(JavaAccess::getTargetOwner)
+                        .filter(checks::contains)
+                        .forEach(reached::add);
             }
         }
 
@@ -83,15 +87,23 @@ class EngineArchitectureTest {
     /** These check the text of a script, or several of its jobs together. A check of one job belongs into JobChecks. */
     @Test
     void scriptsHaveNoFurtherChecks() {
-        assertThat(ENGINE.stream().filter(type -> type.getPackageName().equals(ROOT + ".script")).map(JavaClass::getSimpleName))
+        assertThat(ENGINE.stream()
+                        .filter(type -> type.getPackageName().equals(ROOT + ".script"))
+                        .map(JavaClass::getSimpleName))
                 .filteredOn(name -> name.matches(".*Checks?"))
-                .containsExactlyInAnyOrder("ScriptCheck", "ServerCheck", "StatementSafetyChecks", "CopyBeforeDeleteCheck");
+                .containsExactlyInAnyOrder(
+                        "ScriptCheck", "ServerCheck", "StatementSafetyChecks", "CopyBeforeDeleteCheck");
     }
 
     @Test
     void onlyThePackageForScriptsDependsOnScripts() {
-        noClasses().that().resideOutsideOfPackage(ROOT + ".script")
-                .should().dependOnClassesThat().resideInAPackage(ROOT + ".script").check(ENGINE);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(ROOT + ".script")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + ".script")
+                .check(ENGINE);
     }
 
     @Test

@@ -2,6 +2,12 @@
  * Finds out what a job reads and changes, and refuses jobs that would have another result in chunks than as one
  * statement. Nothing here changes a row.
  *
+ * <pre>
+ * statement, options,  ─► ParsedJob ──────► JobResolver ──► JobChecks ─► JobPlanner ─► ChangePlan
+ * {chunk}, ChunkedJob     the user's text,  names, kind,    refusals
+ *                         the trees         effects
+ * </pre>
+ *
  * <p>{@code DELETE FROM orders WHERE created < '2021-01-01'} reads only the row itself, so each chunk can test the
  * condition alone. {@code DELETE FROM orders WHERE total < (SELECT AVG(total) FROM orders)} raises the average with each
  * chunk, so its plan demands a key list.

@@ -1,5 +1,5 @@
 /**
- * Parses a statement into a typed tree. The entry point is {@link dev.freno.change.syntax.SqlParser}. This
+ * Parses a statement into a typed tree. The entry point is {@link dev.freno.change.sql.SqlTemplate#tree}. This
  * statement becomes the tree below it:
  *
  * <pre>{@code

@@ -45,10 +45,11 @@ export const sparkSteps = stores => Math.max(1, ...stores.map(store => store.pas
 export const sparkTop = stores => 2 ** Math.ceil(Math.log2(Math.max(8, ...stores.map(store => Math.max(store.load ?? 0, ...store.past)))))
 
 /**
- * Load over the last `steps` points, from 0 to the threshold below the line, and from there to `top` above it. Cells share one scale, on
+ * A store's load over the last `steps` points, from 0 to the threshold below the line, and from there to `top` above it. Cells share one scale, on
  * which each doubling above the threshold is one step. A spark that stands `alone` is linear there, so that steady growth looks steady.
  */
-export function spark(canvas, loads, steps, top, alone) {
+export function spark(canvas, store, steps, top, alone) {
+  const loads = [...store.past, store.load]
   const { ctx, width, height } = prepare(canvas), line = Math.round(height * (alone ? .75 : .42)), gap = alone ? 0 : 14
   const x = i => (width - gap) * (i + steps + 1 - loads.length) / steps // The past of a new store ends now, too.
   const y = load => load <= 1 ? height - 1 - load * (height - 1 - line) : line - (alone ? (load - 1) / (top - 1) : Math.log2(load) / Math.log2(top)) * (line - 2)
@@ -64,7 +65,9 @@ export function spark(canvas, loads, steps, top, alone) {
   ctx.fillStyle = colour('threshold'); ctx.fillRect(0, line, width, 1)
   if (height < 80) return
   ctx.font = '12px Atkinson, system-ui'; ctx.fillStyle = colour('quiet'); ctx.strokeStyle = colour(alone ? 'raised' : 'ground'); ctx.lineWidth = 3
-  for (const [text, baseline] of [[`${top} × the threshold`, 11], ['threshold', line + 14]]) { ctx.strokeText(text, 0, baseline); ctx.fillText(text, 0, baseline) }
+  if (store.threshold == null) return
+  const labels = [[amount(top * store.threshold, store.unit), 11], [`threshold ${threshold(store)}`, line + 14]]
+  for (const [text, baseline] of labels) { ctx.strokeText(text, 0, baseline); ctx.fillText(text, 0, baseline) }
 }
 
 /** Checks over time: accepted ones grey, refused by a rule hatched, refused by the store solid. */

@@ -50,7 +50,7 @@ export default function overview(state) {
       : stores.length > fewStores ? stores : stores.filter(store => !held.includes(store))
     all.hidden = !find && !found.length
     say(caption, find ? `${found.length} of ${stores.length} stores match “${find}”` : found.length < stores.length ? 'Other stores' : 'All stores, worst first',
-      h('span.quiet', null, `${known(state)}, the line is the threshold, the upper edge ${top} times that`))
+      h('span.quiet', null, known(state), found.length > fewStores && `, the line is the threshold, the upper edge ${top} times that`))
     list(cells, found, store => store.name, makeCell, (cell, store) => { cell.store = store })
     cells.classList.toggle('few', found.length <= fewStores)
     visible.forEach(cell => drawCell(cell, steps, top))
@@ -93,7 +93,7 @@ function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, conne
     h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
   say(chart.lastChild, h('span', null, words.clock(now - steps * stepMillis)), h('span', null, connected ? 'now' : words.clock(now)))
-  spark(chart.firstChild, [...store.past, store.load], steps, sparkTop([store]), true)
+  spark(chart.firstChild, store, steps, sparkTop([store]), true)
 }
 
 function drawCell(cell, steps, top) {
@@ -101,7 +101,7 @@ function drawCell(cell, steps, top) {
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
     h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
-  spark(chart, [...store.past, store.load], steps, top)
+  spark(chart, store, steps, top)
 }
 
 /** Names the time that the curves span, which is shorter after a start. */

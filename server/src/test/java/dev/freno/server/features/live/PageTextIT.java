@@ -74,6 +74,9 @@ class PageTextIT {
             }
             browser.open("http://127.0.0.1:" + node.port() + "/");
             browser.awaitText(".byhand", "rtl?abc");
+            // Regression: each store repeated the paragraph about their common host.
+            browser.awaitText("li.trouble", "The cause is the same as for ");
+            assertThat(browser.visibleText(".band")).containsOnlyOnce(deadHost + " ");
             inspect(browser, "overview");
             browser.click("button", "Throttle an app");
             browser.awaitText("dialog", "Refuse");

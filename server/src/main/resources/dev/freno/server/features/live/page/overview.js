@@ -35,7 +35,9 @@ export default function overview(state) {
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
     say(title, words.headline(state))
-    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state, steps))
+    const shown = [...Map.groupBy(held, causeKey).values()].flat().slice(0, troublesShown)
+    list(troubles, shown, store => store.name, store => makeTrouble(state, store),
+      (row, store) => drawTrouble(row, store, shown.slice(0, shown.indexOf(store)), state, steps))
     say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
@@ -85,12 +87,18 @@ function letGo(store) {
     'data-let-go': waiting.length === 1 ? waiting[0] : '', 'aria-label': `${text} although ${short} is behind` }, text)
 }
 
-function drawTrouble({ firstChild: text, lastChild: chart }, store, { now, connected }, steps) {
-  const sign = words.sign(store)
+/** Stores have the same cause if one host fails in the same way for both, or is too high in the same unit. */
+const causeKey = store => store.value == null ? words.cause(store) : JSON.stringify([store.host, store.unit, store.unit ? '' : store.metric, store.reason === 'RECOVERING'])
+
+/** A cause or an advice that a store `above` has already is not repeated. */
+function drawTrouble({ firstChild: text, lastChild: chart }, store, above, { now, connected }, steps) {
+  const sign = words.sign(store), twin = above.find(other => causeKey(other) === causeKey(store))
+  const adviser = store.hint && above.find(other => other.hint === store.hint)
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name), 'data-move': true }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
-    h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
+    h('p', null, twin ? `The cause is the same as for ${twin.short}.` : words.cause(store), silent(store)),
+    store.hint && !(twin && adviser) && h('p.advice', null, adviser ? `The advice for ${adviser.short} applies.` : words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
   say(chart.lastChild, h('span', null, words.clock(now - steps * stepMillis)), h('span', null, connected ? 'now' : words.clock(now)))
   spark(chart.firstChild, store, steps, sparkTop([store]), true)

@@ -94,6 +94,13 @@ class PageTextIT {
             browser.open("http://127.0.0.1:" + node.port() + "/#/store/mysql/" + LONG_STORE);
             browser.awaitText("h1", "shard-orders");
             inspect(browser, "store");
+            // Regression: a long reason squeezed a short title into three lines.
+            browser.resize(1280, 860).open("http://127.0.0.1:" + node.port() + "/#/store/mysql/main1");
+            browser.awaitText("h1", "main1");
+            browser.awaitText(".verdict", deadHost);
+            String heightBesideLongReason = "document.querySelector('.verdict').append(' more'.repeat(200));"
+                    + " document.querySelector('h1').clientHeight";
+            assertThat(browser.evalJavaScript(heightBesideLongReason).asInt()).isEqualTo(32);
             assertThat(browser.consoleMessages()).isEmpty();
         }
     }

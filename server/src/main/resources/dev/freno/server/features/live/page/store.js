@@ -18,8 +18,10 @@ export default function view(state, { name, query, go }) {
   // A link has the day and UTC, so that it means the same for everyone; people may type 07:00.
   const given = (key, latest) => query.get(key) && (words.typed(query.get(key), latest) ?? Date.parse(query.get(key)))
   const fixed = given('from', state.now), end = given('to', fixed + day) || Infinity, minutes = +(query.get('last') ?? 60)
+  // If a PostgreSQL primary reports the lag of its standbys, the first metric has only that primary.
+  const hasStandbys = [...current().hosts, ...current().followers ?? []].some(host => host.name.startsWith('standby.'))
   // Else the one because of which it refuses: who comes here wants to know why.
-  const metric = query.get('metric') ?? (words.refuses(current()) ? current().metric : null)
+  const metric = query.get('metric') ?? (words.refuses(current()) ? current().metric : hasStandbys ? 'standbys' : null)
   const range = () => fixed ? [fixed, Math.min(end, state.now)] : [state.now - minutes * minute, state.now]
   const last = minutes => `${words.toStore(name)}?last=${minutes}`
   const open = (from, to) => go(to < state.now ? words.toStore(name, from, to) : last(Math.round((to - from) / minute)))

@@ -19,8 +19,12 @@ final class PlanningSession implements AutoCloseable {
     private SessionSettings settings = SessionSettings.NONE;
     private @Nullable Connection connection;
 
+    /** The factory that has opened the connection. One that applies a script's settings does not reuse connections. */
+    private JobConnectionFactory opener;
+
     PlanningSession(JobConnectionFactory sessions) {
         this.sessions = sessions;
+        this.opener = sessions;
     }
 
     /** Returns another session, without settings. */
@@ -30,10 +34,10 @@ final class PlanningSession implements AutoCloseable {
 
     Connection connection() throws SQLException {
         if (connection == null) {
-            JobConnectionFactory withSettings = settings.applyTo(sessions);
-            connection = withSettings.open();
+            opener = settings.applyTo(sessions);
+            connection = opener.open();
             connection.setAutoCommit(true);
-            withSettings.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
+            opener.prepareTransaction(connection, JobConnectionFactory.TransactionPurpose.SEARCH);
         }
         return Objects.requireNonNull(connection);
     }
@@ -84,7 +88,7 @@ final class PlanningSession implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         if (connection != null) {
-            connection.close();
+            opener.release(connection);
             connection = null;
         }
     }

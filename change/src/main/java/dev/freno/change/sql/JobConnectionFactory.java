@@ -22,6 +22,14 @@ public interface JobConnectionFactory {
     /** Opens a database connection, which the caller closes after use. */
     Connection open() throws SQLException;
 
+    /**
+     * Takes back a connection on which only the planning has run, so that the job may use it without another login. By
+     * default, closes it.
+     */
+    default void release(Connection connection) throws SQLException {
+        connection.close();
+    }
+
     /** Applies settings that last for one transaction, such as timeouts. Called at the start of each transaction. */
     default void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {}
 

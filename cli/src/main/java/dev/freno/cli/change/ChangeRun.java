@@ -36,6 +36,16 @@ public final class ChangeRun {
     private final ProgressPrinter view;
     private final StopSwitch stop = new StopSwitch();
     private Database database;
+
+    /** The session of {@link #logIn}, on which the servers are verified and the first job runs; null before the login. */
+    private @Nullable Connection firstSession;
+
+    /**
+     * PostgreSQL's {@code current_schema()}, or empty on MySQL. The schema is part of a checkpoint's name, because the
+     * same statement changes other tables under another search path.
+     */
+    private String schema = "";
+
     private boolean isFinished;
     private long keptRows;
     private @Nullable String error;
@@ -84,7 +94,9 @@ public final class ChangeRun {
      */
     public void logIn() throws IOException {
         try {
-            database = database.verifyLogin();
+            Database.OpenSession login = database.logIn();
+            database = login.database();
+            firstSession = login.session();
         } catch (SQLException refused) {
             throw recordFailure(database.explainError(refused, change.task().text()));
         }
@@ -97,8 +109,8 @@ public final class ChangeRun {
      * @throws IOException with a message for the user
      */
     public boolean run() throws IOException {
-        try {
-            watchReplicasAndRun();
+        try (Connection session = firstSession == null ? database.connect() : firstSession) {
+            watchReplicasAndRun(session);
         } catch (SQLException refused) {
             throw recordFailure(database.explainError(refused, change.task().text()));
         } catch (NotPermittedException | IllegalArgumentException | IllegalStateException failure) {
@@ -134,11 +146,12 @@ public final class ChangeRun {
         return requested != null && error == null ? requested : StopSwitch.StopCause.ERROR;
     }
 
-    private void watchReplicasAndRun() throws SQLException, IOException {
+    private void watchReplicasAndRun(Connection session) throws SQLException, IOException {
+        schema = isPostgres() ? Sql.queryString(session, "SELECT current_schema()") : "";
         ChangeSettings.ThrottleOptions guard = change.throttling();
         if (guard.service() == null) {
-            try (WatchedDatabase node = startWatching()) {
-                runThrottled(node.throttleClient(), node.storeName(), (monitor, sessions) -> {
+            try (WatchedDatabase node = WatchedDatabase.start(database, session, guard, view::printLine)) {
+                runThrottled(session, node.throttleClient(), node.storeName(), (monitor, sessions) -> {
                     monitor.explainHolds(node::report);
                     monitor.followServers(node, sessions);
                 });
@@ -146,22 +159,14 @@ public final class ChangeRun {
             return;
         }
         String service = guard.service().replaceFirst("//.*@", "//");
-        try (Connection connection = database.connect()) {
-            new PrimaryCheck(database, guard).requirePrimaryAndReplicas(connection, null);
-            view.printLine(database.describeServer(connection) + ": asking " + service + " about " + guard.store());
-        }
-        runThrottled(
+        new PrimaryCheck(database, guard).requirePrimaryAndReplicas(session, null);
+        view.printLine(database.describeServer(session) + ": asking " + service + " about " + guard.store());
+        runThrottled(session, 
                 createRemoteFrenoClient(guard.service()),
                 guard.store(),
                 (monitor, _) -> monitor.printAfterLongHold(
                         "This command shows why the job waits: " + FrenoCommand.programName() + " explain --server "
                                 + service + " --app " + guard.app() + " --store " + guard.store()));
-    }
-
-    private WatchedDatabase startWatching() throws SQLException, IOException {
-        try (Connection session = database.connect()) {
-            return WatchedDatabase.start(database, session, change.throttling(), view::printLine);
-        }
     }
 
     /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
@@ -170,7 +175,7 @@ public final class ChangeRun {
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private void runThrottled(Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
+    private void runThrottled(Connection session, Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
             throws SQLException, IOException {
         String app = change.throttling().app();
         Freno freno = dryRunRows == null
@@ -178,6 +183,7 @@ public final class ChangeRun {
                 : client.withListener(view).withListener(new FirstThrottleReasonPrinter());
         try (RunMonitor monitor = new RunMonitor(view, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
+            sessions.adopt(session);
             stop.onStopRequested(() -> sessions.statementCanceller()
                     .startCancelling(change.timing().statementTimeout()));
             if (change.timing().runTimeLimit() != null) {
@@ -218,28 +224,13 @@ public final class ChangeRun {
     }
 
     /**
-     * Returns PostgreSQL's {@code current_schema()}, or empty on MySQL. The schema is part of a checkpoint's name,
-     * because the same statement changes other tables under another search path.
-     */
-    private String currentSchema() throws SQLException {
-        if (!isPostgres()) {
-            return "";
-        }
-        try (Connection connection = database.connect()) {
-            return Sql.queryString(connection, "SELECT current_schema()");
-        }
-    }
-
-    /**
      * Runs the jobs one after the other, and stops at the first job that does not finish. The checkpoints are marked as
      * reported only after the final summary, so that a run that is stopped or killed before then does not repeat the
      * finished jobs when it is started again.
      */
     private void runJobs(RunContext run) throws SQLException, IOException {
-        String schema;
         JobList list;
         try {
-            schema = currentSchema();
             list = JobList.validateScript(change, run, output.command());
         } catch (InterruptedException stopped) {
             view.printStoppedSummary(describeEffectOfRerun(RestartBehavior.RESUMES, "The"));

@@ -73,6 +73,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
     private @Nullable SessionLimits sessionLimits;
 
+    private final SpareConnection spare = new SpareConnection();
     private final AtomicBoolean isReconnectDue = new AtomicBoolean();
 
     private int doublings;
@@ -91,7 +92,18 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     @Override
     public Connection open() throws SQLException {
-        return canceller.openCancellableConnection();
+        Connection reusable = spare.take();
+        return reusable == null ? canceller.makeCancellable(database.connect()) : reusable;
+    }
+
+    /** Lets the next {@link #open} return a connection that the command has opened before, and has only read from. */
+    void adopt(Connection connection) throws SQLException {
+        release(canceller.makeCancellable(connection));
+    }
+
+    @Override
+    public void release(Connection connection) {
+        spare.keep(connection);
     }
 
     @Override
@@ -221,6 +233,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     @Override
     public void close() {
+        spare.close();
         canceller.stopCancelling();
         tableLocks.close();
         if (statementLimit != null) {

@@ -41,10 +41,10 @@ final class StatementCanceller {
         this.warnings = warnings;
     }
 
-    /** Opens a connection whose statements can be cancelled. */
-    Connection openCancellableConnection() throws SQLException {
-        CancellableSession session = CancellableSession.of(
-                database.connect(), database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL);
+    /** Wraps a new connection, so that its statements can be cancelled. */
+    Connection makeCancellable(Connection connection) throws SQLException {
+        CancellableSession session =
+                CancellableSession.of(connection, database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL);
         sessions.removeIf(CancellableSession::isClosed);
         sessions.add(session);
         return session.proxyConnection();

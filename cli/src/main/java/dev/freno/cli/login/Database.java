@@ -105,14 +105,29 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
         return String.valueOf(failure.getSQLState()).startsWith("28");
     }
 
+    /** A session, and the address with which its login has worked. */
+    public record OpenSession(Database database, Connection session) implements AutoCloseable {
+        @Override
+        public void close() throws SQLException {
+            session.close();
+        }
+    }
+
+    /** Returns the database to which {@link #logIn} has logged in, and closes that session. */
+    public Database verifyLogin() throws SQLException {
+        try (OpenSession login = logIn()) {
+            return login.database();
+        }
+    }
+
     /**
-     * Logs in to verify the account, and returns the database with the server and transport (socket or TCP) that
-     * worked. Prompts in the terminal for a password or a key's passphrase that is needed and was not found.
+     * Logs in, and finds out which server and transport (socket or TCP) work. Prompts in the terminal for a password or a
+     * key's passphrase that is needed and was not found.
      */
     @SuppressWarnings("SystemConsoleNull") // In JDK 25, System.console() returns null if there is no terminal.
-    public Database verifyLogin() throws SQLException {
+    public OpenSession logIn() throws SQLException {
         try {
-            return new Database(DatabaseServerFinder.findServer(url));
+            return DatabaseServerFinder.openSession(url);
         } catch (SQLException refused) {
             boolean wantsPassphrase =
                     SqlConnection.findCause(refused, ClientCertificate.PassphraseNeeded.class) != null;
@@ -129,7 +144,7 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
                 throw refused;
             }
             String setting = wantsPassphrase ? TlsFiles.passphraseSetting(url.kind()) : "password";
-            return new Database(url.withSetting(setting, new String(secret))).verifyLogin();
+            return new Database(url.withSetting(setting, new String(secret))).logIn();
         }
     }
 

@@ -31,31 +31,64 @@ final class DatabaseServerFinder {
     /** The errors of the failed login attempts, oldest first. */
     private final List<SQLException> failures = new ArrayList<>();
 
-    private DatabaseServerFinder() {}
+    /** The sessions of the successful login attempts. */
+    private final List<Connection> sessions = new ArrayList<>();
 
     /**
-     * Logs in to the hosts of an address, and returns the primary's address, or a replica's if no primary is reachable.
-     * The result uses either the Unix socket or TCP, whichever worked.
+     * A successful login.
+     *
+     * @param port the TCP port of the server
+     * @param isNetworked whether the server accepts TCP connections at all
+     */
+    private record Login(DatabaseUrl url, Connection session, int port, boolean isNetworked) {
+        boolean listensOnPort(int wanted) {
+            return isNetworked && port == wanted;
+        }
+    }
+
+    private DatabaseServerFinder() {}
+
+    /** Returns the address that {@link #openSession} logs in to, and closes that session. */
+    static DatabaseUrl findServer(DatabaseUrl url) throws SQLException {
+        try (Database.OpenSession login = openSession(url)) {
+            return login.database().url();
+        }
+    }
+
+    /**
+     * Logs in to the hosts of an address, and returns a session on the primary, or on a replica if no primary is reachable.
+     * The result's address uses either the Unix socket or TCP, whichever worked.
      *
      * @throws SQLException the error of the first server that was reachable, with the other errors as suppressed
      */
-    static DatabaseUrl findServer(DatabaseUrl url) throws SQLException {
+    static Database.OpenSession openSession(DatabaseUrl url) throws SQLException {
         DatabaseServerFinder search = new DatabaseServerFinder();
-        List<DatabaseUrl> servers = url.splitIntoSingleHostUrls();
-        DatabaseUrl replica = null;
-        for (DatabaseUrl server : servers) {
-            DatabaseUrl reached = search.trySocketAndTcpLogin(server);
-            if (reached == null && search.mayRetryWithoutTls(server)) {
-                search.failures.removeLast();
-                reached = search.trySocketAndTcpLogin(server.withSetting("sslMode", TlsModes.DISABLE));
+        try {
+            Login chosen = search.chooseServer(url.splitIntoSingleHostUrls());
+            search.sessions.remove(chosen.session());
+            return new Database.OpenSession(new Database(chosen.url()), chosen.session());
+        } finally {
+            for (Connection unused : search.sessions) {
+                unused.close();
             }
-            if (reached != null && (servers.size() == 1 || isPrimary(reached))) {
+        }
+    }
+
+    private Login chooseServer(List<DatabaseUrl> servers) throws SQLException {
+        Login replica = null;
+        for (DatabaseUrl server : servers) {
+            Login reached = trySocketAndTcpLogin(server);
+            if (reached == null && mayRetryWithoutTls(server)) {
+                failures.removeLast();
+                reached = trySocketAndTcpLogin(server.withSetting("sslMode", TlsModes.DISABLE));
+            }
+            if (reached != null && (servers.size() == 1 || acceptsWrites(reached))) {
                 return reached;
             }
             replica = reached == null ? replica : reached;
         }
         if (replica == null) {
-            throw search.combineLoginFailures();
+            throw combineLoginFailures();
         }
         return replica;
     }
@@ -77,80 +110,80 @@ final class DatabaseServerFinder {
         return shown.getFirst();
     }
 
-    private static boolean isPrimary(DatabaseUrl url) throws SQLException {
-        try (Connection connection = new Database(url).connect()) {
-            String isReadOnly =
-                    url.kind() == DatabaseProduct.MYSQL ? "SELECT @@global.read_only" : "SELECT pg_is_in_recovery()";
-            return Sql.queryString(connection, isReadOnly).matches("f|0|OFF");
-        }
+    private static boolean acceptsWrites(Login login) throws SQLException {
+        String isReadOnly =
+                login.url().kind() == DatabaseProduct.MYSQL ? "SELECT @@global.read_only" : "SELECT pg_is_in_recovery()";
+        return Sql.queryString(login.session(), isReadOnly).matches("f|0|OFF");
     }
 
-    /**
-     * Tries to log in by the routes that the address allows, socket or TCP. Returns the working address, or null if all
-     * fail.
-     */
-    private @Nullable DatabaseUrl trySocketAndTcpLogin(DatabaseUrl url) throws SQLException {
+    /** Tries to log in by the routes that the address allows, socket or TCP. Returns null if all fail. */
+    private @Nullable Login trySocketAndTcpLogin(DatabaseUrl url) throws SQLException {
         DatabaseUrl byTcp = url.withTransport(Transport.TCP);
         DatabaseUrl bySocket = url.withTransport(Transport.SOCKET);
         boolean hasSocket = Files.exists(Path.of(url.setting("socket")));
         return switch (url.transport()) {
-            case TCP -> logIn(url) == null ? null : url;
-            case SOCKET -> addTcpPortToSocketUrl(url, logIn(url));
+            case TCP -> logIn(url);
+            case SOCKET -> addTcpPortToSocketUrl(logIn(url));
             case TCP_THEN_SOCKET -> {
-                if (logIn(byTcp) != null) {
-                    yield byTcp;
+                Login tcp = logIn(byTcp);
+                if (tcp != null) {
+                    yield tcp;
                 }
                 int refusals = failures.size();
-                ListeningPort listener = hasSocket ? logIn(bySocket) : null;
+                Login socket = hasSocket ? logIn(bySocket) : null;
                 // Do not report failed logins by Unix socket, because the socket may belong to another server than the
                 // one on the requested TCP port.
                 failures.subList(refusals, failures.size()).clear();
-                yield listener != null && listener.port == url.server().port() ? bySocket : null;
+                yield socket != null && socket.port == url.server().port() ? socket : null;
             }
             case SOCKET_THEN_TCP -> {
-                ListeningPort listener = hasSocket ? logIn(bySocket) : null;
-                if (listener != null && listener.listensOnPort(url.server().port())) {
-                    yield bySocket;
+                Login socket = hasSocket ? logIn(bySocket) : null;
+                if (socket != null && socket.listensOnPort(url.server().port())) {
+                    yield socket;
                 }
-                if (logIn(byTcp) == null) {
-                    yield addTcpPortToSocketUrl(bySocket, listener);
+                Login tcp = logIn(byTcp);
+                if (tcp == null) {
+                    yield addTcpPortToSocketUrl(socket);
                 }
-                if (listener != null) {
+                if (socket != null) {
                     throw new SQLException("the socket " + url.setting("socket") + " and port "
                             + url.server().port()
                             + " belong to two servers, and both accept the login. Write 127.0.0.1 as"
                             + " the host for the port, or add ?socket=" + url.setting("socket") + " to the address");
                 }
-                yield byTcp;
+                yield tcp;
             }
         };
-    }
-
-    /** The TCP port of a server that accepted a login, and whether the server accepts TCP connections at all. */
-    private record ListeningPort(int port, boolean isNetworked) {
-        boolean listensOnPort(int wanted) {
-            return isNetworked && port == wanted;
-        }
     }
 
     /**
      * Adds the server's real TCP port to a Unix socket address, so that the server is not mistaken for a replica on the
      * default port.
      */
-    private static @Nullable DatabaseUrl addTcpPortToSocketUrl(DatabaseUrl bySocket, @Nullable ListeningPort listener) {
-        return listener == null ? null : bySocket.withSetting("port", Integer.toString(listener.port));
+    private static @Nullable Login addTcpPortToSocketUrl(@Nullable Login bySocket) {
+        return bySocket == null
+                ? null
+                : new Login(
+                        bySocket.url.withSetting("port", Integer.toString(bySocket.port)),
+                        bySocket.session,
+                        bySocket.port,
+                        bySocket.isNetworked);
     }
 
-    /** Logs in to find out on which TCP port the server listens. Returns null if the login fails. */
-    private @Nullable ListeningPort logIn(DatabaseUrl url) {
-        try (Connection connection = new Database(url).connect()) {
+    /** Logs in, and finds out on which TCP port the server listens. Returns null if the login fails. */
+    private @Nullable Login logIn(DatabaseUrl url) {
+        try {
+            Connection session = new Database(url).connect();
+            sessions.add(session);
             if (url.kind() == DatabaseProduct.POSTGRESQL || url.socket() == null) {
                 // PostgreSQL needs no query for its port, because the socket's name (.s.PGSQL.5432) includes the port.
-                return new ListeningPort(url.server().port(), true);
+                return new Login(url, session, url.server().port(), true);
             }
-            return new ListeningPort(
-                    Integer.parseInt(Sql.queryString(connection, "SELECT @@port")),
-                    Sql.queryString(connection, "SELECT @@skip_networking").matches("0|OFF"));
+            return new Login(
+                    url,
+                    session,
+                    Integer.parseInt(Sql.queryString(session, "SELECT @@port")),
+                    Sql.queryString(session, "SELECT @@skip_networking").matches("0|OFF"));
         } catch (SQLException failure) {
             failures.add(failure);
             return null;

@@ -161,7 +161,8 @@ public final class ChangeRun {
         String service = guard.service().replaceFirst("//.*@", "//");
         new PrimaryCheck(database, guard).requirePrimaryAndReplicas(session, null);
         view.printLine(database.describeServer(session) + ": asking " + service + " about " + guard.store());
-        runThrottled(session, 
+        runThrottled(
+                session,
                 createRemoteFrenoClient(guard.service()),
                 guard.store(),
                 (monitor, _) -> monitor.printAfterLongHold(
@@ -175,7 +176,8 @@ public final class ChangeRun {
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private void runThrottled(Connection session, Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
+    private void runThrottled(
+            Connection session, Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
             throws SQLException, IOException {
         String app = change.throttling().app();
         Freno freno = dryRunRows == null

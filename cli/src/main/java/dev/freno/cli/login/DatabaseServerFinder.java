@@ -111,8 +111,9 @@ final class DatabaseServerFinder {
     }
 
     private static boolean acceptsWrites(Login login) throws SQLException {
-        String isReadOnly =
-                login.url().kind() == DatabaseProduct.MYSQL ? "SELECT @@global.read_only" : "SELECT pg_is_in_recovery()";
+        String isReadOnly = login.url().kind() == DatabaseProduct.MYSQL
+                ? "SELECT @@global.read_only"
+                : "SELECT pg_is_in_recovery()";
         return Sql.queryString(login.session(), isReadOnly).matches("f|0|OFF");
     }
 

@@ -219,7 +219,8 @@ public record StoreReport(
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
         return diagnosis != null
                 && "s".equals(metric.unit())
-                && metric.probeTarget() == MetricSpec.ProbeTarget.REPLICAS
+                && Set.of(MetricSpec.ProbeTarget.REPLICAS, MetricSpec.ProbeTarget.ALL)
+                        .contains(metric.probeTarget())
                 && readings.size() == 1
                 && Set.of(readings.getFirst().host()).containsAll(replicationSources);
     }

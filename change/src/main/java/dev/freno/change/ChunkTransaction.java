@@ -96,7 +96,8 @@ final class ChunkTransaction {
                 schema.confirm(transactions.connection(), false);
             }
             long lockNanos = lockRows(request, locksFirst);
-            ChunkWriter.Result result = writer.writeChunk(transactions.connection(), request);
+            ChunkWriter.Result result =
+                    TriggerConfirmation.writeChunk(transactions.connection(), plan, writer, request);
             if (canRollBack) {
                 repeatIfLockTimeoutWasSwallowed(result);
                 schema.confirm(transactions.connection(), hasOneSnapshot);

@@ -173,8 +173,11 @@ final class DryRun {
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
             transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
-            ChunkWriter.Result result = writer.writeChunk(
-                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
+            ChunkWriter.Result result = TriggerConfirmation.writeChunk(
+                    transactions.connection(),
+                    plan,
+                    writer,
+                    new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
             transactions.rollback();
             changed += result.changed();
             tables = TableRowCount.sum(tables, result.tables());

@@ -47,6 +47,7 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
             }
         }
         describeCascades(transactions, plan).forEach(notices);
+        plan.triggers().notes().forEach(notices);
         return new PlannedJob(plan, guarded.schema, canRollBack);
     }
 

@@ -143,7 +143,8 @@ public final class KeyListChunkWriter implements ChunkWriter {
         List<RowKey> unverifiedKeys = matching.analysis().isUnaffectedByOwnWrites()
                 ? List.of()
                 : selector.selectMatchingKeys(connection, matching.analysis().stableCondition(), others);
-        BigInteger checksum = request.checksum();
+        // An earlier release may have saved a checksum for a condition that this one knows to need none.
+        BigInteger checksum = matching.analysis().checksummedTables().isEmpty() ? null : request.checksum();
         if (checksum != null && !unverifiedKeys.isEmpty()) {
             if (checksum.equals(checksums.computeForAllRows(connection))) {
                 matches.addAll(unverifiedKeys);

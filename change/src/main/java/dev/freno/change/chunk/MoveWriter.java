@@ -1,6 +1,7 @@
 package dev.freno.change.chunk;
 
 import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.FiredTriggers;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
@@ -54,13 +55,14 @@ public final class MoveWriter {
         }
         // The server counts an archive row that a REPLACE overwrites as one more affected row, and as a deleted row.
         long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore - (copied.rows() - rows);
-        if (deletedInAll > rows
+        if (!plan.triggers().areAllowed()
+                && deletedInAll > rows
                 && deletedInAll
                         > rows
                                 * dialect.handlerDeletesPerRow(
                                         connection, plan.key().table())) {
             throw new JobStoppedException("rolled back: a trigger deletes further rows when one of " + table
-                    + " is moved, and these would have no copy");
+                    + " is moved, and these would have no copy. " + FiredTriggers.WAY_OUT);
         }
         return ChunkWriter.Result.of(rows, List.of(copied.withRowCount(rows), deleted), result.nanos());
     }

@@ -41,12 +41,14 @@ final class ArchiveMoveCheck {
 
     private final Catalog catalog;
     private final boolean isPostgres;
+    private final boolean allowsTriggers;
 
     ArchiveMoveCheck(Planning planning) {
         this.connection = planning.connection();
         this.dialect = planning.dialect();
         this.catalog = planning.catalog();
         this.isPostgres = dialect instanceof PostgreSqlDialect;
+        this.allowsTriggers = planning.flags().allowsTriggers();
     }
 
     /**
@@ -121,11 +123,13 @@ final class ArchiveMoveCheck {
         String table = id.name();
         String name = id.displayName();
         for (Write write : WriteFinder.findWritesOfDelete(catalog, condition.syntax, id)) {
-            if (write.cause().origin() == Write.Origin.TRIGGER && write.event() == TriggerEvent.DELETE) {
+            if (!allowsTriggers
+                    && write.cause().origin() == Write.Origin.TRIGGER
+                    && write.event() == TriggerEvent.DELETE) {
                 throw new RefusedException(
                         Reason.LOSES_DATA,
                         write.cause().describe() + " deletes further rows when one of " + name
-                                + " is deleted, and these would have no copy. There is no command that moves them, too");
+                                + " is deleted, and these would have no copy. " + FiredTriggers.WAY_OUT);
             }
         }
         String grant = catalog.missingGrantSql(table);

@@ -60,12 +60,18 @@ final class EffectsAnalyzer {
         this.writes = new WriteFinder(catalog, syntax, chunkedTable, deletesChildren);
     }
 
+    /** Leaves all triggers out of the analysis. */
+    EffectsAnalyzer withoutTriggers() {
+        writes.ignoreTriggers();
+        return this;
+    }
+
     /** Analyses statements that run as they are written. */
     JobEffects analyseStatements() throws SQLException {
         for (ChunkedStatement statement : statements) {
             addStatement(statement);
         }
-        return finish();
+        return finish(false);
     }
 
     /**
@@ -94,7 +100,7 @@ final class EffectsAnalyzer {
         }
         Set<String> columns = statement.scopes.findColumnsRead(target.table(), values);
         reads.add(Read.of(chunkedTable.id(), columns, Purpose.VALUE, Rows.OF_CHUNK));
-        return finish();
+        return finish(statements.size() == 1);
     }
 
     private void addNewValue(ChunkedStatement statement, Assignment assignment) throws SQLException {
@@ -110,7 +116,8 @@ final class EffectsAnalyzer {
         }
     }
 
-    private JobEffects finish() throws SQLException {
+    /** Completes the analysis; {@code reportsChangedRows} if the job is one statement whose row count is that of its table. */
+    private JobEffects finish(boolean reportsChangedRows) throws SQLException {
         // A policy is a further condition on each row, but no key list can make the rows that it hides visible again.
         for (String policy : catalog.rowSecurityConditions(chunkedTable.id())) {
             String select =
@@ -124,7 +131,10 @@ final class EffectsAnalyzer {
             }
         }
         addSnapshotReads(writes.firedTriggers());
-        writes.addDynamicChangesOf(chunkedTable.id());
+        boolean needsConfirmation = reportsChangedRows && writes.canConfirmDynamicChangesOf(chunkedTable.id());
+        if (!needsConfirmation) {
+            writes.addDynamicChangesOf(chunkedTable.id());
+        }
         List<Read> allReads = new ArrayList<>(reads);
         terms.forEach(term -> allReads.addAll(term.otherReads()));
         for (Read read : allReads) {
@@ -140,7 +150,8 @@ final class EffectsAnalyzer {
                 List.copyOf(indirect),
                 writes.writes(),
                 writes.firedTriggers(),
-                syntax.isPostgres);
+                syntax.isPostgres,
+                needsConfirmation);
     }
 
     private void addStatement(ChunkedStatement statement) throws SQLException {
@@ -192,6 +203,9 @@ final class EffectsAnalyzer {
     private void addColumnsUsedByTriggers(TriggerEvent event) throws SQLException {
         for (Routine trigger :
                 syntax.isPostgres ? catalog.triggers(chunkedTable.id().name(), event) : List.<Routine>of()) {
+            if (!writes.firedTriggers().contains(trigger)) {
+                continue;
+            }
             SqlCode body = SqlCode.ofSource(syntax, trigger.source());
             Set<String> columns = body == null ? null : TriggerRow.findColumnsUsed(body.sql());
             if (columns == null || !columns.isEmpty()) {
@@ -258,13 +272,15 @@ final class EffectsAnalyzer {
         requireKnownColumns(table, assigned);
         if (table.equals(chunkedTable.id())) {
             reads.add(Read.of(table, assigned, Purpose.ORIGINAL, Rows.OF_CHUNK));
-            addColumnsUsedByTriggers(TriggerEvent.UPDATE);
             // The key of a partitioned table includes the columns that choose the partition.
             if (table.storage().size() > 1 && !Collections.disjoint(assigned, chunkedTable.key())) {
                 writes.addMoveBetweenPartitions(table);
             }
         }
         writes.addUpdate(table, assigned, kept, TriggerEvent.UPDATE);
+        if (table.equals(chunkedTable.id())) {
+            addColumnsUsedByTriggers(TriggerEvent.UPDATE);
+        }
         for (Catalog.ColumnDefinition column : catalog.columns(table)) {
             addReadsOfGeneration(column);
             if (defaulted.contains(Names.normalize(column.name()))) {

@@ -146,7 +146,7 @@ final class EffectsCheck {
                     Reason.NEEDS_ALL_ROWS,
                     write.cause().describe() + " can change rows of " + table.displayName() + " before their own chunk"
                             + " assigns them or passes them to a trigger, so the result would depend on the order of the"
-                            + " rows. Run the statement with " + (effects.isPostgres() ? "psql" : "mysql"));
+                            + " rows");
         }
         if (write.isDirect() && write.cause().statementEvent() == TriggerEvent.INSERT) {
             return new RefusedException(
@@ -223,7 +223,7 @@ final class EffectsCheck {
                 ? catalog.triggers(table.name(), TriggerEvent.UPDATE)
                 : List.of();
         for (Routine trigger : triggers) {
-            if (onlySetsColumns(trigger)) {
+            if (!effects.triggers().contains(trigger) || onlySetsColumns(trigger)) {
                 continue;
             }
             throw new RefusedException(

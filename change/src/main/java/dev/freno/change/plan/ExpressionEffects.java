@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,11 @@ public final class ExpressionEffects {
      */
     record Unknown(String description, @Nullable TableId view) {}
 
+    /** The argument of {@code current_setting}, or a string like {@code 'app.tenant'} that a function may pass on to it. */
+    private static final Pattern SETTING_NAME =
+            Pattern.compile("(?i)(?<=current_setting\\s{0,9}\\(\\s{0,9}')[\\w.]+(?=')|(?<=')[a-z_]\\w*\\.[\\w.]+(?=')");
+
+    private final Set<String> settingNames = new HashSet<>();
     private final Catalog catalog;
     private final SqlTokenizer syntax;
     private final Set<Object> visited = new HashSet<>();
@@ -142,6 +148,10 @@ public final class ExpressionEffects {
         if (code.hasEscapedIdentifier()) {
             unknowns.add(new Unknown("has a name with Unicode escapes, which can be any table or function", null));
         }
+        SETTING_NAME
+                .matcher(code.sql().toString())
+                .results()
+                .forEach(name -> settingNames.add(Names.normalize(name.group())));
         noteOrderDependentCall(code.findOrderDependentSyntax());
         noteOrderDependentCall(code.hasSeededRandom() ? "RAND() with a seed" : "");
         isRandom |= code.sql().containsKeyword(Set.of("TABLESAMPLE"));
@@ -160,10 +170,24 @@ public final class ExpressionEffects {
                         case EXPLICIT_CAST -> code.hasCast();
                         case AUTOMATIC_CAST, ATTRIBUTE -> true;
                     };
-            if (isCalled) {
+            if (isCalled && mayUseType(code, call.typeWords())) {
                 addRoutine(call.routine());
             }
         }
+    }
+
+    private static boolean mayUseType(SqlCode code, Set<String> typeWords) {
+        return typeWords.isEmpty()
+                || code.words().stream().anyMatch(typeWords::contains)
+                || (typeWords.contains("*")
+                        && (code.selectsAllColumns() || code.sql().containsKeyword(Set.of("INSERT", "TABLE"))));
+    }
+
+    /** Returns the lower-case names of the settings that {@code current_setting} may be called with. */
+    Set<String> settingsRead() {
+        return calledRoutines.stream().anyMatch(routine -> routine.name().equals("current_setting"))
+                ? settingNames
+                : Set.of();
     }
 
     private void addRoutine(Routine routine) throws SQLException {

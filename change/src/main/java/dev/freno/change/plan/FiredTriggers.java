@@ -3,6 +3,10 @@ package dev.freno.change.plan;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTokenizer;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What the chunks of a job must take into account about the triggers that the job fires.
@@ -10,15 +14,90 @@ import java.sql.SQLException;
  * <p>Immutable.
  *
  * @param mayReadTables whether a trigger may run a query, whose result then depends on the chunk's isolation level
+ * @param areAllowed whether the job runs with {@code --allow-triggers}
+ * @param confirmedTableOid the OID of the job's table if each chunk must confirm that no trigger has changed further
+ *     rows of that table; otherwise empty
+ * @param mayUnlinkLargeObjects whether the job is a move whose triggers may call {@code lo_unlink}
+ * @param settings the settings that the job reads, and that no trigger may change
+ * @param unknown the names of the triggers that use {@code EXECUTE}, or have no readable source
+ * @param dependOnChunks the names of the triggers that run once for each statement, or read rows that the job changes
  */
-public record FiredTriggers(boolean mayReadTables) {
+public record FiredTriggers(
+        boolean mayReadTables,
+        boolean areAllowed,
+        String confirmedTableOid,
+        boolean mayUnlinkLargeObjects,
+        Set<String> settings,
+        Set<String> unknown,
+        Set<String> dependOnChunks) {
+    /** The sentence with which a refusal or a rollback ends if {@code --allow-triggers} lifts it. */
+    public static final String WAY_OUT = "To accept what the triggers do, chunk by chunk, add --allow-triggers";
+
     static FiredTriggers of(Job job, JobEffects effects) throws SQLException {
+        Planning planning = job.planning();
         SqlTokenizer syntax = job.lastStatement().scopes.sql.syntax;
         boolean mayReadTables = false;
+        boolean mayUnlink = false;
+        Set<String> unknown = new TreeSet<>();
+        Set<String> dependOnChunks = new TreeSet<>();
         for (Routine trigger : effects.triggers()) {
-            ExpressionEffects code = ExpressionEffects.ofRoutine(job.planning().catalog(), syntax, trigger);
+            ExpressionEffects code = ExpressionEffects.ofRoutine(planning.catalog(), syntax, trigger);
             mayReadTables |= !code.reads().isEmpty() || code.runsUnreadableCode();
+            mayUnlink |= code.runsUnreadableCode()
+                    || code.calledRoutines().stream()
+                            .anyMatch(routine -> routine.name().equals("lo_unlink"));
+            if (code.runsUnreadableCode()) {
+                unknown.add(trigger.name());
+            } else if (syntax.isPostgres && dependsOnChunks(trigger, code, effects)) {
+                dependOnChunks.add(trigger.name());
+            }
         }
-        return new FiredTriggers(mayReadTables);
+        return new FiredTriggers(
+                mayReadTables,
+                planning.flags().allowsTriggers(),
+                effects.needsConfirmation() ? planning.catalog().objectId(effects.table()) : "",
+                syntax.isPostgres && mayUnlink && job.copying().copiesAndDeletes(),
+                syntax.isPostgres && !effects.triggers().isEmpty() ? findSettingsRead(job, effects) : Set.of(),
+                unknown,
+                dependOnChunks);
+    }
+
+    /** In the plain statement, an {@code AFTER} trigger of PostgreSQL runs only when all rows are changed. */
+    private static boolean dependsOnChunks(Routine trigger, ExpressionEffects code, JobEffects effects) {
+        List<Write> changes = effects.writes().stream()
+                .filter(write ->
+                        write.isDirect() || !write.cause().foreignKeys().isEmpty())
+                .toList();
+        return (trigger.firing().isPerStatement() && !code.writingRoutines().isEmpty())
+                || (trigger.kind() == Routine.Kind.OTHER_TRIGGER
+                        && code.reads().stream()
+                                .map(read -> Read.of(read.table(), read.columns(), Read.Purpose.VALUE, Read.Rows.ANY))
+                                .anyMatch(read ->
+                                        changes.stream().anyMatch(write -> effects.changesColumnOf(read, write))));
+    }
+
+    /** Leaves out the settings that the job itself changes in each chunk, with {@code SET LOCAL}. */
+    private static Set<String> findSettingsRead(Job job, JobEffects effects) {
+        Set<String> settings = new TreeSet<>();
+        effects.indirect().forEach(called -> settings.addAll(called.settingsRead()));
+        effects.terms().forEach(term -> term.indirect().forEach(called -> settings.addAll(called.settingsRead())));
+        job.parsed().statements().stream()
+                .filter(ParsedJob::isSetting)
+                .forEach(set -> settings.remove(Names.normalize(String.join(".", set.qualifiedNameAt(2)))));
+        return settings;
+    }
+
+    /** Returns the lines that the user reads before the first chunk. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (!unknown.isEmpty()) {
+            notes.add("freno cannot tell what these triggers do, which see the changes of earlier chunks: "
+                    + String.join(", ", unknown) + ".");
+        }
+        if (!dependOnChunks.isEmpty()) {
+            notes.add("These triggers run once for each chunk, or read rows that the job changes, so they can compute"
+                    + " other values than in a single statement: " + String.join(", ", dependOnChunks) + ".");
+        }
+        return notes;
     }
 }

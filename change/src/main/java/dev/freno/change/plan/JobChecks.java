@@ -40,18 +40,10 @@ final class JobChecks {
      */
     static Findings checkJob(Job job) throws SQLException {
         Planning planning = job.planning();
-        JobEffects effects = job.effects();
         refuseVolatileConditions(job);
-        if (job.kind() == Job.Kind.STATEMENTS) {
-            KeyChangeCheck.refuseKeyChange(planning.table(), job.lastStatement(), effects);
-        }
-        EffectsCheck effectsCheck = new EffectsCheck(planning.catalog(), effects, job.statements());
-        effectsCheck.check();
-        if (job.kind() == Job.Kind.MOVE && job.parsed().archive() == null) {
-            effectsCheck.refuseConditionOnCopies();
-        }
+        JobEffects effects = checkEffectsOrAllowTriggers(job);
         String keyChange = job.kind() == Job.Kind.UPDATE
-                ? KeyChangeCheck.findKeyListReason(planning.table(), job.lastStatement(), effects)
+                ? KeyChangeCheck.findKeyListReason(planning.table(), job.lastStatement(), job.effects())
                 : "";
 
         for (ChunkedStatement statement : job.statements()) {
@@ -68,6 +60,42 @@ final class JobChecks {
                 keyChange,
                 job.kind() == Job.Kind.MOVE ? checkMove(job, moveCheck) : List.of(),
                 job.kind() == Job.Kind.STATEMENTS ? moveCheck.checkStatements(job.statements()) : List.of());
+    }
+
+    /** Returns the effects that have passed the checks: those without triggers, if only these do and the user allows that. */
+    private static JobEffects checkEffectsOrAllowTriggers(Job job) throws SQLException {
+        try {
+            return checkEffects(job, job.effects());
+        } catch (RefusedException refusal) {
+            if (job.effects().triggers().isEmpty()) {
+                throw refusal;
+            }
+            Planning planning = job.planning();
+            EffectsAnalyzer analyzer = new EffectsAnalyzer(
+                            planning.catalog(), planning.table(), job.statements(), false)
+                    .withoutTriggers();
+            JobEffects withoutTriggers = checkEffects(
+                    job,
+                    job.kind() == Job.Kind.STATEMENTS
+                            ? analyzer.analyseStatements()
+                            : analyzer.analyseJobWithCondition());
+            if (!planning.flags().allowsTriggers()) {
+                throw refusal.withSentence(FiredTriggers.WAY_OUT);
+            }
+            return withoutTriggers;
+        }
+    }
+
+    private static JobEffects checkEffects(Job job, JobEffects effects) throws SQLException {
+        if (job.kind() == Job.Kind.STATEMENTS) {
+            KeyChangeCheck.refuseKeyChange(job.planning().table(), job.lastStatement(), effects);
+        }
+        EffectsCheck check = new EffectsCheck(job.planning().catalog(), effects, job.statements());
+        check.check();
+        if (job.kind() == Job.Kind.MOVE && job.parsed().archive() == null) {
+            check.refuseConditionOnCopies();
+        }
+        return effects;
     }
 
     /** Refuses a plan that its session or its table cannot carry out, such as a key list for a table without a key. */

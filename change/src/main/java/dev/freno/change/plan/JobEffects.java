@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param reads what the job reads outside of these terms
  * @param indirect the effects of the functions and views outside of these terms
  * @param triggers the triggers and rules that run, even those that change no table
+ * @param needsConfirmation whether the writes assume that dynamic SQL leaves the rows of the chunked table alone, which
+ *     each chunk must then confirm
  */
 record JobEffects(
         TableId table,
@@ -31,7 +33,8 @@ record JobEffects(
         List<ExpressionEffects> indirect,
         List<Write> writes,
         List<Routine> triggers,
-        boolean isPostgres) {
+        boolean isPostgres,
+        boolean needsConfirmation) {
 
     /** A write of one chunk that can change what a later chunk reads. */
     record Conflict(Read read, Write write) {}

@@ -8,7 +8,6 @@ import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -46,14 +45,7 @@ final class TriggerCheck {
                         "the trigger " + trigger.name() + " inserts totals of "
                                 + effects.table().displayName()
                                 + ". With the plain statement it runs when all rows are changed, but in chunks it would"
-                                + " record intermediate totals. Run the statement with psql");
-            }
-            if (readsSettings() && changesSettings(trigger)) {
-                throw new RefusedException(
-                        Reason.READS_OWN_WRITES,
-                        "the trigger " + trigger.name()
-                                + " can change a setting, and the statement reads settings, so the"
-                                + " result would depend on the order of the rows. Write the value instead of current_setting()");
+                                + " record intermediate totals");
             }
         }
     }
@@ -135,41 +127,5 @@ final class TriggerCheck {
                 || (isOfChunkedTable
                         && !key.isEmpty()
                         && TriggerRow.findComparisons(action).keySet().containsAll(key));
-    }
-
-    private boolean readsSettings() {
-        List<ExpressionEffects> called = new ArrayList<>(effects.indirect());
-        effects.terms().forEach(term -> called.addAll(term.indirect()));
-        return called.stream()
-                .flatMap(expression -> expression.calledRoutines().stream())
-                .anyMatch(routine -> routine.name().equals("current_setting"));
-    }
-
-    /** A routine without a source counts as changing settings, and so does any {@code SET} that is not part of an {@code UPDATE}. */
-    private boolean changesSettings(Routine trigger) throws SQLException {
-        ExpressionEffects called = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
-        if (!called.unknowns().isEmpty()) {
-            return true;
-        }
-        for (Routine routine : called.calledRoutines()) {
-            SqlCode body = SqlCode.ofSource(syntax, routine.source());
-            if (routine.name().equals("set_config") || (body != null && hasSetStatement(body))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean hasSetStatement(SqlCode body) {
-        for (int i = 0; i < body.sql().tokens.size(); i++) {
-            int previous = i - 1;
-            if ((body.sql().tokenEquals(i, "SET") || body.sql().tokenEquals(i, "RESET"))
-                    && (i == 0
-                            || List.of(";", "BEGIN", "THEN", "ELSE", "LOOP").stream()
-                                    .anyMatch(word -> body.sql().tokenEquals(previous, word)))) {
-                return true;
-            }
-        }
-        return false;
     }
 }

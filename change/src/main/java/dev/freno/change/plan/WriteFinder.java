@@ -44,6 +44,8 @@ final class WriteFinder {
     /** The causes, such as triggers, that lead to a routine or a view with an unreadable definition. */
     private final List<Cause> causesOfUnreadableChanges = new ArrayList<>();
 
+    private boolean ignoresTriggers;
+
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
     /** The table that the job splits; null if the changes are not those of a chunk. */
@@ -69,6 +71,31 @@ final class WriteFinder {
         WriteFinder finder = new WriteFinder(catalog, syntax, null, false);
         finder.addStatement(table, TriggerEvent.DELETE, TriggerEvent.DELETE);
         return finder.causesOfUnreadableChanges.stream().findFirst().orElse(null);
+    }
+
+    /** Leaves all triggers out of the search, for a user who accepts what they do. Rules still count. */
+    void ignoreTriggers() {
+        ignoresTriggers = true;
+    }
+
+    private List<Routine> findTriggers(TableId table, TriggerEvent event) throws SQLException {
+        return catalog.triggers(table.name(), event).stream()
+                .filter(trigger -> !ignoresTriggers || trigger.kind() == Routine.Kind.RULE)
+                .toList();
+    }
+
+    /**
+     * Whether PostgreSQL's counters can show what routines with a computed table name do to a table. They cannot if a
+     * cascade or another trigger updates that table, too, or if it deletes there beside an update.
+     */
+    boolean canConfirmDynamicChangesOf(TableId table) {
+        return syntax.isPostgres
+                && !causesOfDynamicChanges.isEmpty()
+                && writes.stream()
+                        .filter(write -> !write.isDirect() && write.table() != null && write.mayChange(table))
+                        .allMatch(write -> write.event() == TriggerEvent.INSERT
+                                || (write.event() == TriggerEvent.DELETE
+                                        && write.cause().statementEvent() == TriggerEvent.DELETE));
     }
 
     List<Write> writes() {
@@ -119,7 +146,13 @@ final class WriteFinder {
             throws SQLException {
         // MySQL and MariaDB fire no triggers for the changes of a foreign key.
         boolean isCascade = !cause.foreignKeys().isEmpty() && !deletesChildren;
-        List<Routine> triggers = isCascade && !syntax.isPostgres ? List.of() : catalog.triggers(table.name(), event);
+        List<Routine> triggers = isCascade && !syntax.isPostgres
+                ? List.of()
+                : findTriggers(table, event).stream()
+                        .filter(trigger -> assigned == null
+                                || trigger.firing().isFiredByUpdateOf(assigned)
+                                || trigger.firing().isFiredByUpdateOf(kept))
+                        .toList();
         Set<String> columns = assigned == null ? null : addImplicitColumns(table, assigned, kept, triggers);
         writes.add(new Write(table, event, columns, cause));
         List<String> keyInRow = findKeyOfChunkRow(table, event, cause);
@@ -167,7 +200,7 @@ final class WriteFinder {
     void addMoveBetweenPartitions(TableId table) throws SQLException {
         for (TriggerEvent event : List.of(TriggerEvent.DELETE, TriggerEvent.INSERT)) {
             Cause cause = Cause.statement(TriggerEvent.UPDATE);
-            addTriggers(catalog.triggers(table.name(), event), findKeyOfChunkRow(table, event, cause), cause);
+            addTriggers(findTriggers(table, event), findKeyOfChunkRow(table, event, cause), cause);
         }
     }
 

@@ -43,8 +43,9 @@ public interface Catalog {
      * A function that PostgreSQL calls although the SQL has no {@code name(…)}.
      *
      * @param spelling the operator's sign, or the function's name in attribute notation; empty for a cast
+     * @param typeWords for a cast of a user-defined type, the words of which SQL needs one to use that type; otherwise empty
      */
-    record ImplicitCall(Syntax syntax, String spelling, Routine routine) {
+    record ImplicitCall(Syntax syntax, String spelling, Routine routine, Set<String> typeWords) {
         /** The syntax that leads to the call. */
         public enum Syntax {
             OPERATOR,

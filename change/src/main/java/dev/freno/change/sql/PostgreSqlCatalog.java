@@ -214,7 +214,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public List<ImplicitCall> implicitCalls(Set<String> attributes) throws SQLException {
-        return routines.findImplicitCalls(attributes);
+        return routines.findImplicitCalls(attributes, oids.values());
     }
 
     @Override

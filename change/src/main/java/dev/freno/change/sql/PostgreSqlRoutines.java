@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies PostgreSQL's functions, operators, casts and triggers by {@code pg_proc}.
@@ -51,9 +50,13 @@ final class PostgreSqlRoutines {
             FROM (SELECT id, called FROM named UNION SELECT unnest(ARRAY[aggtransfn, aggfinalfn])::oid, called
                 FROM named JOIN pg_aggregate ON aggfnoid = id WHERE id >= 16384) used JOIN pg_proc p ON p.oid = id""";
 
-    private static final String OPERATORS_AND_CASTS = "SELECT syntax, spelling, " + FUNCTION + """
-            FROM (SELECT 'OPERATOR' AS syntax, oprname::text AS spelling, oprcode::oid AS id FROM pg_operator WHERE oid >= 16384
-                UNION SELECT CASE castcontext WHEN 'e' THEN 'EXPLICIT_CAST' ELSE 'AUTOMATIC_CAST' END, '', castfunc
+    private static final String OPERATORS_AND_CASTS = "SELECT syntax, spelling, cast_type, " + FUNCTION + """
+            FROM (SELECT 'OPERATOR' AS syntax, oprname::text AS spelling, oprcode::oid AS id, NULL::oid AS cast_type
+                FROM pg_operator WHERE oid >= 16384
+                UNION SELECT CASE castcontext WHEN 'e' THEN 'EXPLICIT_CAST' ELSE 'AUTOMATIC_CAST' END, '', castfunc,
+                    (SELECT t.oid FROM pg_type t WHERE t.oid IN (castsource, casttarget) AND t.oid >= 16384
+                        AND NOT EXISTS (SELECT 1 FROM pg_class c WHERE c.oid = typrelid AND relkind <> 'c')
+                        ORDER BY t.oid = castsource DESC LIMIT 1)
                 FROM pg_cast WHERE oid >= 16384) used JOIN pg_proc p ON p.oid = id""";
 
     /** Finds the functions that accept a whole row as their only argument. */
@@ -69,7 +72,9 @@ final class PostgreSqlRoutines {
      * {@code tgisinternal} is set not only for the server's own triggers, but also for those that a partition inherits.
      */
     private static final String TRIGGERS = PostgreSqlCatalog.PARTS
-            + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row,"
+            + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row, tgtype & 1 = 0 AS is_per_statement,"
+            + " (SELECT CASE WHEN bool_and(attgenerated = '') THEN string_agg(attname, chr(10) ORDER BY attname) END"
+            + " FROM pg_attribute WHERE attrelid = tgrelid AND attnum = ANY (tgattr)) AS update_of,"
             + " quote_ident(split_part(encode(tgargs, 'escape'), chr(92) || '000', 1)) AS first_argument, " + FUNCTION
             + """
             FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
@@ -104,13 +109,12 @@ final class PostgreSqlRoutines {
             Set.of("moddatetime", "insert_username", "tsvector_update_trigger", "tsvector_update_trigger_column");
 
     /** Trigger functions in C that change no table. */
-    private static final Set<String> HARMLESS_TRIGGERS = Set.of(
-            "suppress_redundant_updates_trigger", "triggered_change_notification", "lo_manage", "insert_blocker");
+    private static final Set<String> HARMLESS_TRIGGERS =
+            Set.of("suppress_redundant_updates_trigger", "triggered_change_notification", "insert_blocker");
 
     private final CatalogQueries queries;
     private final PostgreSqlNames spellings;
     private final Map<String, List<Map<String, String>>> functionsByName = new HashMap<>();
-    private @Nullable List<ImplicitCall> operatorsAndCasts;
 
     PostgreSqlRoutines(CatalogQueries queries, PostgreSqlNames spellings) {
         this.queries = queries;
@@ -149,27 +153,23 @@ final class PostgreSqlRoutines {
                 .toList();
     }
 
-    List<ImplicitCall> findImplicitCalls(Set<String> attributes) throws SQLException {
-        if (operatorsAndCasts == null) {
-            operatorsAndCasts = toImplicitCalls(queries.rows(OPERATORS_AND_CASTS)).stream()
-                    .filter(call -> call.routine().behavior() != Behavior.ROW_ONLY)
-                    .toList();
-        }
-        List<ImplicitCall> calls = new ArrayList<>(operatorsAndCasts);
+    /** Returns the user-defined operators, casts and attributes. The OIDs are those of the tables that the job involves. */
+    List<ImplicitCall> findImplicitCalls(Set<String> attributes, Collection<String> tableOids) throws SQLException {
+        List<Map<String, String>> rows = new ArrayList<>(queries.rows(OPERATORS_AND_CASTS));
+        rows.removeIf(row -> toFunction(row).behavior() == Behavior.ROW_ONLY);
         if (!attributes.isEmpty()) {
-            calls.addAll(toImplicitCalls(
-                    queries.rows(ATTRIBUTES, String.join("\n", attributes), spellings.findSpellings(attributes))));
+            rows.addAll(queries.rows(ATTRIBUTES, String.join("\n", attributes), spellings.findSpellings(attributes)));
+        }
+        List<ImplicitCall> calls = new ArrayList<>();
+        for (Map<String, String> row : rows) {
+            String type = row.getOrDefault("cast_type", "");
+            calls.add(new ImplicitCall(
+                    ImplicitCall.Syntax.valueOf(row.getOrDefault("syntax", "")),
+                    row.getOrDefault("spelling", ""),
+                    toFunction(row),
+                    type.isEmpty() ? Set.of() : PostgreSqlCasts.findWords(queries, type, tableOids)));
         }
         return calls;
-    }
-
-    private static List<ImplicitCall> toImplicitCalls(List<Map<String, String>> rows) {
-        return rows.stream()
-                .map(row -> new ImplicitCall(
-                        ImplicitCall.Syntax.valueOf(row.getOrDefault("syntax", "")),
-                        row.getOrDefault("spelling", ""),
-                        toFunction(row)))
-                .toList();
     }
 
     List<Routine> findTriggers(String tableOid, TriggerEvent event) throws SQLException {
@@ -181,6 +181,8 @@ final class PostgreSqlRoutines {
             String source = row.getOrDefault("source", "");
             if (source.isEmpty() && COLUMN_SETTING_TRIGGERS.contains(function)) {
                 source = "NEW." + row.get("first_argument") + " := NULL; RETURN NEW";
+            } else if (source.isEmpty() && function.equals("lo_manage")) {
+                source = "PERFORM lo_unlink(OLD." + row.get("first_argument") + "); RETURN NEW";
             } else if (source.isEmpty() && HARMLESS_TRIGGERS.contains(function)) {
                 source = "RETURN NEW";
             }
@@ -191,7 +193,12 @@ final class PostgreSqlRoutines {
                     source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
                     source.isEmpty() ? null : source,
                     !"v".equals(row.get("provolatile")),
-                    "i".equals(row.get("provolatile"))));
+                    "i".equals(row.get("provolatile")),
+                    new Routine.Firing(
+                            "t".equals(row.get("is_per_statement")),
+                            PostgreSqlNames.toLowerCase(row.getOrDefault("update_of", ""))
+                                    .lines()
+                                    .toList())));
         }
         for (Map<String, String> row : queries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(
@@ -214,7 +221,8 @@ final class PostgreSqlRoutines {
                 source.isEmpty() ? behaviorByDeclaration(row) : Behavior.AS_IN_SOURCE,
                 source.isEmpty() ? null : source,
                 !"v".equals(row.get("provolatile")),
-                "i".equals(row.get("provolatile")));
+                "i".equals(row.get("provolatile")),
+                Routine.Firing.EACH_ROW);
     }
 
     private static Behavior behaviorByDeclaration(Map<String, String> row) {

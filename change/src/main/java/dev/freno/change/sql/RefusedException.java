@@ -86,6 +86,13 @@ public class RefusedException extends IllegalArgumentException {
         return new RefusedException(reason, explanation, explanation + ": " + statement, List.of(), null);
     }
 
+    /** Returns this refusal with one more sentence at the end of its explanation. */
+    public RefusedException withSentence(String sentence) {
+        String longer = explanation + ". " + sentence;
+        return new RefusedException(
+                reason, longer, String.valueOf(getMessage()).replace(explanation, longer), advice(), this);
+    }
+
     public Reason reason() {
         return reason;
     }

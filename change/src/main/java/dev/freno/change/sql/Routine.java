@@ -1,5 +1,7 @@
 package dev.freno.change.sql;
 
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +22,25 @@ public record Routine(
         Behavior behavior,
         @Nullable String source,
         boolean readsSnapshot,
-        boolean isImmutable) {
+        boolean isImmutable,
+        Firing firing) {
+    /**
+     * When a trigger runs.
+     *
+     * @param updateOf the lower-case columns of {@code UPDATE OF}; empty if any update can fire the trigger, as it can
+     *     if one of those columns is generated
+     */
+    public record Firing(boolean isPerStatement, List<String> updateOf) {
+        static final Firing EACH_ROW = new Firing(false, List.of());
+
+        public boolean isFiredByUpdateOf(Set<String> columns) {
+            return updateOf.isEmpty() || updateOf.stream().anyMatch(columns::contains);
+        }
+    }
+
     /** Describes a routine that sees the changes of the statement which calls it. */
     public Routine(String name, String schema, Kind kind, Behavior behavior, @Nullable String source) {
-        this(name, schema, kind, behavior, source, false, false);
+        this(name, schema, kind, behavior, source, false, false, Firing.EACH_ROW);
     }
 
     /** How a routine is called. */

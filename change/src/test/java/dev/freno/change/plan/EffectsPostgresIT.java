@@ -195,12 +195,14 @@ class EffectsPostgresIT extends PostgresTriggerContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"PERFORM set_config('work_mem', '8MB', false)", "SET work_mem = '8MB'"})
-    void conditionOnASettingThatATriggerChangesIsRefused(String change) throws SQLException {
+    void conditionOnASettingThatATriggerChangesIsRolledBack(String change) throws SQLException {
         execute(
                 "CREATE FUNCTION tune() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + change
                         + "; RETURN NULL; END $$",
                 "CREATE TRIGGER tuned AFTER DELETE ON orders EXECUTE FUNCTION tune()");
-        assertRefused(Reason.READS_OWN_WRITES, "DELETE FROM orders WHERE current_setting('work_mem') <> '8MB'");
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE current_setting('work_mem') <> '8MB'"))
+                .hasMessageContaining("has changed a setting");
+        assertThat(countRows("orders")).isEqualTo(100);
     }
 
     @Test

@@ -1,6 +1,14 @@
 package dev.freno.change.plan;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.change.ChangeJob;
+import dev.freno.change.StepResult;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RefusedException.Reason;
 import java.sql.SQLException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
@@ -24,5 +32,80 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createTrigger("AFTER DELETE ON events FOR EACH ROW", "UPDATE counter SET n = n - 1");
 
         assertSameAsPlain("DELETE FROM early WHERE (SELECT n FROM counter) > 60", "SELECT * FROM events ORDER BY id");
+    }
+
+    private void runAllowingTriggers(ChangeTask task) {
+        ChangeJob.Options options =
+                new ChangeJob.Options(null, null, Duration.ofSeconds(30), 1_000, new JobFlags(false, true));
+        try (ChangeJob job = new ChangeJob(task, options, this::connect, notices::add)) {
+            for (StepResult step = job.runNextStep();
+                    !(step instanceof StepResult.ChunkDone done && done.isLast());
+                    step = job.runNextStep()) {
+                assertThat(step).isNotInstanceOf(StepResult.Failed.class);
+            }
+        }
+    }
+
+    @Test
+    void moveKeepsTheLargeObjectsThatATriggerWouldUnlink() throws SQLException {
+        execute("UPDATE orders SET note = lo_create(0)");
+        createTrigger("BEFORE DELETE ON orders FOR EACH ROW", "PERFORM lo_unlink(OLD.note::oid)");
+        ChangeTask move = new ChangeTask.Delete("orders", "true", "old_orders");
+
+        assertThatThrownBy(() -> run(move, false)).hasMessageContaining("large objects");
+        assertThat(countRows("orders JOIN pg_largeobject_metadata m ON m.oid = note::oid"))
+                .isEqualTo(100);
+
+        runAllowingTriggers(move);
+        assertThat(countRows("old_orders")).isEqualTo(100);
+    }
+
+    @Test
+    void triggerWithAComputedTableNameIsConfirmedByTheCounters() throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE format('UPDATE %I SET total = $1 WHERE id = 100', OLD.note) USING OLD.total");
+        execute("UPDATE orders SET note = CASE WHEN id <= 50 THEN 'old_orders' ELSE 'orders' END");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id <= 50", "SELECT * FROM orders ORDER BY id");
+        assertThat(notices).anyMatch(line -> line.matches("freno cannot tell .*: watch."));
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE true")).hasMessageContaining("further rows of orders");
+        assertThat(countRows("orders")).isEqualTo(50);
+    }
+
+    @Test
+    void triggerForOtherColumnsDoesNotCountAndTheRefusalHasAWayOut() throws SQLException {
+        createTrigger(
+                "AFTER UPDATE OF total ON orders FOR EACH ROW",
+                "UPDATE orders SET note = OLD.note WHERE id = NEW.id + 1");
+        assertSameAsPlain("UPDATE orders SET note = id WHERE true", "SELECT * FROM orders ORDER BY id");
+
+        assertThatThrownBy(() -> run("UPDATE orders SET total = 0 WHERE total > 0"))
+                .hasMessageContaining("--allow-triggers");
+        ChangePlan plan = ChangePlan.of(
+                connection,
+                Dialect.of(connection),
+                new ChangeTask.Update("orders", "total = 0", "total > 0"),
+                new JobFlags(false, true));
+        assertThat(plan.triggers().areAllowed()).isTrue();
+    }
+
+    @Test
+    void statementLevelTriggerGetsANote() throws SQLException {
+        createTrigger("AFTER DELETE ON orders", "UPDATE old_orders SET total = total + 1");
+        run("DELETE FROM orders WHERE true");
+        assertThat(notices).anyMatch(line -> line.matches("These triggers run once for each chunk.*: watch."));
+    }
+
+    @Test
+    void castCountsOnlyWhereItsTypeCanOccur() throws SQLException {
+        execute(
+                "CREATE TYPE shape AS (layer int)",
+                "CREATE FUNCTION draw(shape) RETURNS text STABLE LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'SELECT 1'; RETURN 1; END $$",
+                "CREATE CAST (shape AS text) WITH FUNCTION draw AS IMPLICIT",
+                "ALTER TABLE orders ADD outline shape");
+        assertSameAsPlain("UPDATE orders SET note = 'x' WHERE id > 5", "SELECT * FROM orders ORDER BY id");
+        assertRefused(Reason.UNKNOWN_EFFECTS, "UPDATE orders SET note = upper(outline) WHERE id > 5");
     }
 }

@@ -47,7 +47,7 @@ public record ChangeSettings(
     }
 
     JobFlags jobFlags() {
-        return new JobFlags(timing.isChildrenFirst(), false);
+        return new JobFlags(timing.isChildrenFirst(), timing.allowsTriggers());
     }
 
     /** Returns a copy of these settings for one job of the command, such as one statement of a script. */
@@ -155,6 +155,7 @@ public record ChangeSettings(
      * @param runTimeLimit how long the job may run; null for no limit
      * @param isGentle whether the job pauses after each chunk for as long as the chunk took, at most the chunk time
      * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
+     * @param allowsTriggers whether the user accepts what the triggers do, chunk by chunk
      * @param maxRate the value of {@code --max-rate}: how many rows may change in a second; null for no limit
      */
     public record TimingOptions(
@@ -163,6 +164,7 @@ public record ChangeSettings(
             @Nullable Duration runTimeLimit,
             boolean isGentle,
             boolean isChildrenFirst,
+            boolean allowsTriggers,
             @Nullable Long maxRate) {
         private static final int TIMEOUT_IN_CHUNK_TIMES = 4;
         private static final Duration MIN_STATEMENT_TIMEOUT = Duration.ofSeconds(1);
@@ -174,7 +176,7 @@ public record ChangeSettings(
                 @Nullable Duration runTimeLimit,
                 boolean isGentle,
                 boolean isChildrenFirst) {
-            this(chunkTime, lockTimeout, runTimeLimit, isGentle, isChildrenFirst, null);
+            this(chunkTime, lockTimeout, runTimeLimit, isGentle, isChildrenFirst, false, null);
         }
 
         /** Returns the timeout for a chunk's statement, without lock waits: four times the chunk time, at least 1 s. */

@@ -69,6 +69,12 @@ public final class ChangeCommand extends FrenoCommand {
             description = "Follow the foreign keys, even without ON DELETE CASCADE, and delete child rows in chunks.")
     private boolean childrenFirst;
 
+    @Option(
+            names = "--allow-triggers",
+            description =
+                    "Accept what triggers do, chunk by chunk, where freno would refuse the job or roll a chunk back.")
+    private boolean allowsTriggers;
+
     @Option(names = "--delete-from", paramLabel = "TABLE", description = "Delete rows from this table.")
     private @Nullable String deleteFrom;
 
@@ -311,7 +317,7 @@ public final class ChangeCommand extends FrenoCommand {
                 name == null ? "" : name,
                 guard,
                 new ChangeSettings.TimingOptions(
-                        chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst, maxRate),
+                        chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst, allowsTriggers, maxRate),
                 atMost);
     }
 

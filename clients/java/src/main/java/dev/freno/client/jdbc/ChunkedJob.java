@@ -5,6 +5,7 @@ import dev.freno.change.ChangeRunner;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.JobFlags;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.client.Throttler;
 import java.lang.System.Logger;
@@ -40,6 +41,7 @@ public final class ChunkedJob {
     private final Throttler throttler;
     private final @Nullable String name;
     private final Duration chunkTime;
+    private final boolean allowsTriggers;
     private final @Nullable Long maxRate;
     private final @Nullable Consumer<Progress> listener;
 
@@ -50,7 +52,9 @@ public final class ChunkedJob {
             @Nullable String name,
             Duration chunkTime,
             @Nullable Long maxRate,
-            @Nullable Consumer<Progress> listener) {
+            @Nullable Consumer<Progress> listener,
+            boolean allowsTriggers) {
+        this.allowsTriggers = allowsTriggers;
         this.table = table;
         this.connections = connections;
         this.throttler = throttler;
@@ -68,7 +72,7 @@ public final class ChunkedJob {
      *     whose columns are {@code NOT NULL}
      */
     public static ChunkedJob on(String table, ConnectionSource connections, Throttler throttler) {
-        return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null, null);
+        return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null, null, false);
     }
 
     /**
@@ -82,7 +86,7 @@ public final class ChunkedJob {
      * @param other the job's name, of up to 128 characters
      */
     public ChunkedJob withName(String other) {
-        return new ChunkedJob(table, connections, throttler, other, chunkTime, maxRate, listener);
+        return new ChunkedJob(table, connections, throttler, other, chunkTime, maxRate, listener, allowsTriggers);
     }
 
     /**
@@ -93,7 +97,7 @@ public final class ChunkedJob {
         if (other.isNegative() || other.isZero()) {
             throw new IllegalArgumentException("the chunk time must be positive: " + other);
         }
-        return new ChunkedJob(table, connections, throttler, name, other, maxRate, listener);
+        return new ChunkedJob(table, connections, throttler, name, other, maxRate, listener, allowsTriggers);
     }
 
     /**
@@ -104,7 +108,7 @@ public final class ChunkedJob {
         if (rowsPerSecond < 1) {
             throw new IllegalArgumentException("the rate must be at least 1 row a second: " + rowsPerSecond);
         }
-        return new ChunkedJob(table, connections, throttler, name, chunkTime, rowsPerSecond, listener);
+        return new ChunkedJob(table, connections, throttler, name, chunkTime, rowsPerSecond, listener, allowsTriggers);
     }
 
     /**
@@ -112,7 +116,12 @@ public final class ChunkedJob {
      * 30 seconds.
      */
     public ChunkedJob withListener(Consumer<Progress> other) {
-        return new ChunkedJob(table, connections, throttler, name, chunkTime, maxRate, other);
+        return new ChunkedJob(table, connections, throttler, name, chunkTime, maxRate, other, allowsTriggers);
+    }
+
+    /** Returns a job that accepts what the triggers do, chunk by chunk, as {@code freno change --allow-triggers} does. */
+    public ChunkedJob withTriggersAllowed() {
+        return new ChunkedJob(table, connections, throttler, name, chunkTime, maxRate, listener, true);
     }
 
     /**
@@ -168,7 +177,7 @@ public final class ChunkedJob {
         }
         return new ChangeJob(
                 new ChangeTask.Statements(table, List.of(statements)),
-                new ChangeJob.Options(name, null, chunkTime),
+                new ChangeJob.Options(name, null, chunkTime, 0, new JobFlags(false, allowsTriggers)),
                 connections::open,
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }

@@ -121,7 +121,7 @@ final class ChunkTransaction {
                     && ++foreignKeyViolations < MAX_FOREIGN_KEY_VIOLATIONS) {
                 throw new RepeatChunkException("another session may have added a child row", failed);
             }
-            throw failed;
+            throw TriggerConfirmation.addAdviceOnGroups(plan, failed);
         }
     }
 

@@ -25,6 +25,9 @@ final class TriggerConfirmation {
     private static final String UNLINKED_OBJECTS =
             "SELECT pg_stat_get_xact_tuples_deleted('pg_catalog.pg_largeobject_metadata'::regclass)";
 
+    /** The SQLSTATEs of {@code RAISE EXCEPTION}, and of {@code check_violation}. */
+    private static final List<String> RAISED_STATES = List.of("P0001", "23514");
+
     private record Reading(long changedRows, long unlinkedObjects, List<String> settings) {}
 
     private TriggerConfirmation() {}
@@ -63,6 +66,24 @@ final class TriggerConfirmation {
                     "has changed a setting that the job reads (" + String.join(" or ", triggers.settings()) + ")");
         }
         return result;
+    }
+
+    /**
+     * Adds advice to an error that a trigger may have raised only because the chunk has split rows that belong together,
+     * such as the entries of a booking that must balance. Returns any other error as it is.
+     */
+    static SQLException addAdviceOnGroups(ChangePlan plan, SQLException failure) {
+        if (plan.triggers().dependOnChunks().isEmpty()
+                || !RAISED_STATES.contains(String.valueOf(failure.getSQLState()))) {
+            return failure;
+        }
+        return new SQLException(
+                "a trigger has rejected a chunk. If it checks rows that belong together, write the keys of their groups into a"
+                        + " table with a primary key, name that table with --table, and add to each condition:"
+                        + " AND group_id IN (SELECT id FROM that_table WHERE {chunk}). The server reports: "
+                        + failure.getMessage(),
+                failure.getSQLState(),
+                failure);
     }
 
     private static Reading read(Connection connection, ChangePlan plan) throws SQLException {

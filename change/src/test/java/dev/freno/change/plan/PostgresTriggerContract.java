@@ -9,6 +9,7 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException.Reason;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
@@ -89,6 +90,28 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 new ChangeTask.Update("orders", "total = 0", "total > 0"),
                 new JobFlags(false, true));
         assertThat(plan.triggers().areAllowed()).isTrue();
+    }
+
+    @Test
+    void adviceForATriggerThatChecksWholeGroupsCompletesTheMove() throws SQLException {
+        execute(
+                "UPDATE orders SET total = (id + 1) / 2",
+                "CREATE TABLE pairs (id INT PRIMARY KEY)",
+                "INSERT INTO pairs SELECT DISTINCT total FROM orders");
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "IF EXISTS (SELECT 1 FROM orders WHERE total = OLD.total) THEN RAISE 'half a pair'; END IF");
+        assertThatThrownBy(() -> run(new ChangeTask.Delete("orders", "true", "old_orders"), false))
+                .hasMessageContaining("--table")
+                .hasMessageContaining("half a pair");
+
+        String rows = " FROM orders WHERE id > 0 AND total IN (SELECT id FROM pairs WHERE {chunk})";
+        run(
+                new ChangeTask.Statements("pairs", List.of("INSERT INTO old_orders SELECT *" + rows, "DELETE" + rows)),
+                false);
+
+        assertThat(countRows("old_orders")).isEqualTo(100);
+        assertThat(countRows("orders")).isZero();
     }
 
     @Test

@@ -13,7 +13,6 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
-import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
@@ -38,13 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param report the report of the store; null if the store is not being served
  * @param leader the name of the leader as known to this node; empty if there is none
- * @param suggestedStore the store that has the requested name with another type; null if there is none
  */
-record CheckExplainer(
-        CheckExplanation explained,
-        @Nullable StoreReport report,
-        String leader,
-        @Nullable StoreKey suggestedStore) {
+record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, String leader) {
     /** The maximum number of hosts that an explanation lists by name. Further hosts are only counted. */
     private static final int MAX_HOSTS = 50;
 
@@ -111,7 +105,7 @@ record CheckExplainer(
                         + ": it asks with low priority, and other checks were refused within the last second.";
             case CheckVerdict.UnknownStore unknown ->
                 app + " cannot write to " + store + ": there is no such store."
-                        + (suggestedStore == null ? "" : " Write " + suggestedStore + ".");
+                        + (unknown.suggestedStore() == null ? "" : " Write " + unknown.suggestedStore() + ".");
             case CheckVerdict.MissingAppName none -> "The request for " + store + " names no app.";
             case CheckVerdict.NoLeader none ->
                 app + " must wait on " + store

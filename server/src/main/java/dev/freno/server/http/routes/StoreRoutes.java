@@ -115,10 +115,11 @@ final class StoreRoutes {
                         report == null ? Map.of() : report.required(),
                         now);
         String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
-        StoreKey suggested = node.stores().suggestStore(check.storeType(), check.storeName());
-        return HttpAnswer.json(JsonWriter.startObject(
-                        new CheckExplainer(explained, report, leader == null ? "" : leader, suggested).toResponse())
-                .putIfNotNull(SuggestedStore.FIELD, suggested));
+        StoreKey suggested =
+                explained.verdict() instanceof CheckVerdict.UnknownStore unknown ? unknown.suggestedStore() : null;
+        return HttpAnswer.json(
+                JsonWriter.startObject(new CheckExplainer(explained, report, leader == null ? "" : leader).toResponse())
+                        .putIfNotNull(SuggestedStore.FIELD, suggested));
     }
 
     private @Nullable StoreReport findStoreReport(String type, String name) {

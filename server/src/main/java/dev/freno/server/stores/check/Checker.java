@@ -200,10 +200,15 @@ public final class Checker {
         LiveStore store = findStore(request);
         CheckInputs evidence =
                 collectDecisionInputs(request, store, store == null ? null : store.state(), Map.of(), now);
-        CheckVerdict verdict = Decision.decide(request, evidence, draw);
+        CheckVerdict verdict = decide(request, evidence, draw);
         if (store != null) {
             blockLowPriorityChecks(store, request, verdict, now);
         }
+        return verdict;
+    }
+
+    private CheckVerdict decide(CheckRequest request, CheckInputs evidence, RandomGenerator draw) {
+        CheckVerdict verdict = Decision.decide(request, evidence, draw);
         return verdict instanceof CheckVerdict.UnknownStore unknown && !unknown.isAllowed()
                 ? unknown.withSuggestedStore(stores.suggestStore(request.storeType(), request.storeName()))
                 : verdict;
@@ -324,8 +329,7 @@ public final class Checker {
         CheckInputs evidence = collectDecisionInputs(request, findStore(request), state, required, now);
         Throttle rule = request.findThrottle(evidence.rules(), now.epochMillis());
         Exemption exemption = request.findExemption(evidence.rules(), now.epochMillis());
-        return new CheckExplanation(
-                request, evidence, Decision.decide(request, evidence, NEVER_THROTTLED), rule, exemption);
+        return new CheckExplanation(request, evidence, decide(request, evidence, NEVER_THROTTLED), rule, exemption);
     }
 
     private CheckInputs collectDecisionInputs(

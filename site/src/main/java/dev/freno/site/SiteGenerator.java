@@ -55,8 +55,8 @@ public final class SiteGenerator {
         documents.put(
                 ManualPage.ROUTES,
                 MarkdownDocument.parse(ManualPage.ROUTES, new HttpApiReferencePage(routes).toMarkdown()));
-        MovedSections.addForwardingLinks(checkout, documents);
-        rewriteAndCheckLinks(documents);
+        List<ManualPage> removedPages = MovedSections.addForwardingLinks(checkout, documents);
+        rewriteAndCheckLinks(documents, removedPages);
 
         Files.createDirectories(target.resolve("above"));
         for (String file : listOutputFiles()) {
@@ -65,7 +65,7 @@ public final class SiteGenerator {
                 Files.delete(target.resolve(file));
             }
         }
-        writePages(documents);
+        writePages(documents, removedPages);
         Files.writeString(target.resolve("openapi.json"), JsonMapper.shared().writeValueAsString(routes));
         for (Path image : listFolder(checkout.resolve("docs/images"))) {
             Files.write(target.resolve(image.getFileName()), Files.readAllBytes(image));
@@ -73,13 +73,14 @@ public final class SiteGenerator {
         Files.writeString(target.resolve("files.txt"), String.join("\n", listOutputFiles()));
     }
 
-    private void rewriteAndCheckLinks(Map<String, MarkdownDocument> documents) {
-        LinkRewriter links = new LinkRewriter(checkout, documents);
+    private void rewriteAndCheckLinks(Map<String, MarkdownDocument> documents, List<ManualPage> removedPages) {
+        LinkRewriter links = new LinkRewriter(checkout, documents, removedPages);
         documents.values().forEach(links::rewriteLinks);
         List<String> problems = new ArrayList<>(links.problems);
         for (String file : documents.keySet()) {
             if (file.startsWith("docs/")
-                    && ManualPage.ALL.stream().noneMatch(page -> page.file().equals(file))) {
+                    && Stream.concat(ManualPage.ALL.stream(), removedPages.stream())
+                            .noneMatch(page -> page.file().equals(file))) {
                 problems.add(file + " is on no page: it is missing in ManualPage");
             }
         }
@@ -88,7 +89,7 @@ public final class SiteGenerator {
         }
     }
 
-    private void writePages(Map<String, MarkdownDocument> documents) throws IOException {
+    private void writePages(Map<String, MarkdownDocument> documents, List<ManualPage> removedPages) throws IOException {
         HtmlPageRenderer html;
         try (InputStream template = SiteGenerator.class.getResourceAsStream("page.html")) {
             byte[] text = Objects.requireNonNull(template).readAllBytes();
@@ -115,6 +116,12 @@ public final class SiteGenerator {
                 // that page's relative links one directory higher.
                 write("above/index.html", text, "./");
             }
+        }
+        for (ManualPage page : removedPages) {
+            write(
+                    page.urlSlug() + ".html",
+                    html.renderPage(page, Objects.requireNonNull(documents.get(page.file()))),
+                    "../");
         }
         Files.writeString(target.resolve("search.json"), JsonMapper.shared().writeValueAsString(search));
     }

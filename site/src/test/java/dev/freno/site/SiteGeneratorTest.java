@@ -90,6 +90,21 @@ class SiteGeneratorTest {
     }
 
     @Test
+    void removedPageForwardsToItsNewPlace() throws IOException {
+        Files.createDirectories(checkout.resolve("site"));
+        write(MovedSections.LIST, "access.md security.md\naccess.md#logins security.md#who-may\n");
+
+        assertThat(page("access.html"))
+                .contains(
+                        "<div class=\"moved-page\">\n<p><a href=\"../docs/security\">",
+                        "<div class=\"moved\" id=\"logins\">\n<p><a href=\"../docs/security#who-may\">");
+        assertThat(page("search.json")).doesNotContain("access");
+
+        write("docs/http.md", "# HTTP\n\n[a](access.md)\n");
+        assertThatThrownBy(() -> page("index.html")).hasMessageContaining("docs/http.md links to access.md");
+    }
+
+    @Test
     void headingsGetGitHubStyleAnchors() throws IOException {
         write("docs/http.md", "# HTTP\n\n## `/metrics` (Prometheus)\n\n## Same\n\n## Same\n\n[x](#same-1)\n");
 

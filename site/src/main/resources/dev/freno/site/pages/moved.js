@@ -1,6 +1,7 @@
-// Follows an old link to a section that is now on another page.
+// Follows an old link to a section or a page that is now elsewhere.
 function followMovedSection() {
-  const link = document.getElementById(location.hash.slice(1))?.closest('.moved')?.querySelector('a')
+  const moved = document.getElementById(location.hash.slice(1))?.closest('.moved') ?? document.querySelector('.moved-page')
+  const link = moved?.querySelector('a')
   if (link) location.replace(link.href)
 }
 

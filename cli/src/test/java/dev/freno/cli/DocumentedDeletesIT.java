@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the jobs of {@code docs/delete-loop.md}, with the drivers that Debian has. */
+/** Runs the jobs of {@code docs/clients.md}, with the drivers that Debian has. */
 @Execution(ExecutionMode.CONCURRENT)
 class DocumentedDeletesIT {
     private static final String DEBIAN_PYTHON = "PYTHONPATH=/usr/lib/python3/dist-packages";
@@ -80,8 +80,8 @@ class DocumentedDeletesIT {
     private String job(String language, String name) throws IOException {
         DatabaseAccount user = SharedTestCluster.cluster().rootUser();
         String text = DocumentedCommandsIT.blocks().stream()
-                .filter(block -> block.page().equals("delete-loop.md")
-                        && block.language().equals(language))
+                .filter(block ->
+                        block.page().equals("clients.md") && block.language().equals(language))
                 .map(DocumentedCommandsIT.Block::text)
                 .filter(lines -> lines.contains("LIMIT 500"))
                 .findFirst()

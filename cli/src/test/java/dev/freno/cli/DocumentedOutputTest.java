@@ -55,7 +55,6 @@ class DocumentedOutputTest {
             "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
             "start.md: freno: archiver must wait on shop: held by the rule for archiver (first trial)",
             "alerts.md: http://freno.example.com:9777/alert/archiver?store=main1&for=15m",
-            "architecture.md: config ─► sources ─► stores ─────────────► check ─► http ─► client",
             "migrating.md: backend freno",
             "rights.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the snippets for job queues and Ruby gems in {@code docs/queues.md}, and the PostgreSQL chunk of
- * {@code docs/delete-loop.md}. Debian does not package these libraries, so stubs with the same methods stand in for them
+ * {@code docs/clients.md}. Debian does not package these libraries, so stubs with the same methods stand in for them
  * and print their arguments.
  */
 class DocumentedQueuesIT {
@@ -28,7 +28,7 @@ class DocumentedQueuesIT {
 
     private static List<String> blocks(String language, String word) throws IOException {
         return DocumentedCommandsIT.blocks().stream()
-                .filter(block -> List.of("queues.md", "delete-loop.md").contains(block.page())
+                .filter(block -> List.of("queues.md", "clients.md").contains(block.page())
                         && block.language().equals(language))
                 .map(DocumentedCommandsIT.Block::text)
                 .filter(text -> text.contains(word))

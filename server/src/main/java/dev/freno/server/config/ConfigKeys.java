@@ -69,14 +69,14 @@ public final class ConfigKeys {
                 RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
                 RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
                 DefaultRaftPort | integer, 0–65535 | 0 | original | port for addresses in `RaftBind` and `RaftNodes` that have no port
-                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](group-changes.md#the-secret-of-the-group)
+                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](group.md#the-secret-of-the-group)
                 RaftTLS | object | | protects | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
                 RaftTLS.Certificate | string | "" | | PEM file with this node's certificate chain
                 RaftTLS.Key | string | "" | | PEM file with this node's private key, in PKCS #8
                 RaftTLS.CA | string | "" | | PEM file with the CAs that sign the certificates of all nodes
                 RaftTLS.Mutual | boolean | true | | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
                 RaftInsecure | boolean | false | original | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
-                ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](group-failures.md#in-an-emergency)
+                ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](group.md#in-an-emergency)
                 BackendMySQLHost | string | "" | original | host of the [MySQL backend](mysql-backend.md), without a port
                 BackendMySQLPort | integer, 1–65535 | 3306 | original | port of the MySQL backend
                 BackendMySQLSchema | string | "" | original | schema with freno's tables; required if `BackendMySQLHost` is set
@@ -314,7 +314,8 @@ public final class ConfigKeys {
          * Returns the time unit that a configuration key's name ends with, such as milliseconds for
          * {@code CacheMillis}, or null if the key is not a duration.
          */
-        @Nullable ChronoUnit timeUnit() {
+        @Nullable
+        ChronoUnit timeUnit() {
             if (name.endsWith("Millis")) {
                 return ChronoUnit.MILLIS;
             }

@@ -166,6 +166,7 @@ public final class Freno extends FrenoCommand {
             usage(line, HELP).description(summarizeCommand(HELP));
             groupHelpByTopic(line);
         }
+        Optional.ofNullable(line.getSubcommands().get("change")).ifPresent(ChangeHelp::install);
         line.setPosixClusteredShortOptionsAllowed(false);
         line.setUsageHelpAutoWidth(true);
         line.setCaseInsensitiveEnumValuesAllowed(true);

@@ -80,7 +80,12 @@ class CommandsPageTest {
                                 .sorted(Comparator.comparingInt(OptionSpec::order)))
                 .filter(argument -> !argument.hidden())
                 .toList();
-        if (!arguments.isEmpty()) {
+        if (command.equals(findCommand("change"))) {
+            for (ChangeHelp.FlagGroup group : ChangeHelp.FlagGroup.values()) {
+                page.append("\n| ").append(group.title).append(" | |\n|---|---|\n");
+                group.arguments(spec).forEach(argument -> appendArgument(argument, command.getHelp()));
+            }
+        } else if (!arguments.isEmpty()) {
             page.append(FLAGS_HEADER);
             arguments.forEach(argument -> appendArgument(argument, command.getHelp()));
         }
@@ -176,6 +181,16 @@ class CommandsPageTest {
                                 .hidden())
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Test
+    void helpOfChangeBeginsWithExamplesAndListsEachFlagOnce() {
+        CommandLine change = findCommand("change");
+        String help = change.getUsageMessage(Help.Ansi.OFF);
+        assertThat(help).containsSubsequence("freno change --dry-run", "Usage:", "Rarely needed:", "Exit status:");
+        assertThat(change.getCommandSpec().options())
+                .filteredOn(option -> !option.hidden() && !option.usageHelp())
+                .allSatisfy(option -> assertThat(help).containsOnlyOnce("\n  " + option.longestName() + " "));
     }
 
     /** Wider lines are broken in a usual terminal. */

@@ -32,10 +32,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Delete or update many rows in small chunks.",
         customSynopsis = {
-            "${COMMAND-FULL-NAME} --database URL 'DELETE FROM … WHERE …'",
-            "       ${COMMAND-FULL-NAME} --database URL --file SCRIPT",
-            "       ${COMMAND-FULL-NAME} --database URL --delete-from TABLE --where CONDITION [--move-to TABLE]",
-            "       ${COMMAND-FULL-NAME} --database URL --update TABLE --set ASSIGNMENTS --where CONDITION"
+            "${COMMAND-FULL-NAME} [OPTIONS] \"STATEMENT\"...",
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --file SCRIPT",
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --delete-from TABLE --where CONDITION",
+            "       ${COMMAND-FULL-NAME} [OPTIONS] --update TABLE --set SQL --where CONDITION"
         },
         sortOptions = false,
         preprocessor = SqlCommentPreprocessor.class,
@@ -87,10 +87,7 @@ public final class ChangeCommand extends FrenoCommand {
     @Option(names = "--update", paramLabel = "TABLE", description = "Change rows of this table.")
     private @Nullable String update;
 
-    @Option(
-            names = "--set",
-            paramLabel = "ASSIGNMENTS",
-            description = "What --update changes, for example \"state = 'old'\".")
+    @Option(names = "--set", paramLabel = "SQL", description = "What --update changes, for example \"state = 'old'\".")
     private @Nullable String set;
 
     @Option(names = "--where", paramLabel = "CONDITION", description = "Rows to delete or to change; true for all.")

@@ -1,182 +1,199 @@
 package dev.freno.bench;
 
-import dev.freno.bench.users.JobPacing;
+import dev.freno.bench.users.Contender;
+import dev.freno.bench.users.Contender.Kind;
+import dev.freno.bench.users.JobKind;
 import dev.freno.bench.users.LatencyBenchDatabase;
 import dev.freno.bench.users.LatencyExperiment;
 import dev.freno.bench.users.LatencyRunResult;
 import dev.freno.bench.users.LoadScenario;
 import dev.freno.bench.users.MariaDbPrimary;
-import dev.freno.bench.users.PacingComparison;
 import dev.freno.bench.users.PostgresPrimary;
 import dev.freno.bench.users.ScenarioResults;
 import dev.freno.bench.users.SvgReport;
 import dev.freno.bench.users.TextReport;
-import dev.freno.client.Freno;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures the latency of an application's short transactions while a bulk job changes rows on the same primary. Each
- * round runs the job with every way of throttling (such as fixed sleeps or freno checks), and a baseline without a job,
- * in random order. The results show whether a metric that counts busy sessions would be useful.
+ * Measures the latency of an application's short transactions while {@code freno change}, or one of its alternatives,
+ * changes rows on the same primary. The contenders take turns, in another order in each round.
  */
 @Command(
         name = "users",
-        description = "How long the users of a primary wait while a bulk job runs, by how the job is paced.")
+        description = "How long an application waits beside freno change, a loop and other ways to run a job.")
 final class UserLatencyBench extends Bench.RepeatedBench {
-    /**
-     * The default transaction rate of the simulated application users, as a fraction of the database server's maximum
-     * throughput. Twice this rate plus the bulk job just overloads two processors.
-     */
-    private static final double SHARE = 0.25;
-
-    @Option(names = "--seconds", description = "How long the job runs in each way (default: ${DEFAULT-VALUE}).")
-    int seconds = 15;
-
     @Option(
-            names = "--rate",
-            description = "The users' transactions a second (default: 25 %% of what the server can do).")
-    Optional<Double> rate = Optional.empty();
+            names = "--server",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "postgresql,mariadb",
+            description = "On which servers (default: ${DEFAULT-VALUE}).")
+    List<String> servers = List.of();
 
     @Option(
             names = "--scene",
+            paramLabel = "NAME",
             split = ",",
-            defaultValue = "surge",
-            description = "What happens meanwhile: calm, surge (twice as many users for a while), slow (the replica),"
-                    + " alone (no replica) or reading (the job has no index). Default: ${DEFAULT-VALUE}.")
-    List<LoadScenario> scenes = List.of();
+            description = "What the application does: idle, steady, surge or busy (default: each of them).")
+    List<LoadScenario> scenes = List.of(LoadScenario.values());
 
-    @Option(names = "--postgresql", description = "Use PostgreSQL instead of MariaDB.")
-    boolean postgresql;
+    @Option(
+            names = "--contender",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "What runs the job: none, freno, beside, gentle, full (--ignore load), loop, sleep or archiver"
+                            + " (default: those that matter in each scene).")
+    List<Kind> kinds = List.of();
+
+    @Option(
+            names = "--beside",
+            paramLabel = "PATH",
+            description = "The launcher of another freno, such as an earlier release. Can be repeated.")
+    List<Path> otherLaunchers = List.of();
 
     @Option(
             names = "--sleep",
             paramLabel = "MS",
             split = ",",
-            defaultValue = "0,5,20,100",
-            description = "Fixed sleeps between chunks, in milliseconds (default: ${DEFAULT-VALUE}).")
+            defaultValue = "100,400",
+            description = "Fixed sleeps of the loop after each 10,000 keys (default: ${DEFAULT-VALUE}).")
     List<Integer> sleeps = List.of();
 
     @Option(
-            names = "--busy",
-            paramLabel = "SESSIONS",
-            split = ",",
-            description = "Thresholds of busy sessions (default: 0.35, 0.5 and 0.75 for each processor).")
-    List<Double> thresholds = List.of();
+            names = "--job",
+            paramLabel = "NAME",
+            description = "backfill (the default) or purge. pt-archiver takes part in a purge on MariaDB.")
+    JobKind job = JobKind.BACKFILL;
 
-    @Option(names = "--svg", paramLabel = "FILE", description = "Write the picture into this file.")
+    @Option(names = "--seconds", description = "How long each run is measured (default: ${DEFAULT-VALUE}).")
+    int seconds = 6;
+
+    @Option(
+            names = "--rows",
+            paramLabel = "N",
+            description = "The size of the job's table, which no run may finish (default: ${DEFAULT-VALUE}).")
+    int rows = 1_500_000;
+
+    @Option(names = "--svg", paramLabel = "FILE", description = "Write the chart of steady and surge into this file.")
     Optional<Path> svg = Optional.empty();
 
-    @Option(names = "--seed", description = "Repeats the order of an earlier run (default: random).")
-    long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-
-    /** The number of warm-up checks, so that node and client are JIT-compiled, as in a long-running process. */
-    int warmUp = 20_000;
-
     /** How often the server's maximum throughput is measured. The first trials are slow because of the warm-up. */
-    int trials = 5;
+    int trials = 4;
 
     UserLatencyBench() {
-        super(3);
+        super(5);
     }
 
     @Override
     void validateOptions() {
         super.validateOptions();
         requireOptionAtLeast(1, "--seconds", seconds);
-        requireValidOption(rate.orElse(1.0) > 0, "--rate must be more than 0, not " + rate.orElse(1.0));
-        sleeps.forEach(sleep -> requireOptionAtLeast(0, "--sleep", sleep));
-        thresholds.forEach(
-                threshold -> requireValidOption(threshold > 0, "--busy must be more than 0, not " + threshold));
+        requireOptionAtLeast(1, "--rows", rows);
+        sleeps.forEach(sleep -> requireOptionAtLeast(1, "--sleep", sleep));
+        servers.forEach(server -> requireValidOption(
+                List.of("postgresql", "mariadb").contains(server),
+                "--server: '" + server + "' is neither postgresql nor mariadb"));
+        otherLaunchers.forEach(
+                path -> requireValidOption(Files.isExecutable(path), "--beside: " + path + " is no program"));
+        requireValidOption(
+                !kinds.contains(Kind.BESIDE) || !otherLaunchers.isEmpty(), "--contender beside needs --beside");
+        requireValidOption(
+                !kinds.contains(Kind.ARCHIVER) || findArchiver("mariadb").isPresent(),
+                "--contender archiver needs --job purge, and the program pt-archiver");
     }
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException, ExecutionException {
-        out.println("seed " + seed);
-        Map<LoadScenario, ScenarioResults> all = new EnumMap<>(LoadScenario.class);
-        for (LoadScenario scene : scenes) {
+        List<ScenarioResults> all = new ArrayList<>();
+        for (String server : servers) {
+            List<Contender> contenders = listContenders(server);
             try (LatencyBenchDatabase primary =
-                            postgresql ? PostgresPrimary.start(scene) : MariaDbPrimary.start(scene);
-                    FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
-                            serveCommandLine, primary.directory().resolve("node"), primary.storesJson());
-                    LatencyExperiment experiment = new LatencyExperiment(primary, scene, Duration.ofSeconds(seconds))) {
-                node.awaitHttp200("/check/bench/" + primary.storeName());
-                Freno freno = Freno.at(node.url());
-                for (int check = 0; check < warmUp; check++) {
-                    var _ = freno.check("bench", primary.storeName());
+                            server.equals("postgresql") ? PostgresPrimary.start(rows) : MariaDbPrimary.start(rows);
+                    LatencyExperiment experiment = new LatencyExperiment(primary, job, Duration.ofSeconds(seconds))) {
+                double capacity = experiment.measureCapacity(trials);
+                out.printf(Locale.ROOT, "%s can do %.0f transactions a second.%n", primary.name(), capacity);
+                for (LoadScenario scene : scenes) {
+                    List<Contender> chosen = contenders.stream()
+                            .filter(each ->
+                                    kinds.isEmpty() ? each.kind().isUsualIn(scene) : kinds.contains(each.kind()))
+                            .toList();
+                    if (!chosen.isEmpty()) {
+                        all.add(compareContenders(primary.name(), scene, chosen, experiment, capacity));
+                    }
                 }
-                JobPacing frenoPacing = new JobPacing(
-                        "ask freno",
-                        JobPacing.PacingKind.OTHER,
-                        freno.throttler("job", primary.storeName())::awaitPermission);
-                all.put(scene, compareStrategies(scene, experiment, throttlingStrategies(frenoPacing, experiment)));
             }
         }
         if (svg.isPresent()) {
-            Files.writeString(svg.get(), SvgReport.render(serverName(), all));
-        }
-        if (all.containsKey(LoadScenario.SURGE)) {
-            out.println();
-            out.println(new PacingComparison(all.get(LoadScenario.SURGE)).conclusion());
+            Files.writeString(svg.get(), SvgReport.render(all));
         }
     }
 
-    private String serverName() {
-        return postgresql ? "PostgreSQL" : "MariaDB";
+    private List<Contender> listContenders(String server) throws IOException {
+        List<Contender> contenders = new ArrayList<>();
+        contenders.add(Contender.NO_JOB);
+        contenders.add(Contender.ofCommand(Kind.FRENO, "freno change", launcher));
+        for (Path other : otherLaunchers) {
+            contenders.add(Contender.ofCommand(Kind.BESIDE, readVersion(other), List.of(other.toString())));
+        }
+        contenders.add(Contender.ofCommand(Kind.GENTLE, "freno change --gentle", launcher, "--gentle"));
+        contenders.add(Contender.ofCommand(Kind.FULL, "freno change --ignore load", launcher, "--ignore", "load"));
+        contenders.add(Contender.ofLoop(0));
+        sleeps.forEach(millis -> contenders.add(Contender.ofLoop(millis)));
+        findArchiver(server).map(Contender::ofArchiver).ifPresent(contenders::add);
+        return contenders;
     }
 
-    private List<JobPacing> throttlingStrategies(JobPacing frenoPacing, LatencyExperiment experiment) {
-        List<JobPacing> pacings = new ArrayList<>(List.of(JobPacing.NO_JOB));
-        sleeps.forEach(millis -> pacings.add(JobPacing.fixedSleep(millis)));
-        pacings.add(new JobPacing("sleep as long as the chunk took", JobPacing.PacingKind.OTHER, Thread::sleep));
-        pacings.add(frenoPacing);
-        int processors = Runtime.getRuntime().availableProcessors();
-        List<Double> usual = List.of(0.35 * processors, 0.5 * processors, 0.75 * processors);
-        (thresholds.isEmpty() ? usual : thresholds)
-                .forEach(threshold -> pacings.add(experiment.throttleOnActiveSessions(threshold)));
-        return pacings;
+    private Optional<Path> findArchiver(String server) {
+        return job == JobKind.PURGE && server.equals("mariadb")
+                ? ChildProcess.findExecutable("pt-archiver")
+                : Optional.empty();
     }
 
-    private ScenarioResults compareStrategies(LoadScenario scene, LatencyExperiment experiment, List<JobPacing> pacings)
+    /** Returns a label such as "freno 1.4.0" from what a launcher prints for {@code --version}. */
+    private static String readVersion(Path launcher) throws IOException {
+        Process process = new ProcessBuilder(launcher.toString(), "--version")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return "freno " + output.strip().replaceFirst("(?s)^\\D*(\\d[\\w.-]*).*", "$1");
+    }
+
+    private ScenarioResults compareContenders(
+            String server,
+            LoadScenario scene,
+            List<Contender> contenders,
+            LatencyExperiment experiment,
+            double capacity)
             throws InterruptedException, ExecutionException, SQLException, IOException {
-        // Measure the database server's maximum throughput first, which also warms up the server.
-        double capacity = experiment.measureCapacity(trials);
-        double perSecond = rate.orElse(SHARE * capacity);
-        out.printf(
-                Locale.ROOT,
-                "%n%s, %s%nUsers begin %.0f transactions a second; the server can do %.0f. This takes about %d min.%n",
-                serverName(),
-                scene.title(),
-                perSecond,
-                capacity,
-                Math.ceilDiv(rounds * pacings.size() * (seconds + 1), 60));
-        Random random = new Random(seed);
-        ScenarioResults results = new ScenarioResults(pacings);
+        ScenarioResults results = new ScenarioResults(server, scene, contenders);
+        out.printf("%n%s%n", results.title());
         for (int round = 1; round <= rounds; round++) {
-            List<JobPacing> order = new ArrayList<>(pacings);
-            Collections.shuffle(order, random);
-            for (JobPacing pacing : order) {
-                LatencyRunResult run = experiment.run(pacing, perSecond, seed + round);
-                results.addRunResult(pacing, run);
-                out.println("round " + round + ": " + pacing + ": " + run);
+            List<Contender> order = new ArrayList<>(contenders);
+            Collections.rotate(order, (round - 1) / 2);
+            for (Contender contender : round % 2 == 0 ? order.reversed() : order) {
+                // All contenders of a round meet the same times of arrival.
+                LatencyRunResult run = experiment.run(contender, scene, capacity, round);
+                results.addRunResult(contender, run);
+                out.println("round " + round + ": " + contender.name() + ": " + run);
             }
         }
-        new TextReport(results).formatReportLines().forEach(out::println);
+        out.println();
+        TextReport.formatLines(results).forEach(out::println);
         return results;
     }
 }

@@ -4,87 +4,79 @@ import dev.freno.lab.DatabaseCluster;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 
 /**
- * The database of the latency benchmark: a real primary with an optional replica. The simulated users and the bulk job
- * each have their own table.
+ * The database of the latency benchmark: a real primary without replicas. The application uses the table {@code accounts},
+ * and the job changes the table {@code orders}. The commands log in as {@code job}, which has no monitoring privilege.
  */
 public abstract sealed class LatencyBenchDatabase implements AutoCloseable permits PostgresPrimary, MariaDbPrimary {
     static final int ACCOUNTS = 100_000;
 
-    /** The number of chunks into which the bulk job's table is divided, by the column {@code part}. */
-    static final int PARTS = 200;
-
-    static final int ROWS_OF_PART = 2_000;
-
     private final DatabaseCluster<?> lab;
+    private final int rows;
 
-    LatencyBenchDatabase(DatabaseCluster<?> lab) {
+    LatencyBenchDatabase(DatabaseCluster<?> lab, int rows) {
         this.lab = lab;
+        this.rows = rows;
     }
 
-    /**
-     * Creates and fills the benchmark's tables. In the scenario {@code READING}, the column in the bulk job's WHERE
-     * clause gets no index, so that each chunk scans the whole table.
-     */
-    final void createTables(LoadScenario scenario) {
-        lab.primary()
-                .execute(
-                        "create schema bench",
-                        "create table bench.accounts (id int primary key, balance int not null, note varchar(80) not null)"
-                                + tableStorageOptions(),
-                        "insert into bench.accounts select n, 0, repeat('x', 80) from " + numberSeriesSql(ACCOUNTS),
-                        "create table bench.old_rows (id int primary key, part int not null, changes int not null,"
-                                + " note varchar(80) not null)"
-                                + tableStorageOptions(),
-                        "insert into bench.old_rows select n, floor(n / %d), 0, repeat('x', 80) from %s"
-                                .formatted(ROWS_OF_PART, numberSeriesSql(PARTS * ROWS_OF_PART)));
-        lab.primary()
-                // An index on the updated column makes the UPDATE as expensive as a typical bulk job.
-                .execute("create index changes on bench.old_rows (changes)");
-        if (scenario != LoadScenario.READING) {
-            lab.primary().execute("create index parts on bench.old_rows (part)");
-        }
+    final void createTables(String accountsOptions) throws SQLException {
+        execute(
+                "create table accounts (id int primary key, balance int not null, note varchar(80) not null)"
+                        + accountsOptions,
+                "insert into accounts select n, 0, repeat('x', 80) from " + numberSeriesSql(ACCOUNTS),
+                "create table orders (id int primary key, customer int not null, region int not null,"
+                        + " version int not null, note varchar(80) not null)");
+        insertFirstOrders(rows);
+        execute("create index orders_region on orders (region)");
+    }
+
+    /** Inserts the orders with the keys from 0 to {@code count - 1}. */
+    final void insertFirstOrders(int count) throws SQLException {
+        execute("insert into orders select n, mod(n, 50000), mod(n, 1000), 0, repeat('x', 40) from "
+                + numberSeriesSql(count));
     }
 
     /** Returns an SQL table expression whose column {@code n} holds the numbers from 0 to {@code count - 1}. */
     abstract String numberSeriesSql(int count);
 
-    /** Returns the storage options for {@code CREATE TABLE} that let updated rows stay in their page. */
-    abstract String tableStorageOptions();
+    /** Connects to the benchmark's tables as the administrator. */
+    abstract Connection connect() throws SQLException;
 
-    final Connection connect() throws SQLException {
-        return lab.primary().connect();
+    /** Returns the value for {@code freno change --database}. */
+    abstract String jobUrl();
+
+    /** Removes the old row versions that a job has left, so that their cleanup does not disturb the next run. */
+    abstract void cleanUpAfterRun() throws SQLException;
+
+    /** Returns the database's product name. */
+    public abstract String name();
+
+    final void execute(String... statements) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
     }
 
-    /** Returns a temporary directory that exists until this primary is closed. */
-    public final Path directory() {
-        return lab.directory();
+    /** Returns the number of rows in the table {@code orders}. */
+    final int rows() {
+        return rows;
     }
 
-    /** Returns the JSON for the key {@code Stores} of a freno configuration that monitors this database. */
-    public abstract String storesJson();
+    final int port() {
+        return lab.primary().port();
+    }
 
-    /** Returns the store's type and name as clients use them in a check, such as {@code mysql/lab}. */
-    public abstract String storeName();
-
-    /**
-     * Returns a query that counts the active sessions that wait neither for a lock nor for their client. The query
-     * excludes its own session and freno's sessions.
-     */
-    abstract String busySessionsQuery();
-
-    /** Makes the replica apply changes slowly, until {@link #cleanUpAfterRun} is called. */
-    abstract void slowDownReplica();
-
-    /** Returns the replica's lag in seconds, or 0 if there is no replica. */
-    abstract double replicaLagSeconds() throws SQLException;
-
-    /** Cleans up after a bulk job, restores the replica's full speed, and waits until the replica has caught up. */
-    abstract void cleanUpAfterRun();
+    final Path jobLog() {
+        return lab.directory().resolve("job.log");
+    }
 
     @Override
-    public void close() throws SQLException {
+    public void close() {
         lab.close();
     }
 }

@@ -3,39 +3,42 @@ package dev.freno.bench.users;
 import dev.freno.bench.Percentiles;
 import dev.freno.bench.ProcessUsage;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Runs an application workload on one primary, together with a bulk job whose pacing differs from run to run. Not
- * thread-safe.
+ * Runs an application and a contender's job on one primary. The application and the measurement begin with the job's first
+ * commit, because the start of a JVM would otherwise take processors from the database. Not thread-safe.
  */
 public final class LatencyExperiment implements AutoCloseable {
-    private static final Duration LAG_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final LatencyBenchDatabase primary;
-    private final LoadScenario scenario;
+    private final JobKind job;
     private final Duration time;
     private final SimulatedUsers users;
-    private final BusySessionMonitor busy;
+    private final Connection observer;
+    private int version;
 
     /**
-     * Opens the connections of the simulated users, and starts counting busy sessions.
+     * Opens the application's connections.
      *
      * @param time the duration of each run
      */
-    public LatencyExperiment(LatencyBenchDatabase primary, LoadScenario scenario, Duration time) throws SQLException {
+    public LatencyExperiment(LatencyBenchDatabase primary, JobKind job, Duration time) throws SQLException {
         this.primary = primary;
-        this.scenario = scenario;
+        this.job = job;
         this.time = time;
+        primary.cleanUpAfterRun();
         this.users = new SimulatedUsers(primary);
-        this.busy = new BusySessionMonitor(primary);
+        this.observer = primary.connect();
     }
 
     /** Measures the server's maximum throughput in transactions per second, as the best of several trials. */
@@ -44,60 +47,88 @@ public final class LatencyExperiment implements AutoCloseable {
     }
 
     /**
-     * Returns a pacing strategy that pauses the bulk job while more than this many database sessions are busy,
-     * including the job's own session.
-     */
-    public JobPacing throttleOnActiveSessions(double sessions) {
-        return new JobPacing(
-                String.format(Locale.ROOT, "busy ≤ %.2f", sessions),
-                JobPacing.PacingKind.BUSY,
-                _ -> busy.awaitBusySessionsAtMost(sessions));
-    }
-
-    /**
-     * Runs the bulk job once with the given pacing, and measures the latency of the users' transactions.
+     * Runs a contender's job for the experiment's time, and then restores the table.
      *
-     * @param rate the users' transactions per second
-     * @param seed the random seed for the start times of the users' transactions
+     * @param capacity the transactions per second that the server can do without a job
+     * @param seed the random seed for the start times of the application's transactions
      */
-    public LatencyRunResult run(JobPacing pacing, double rate, long seed)
+    public LatencyRunResult run(Contender contender, LoadScenario scenario, double capacity, long seed)
             throws InterruptedException, ExecutionException, SQLException, IOException {
-        primary.cleanUpAfterRun();
-        if (scenario == LoadScenario.SLOW) {
-            primary.slowDownReplica();
+        version++;
+        long[] schedule = OpenLoopLoad.generateSchedule(
+                scenario.shareOfCapacity * capacity, time, scenario == LoadScenario.SURGE, new SplittableRandom(seed));
+        FutureTask<Percentiles> application =
+                new FutureTask<>(() -> schedule.length == 0 ? new Percentiles(List.of(0.0)) : users.run(schedule));
+        long launchNanos = System.nanoTime();
+        double startSeconds;
+        double rowsPerSecond;
+        double otherProgramsCpu;
+        try (RunningJob running = contender.starter().start(primary, job, version)) {
+            while (contender.kind() != Contender.Kind.NONE && !isChanged(0)) {
+                running.requireRunning();
+                Thread.sleep(POLL_INTERVAL);
+            }
+            long beginNanos = System.nanoTime();
+            Thread.ofPlatform().daemon().name("application").start(application);
+            int rowsBefore = countChangedRows();
+            Duration othersBefore = ProcessUsage.cpuTimeOfOtherProcesses();
+            OpenLoopLoad.Clock.SYSTEM.sleepUntil(beginNanos + time.toNanos());
+            int rows = countChangedRows() - rowsBefore;
+            double nanos = System.nanoTime() - beginNanos;
+            Duration others = ProcessUsage.cpuTimeOfOtherProcesses().minus(othersBefore);
+            running.requireRunning();
+            startSeconds = (beginNanos - launchNanos) / 1e9;
+            rowsPerSecond = rows * 1e9 / nanos;
+            otherProgramsCpu = Math.max(0, others.toNanos() / nanos);
         }
-        long[] plan =
-                OpenLoopLoad.generateSchedule(rate, time, scenario == LoadScenario.SURGE, new SplittableRandom(seed));
-        FutureTask<Percentiles> load = new FutureTask<>(() -> users.run(plan));
-        long begin = System.nanoTime();
-        Duration othersBefore = ProcessUsage.cpuTimeOfOtherProcesses();
-        BulkJob job = pacing.kind() == JobPacing.PacingKind.NO_JOB ? null : BulkJob.start(primary, pacing.pause());
-        Thread.ofPlatform().daemon().name("users").start(load);
-        double lag = 0;
-        List<Double> sessions = new ArrayList<>();
-        while (!load.isDone()) {
-            lag = Math.max(lag, primary.replicaLagSeconds());
-            sessions.add(busy.averageBusySessions());
-            Thread.sleep(LAG_INTERVAL);
-        }
-        double nanos = System.nanoTime() - begin;
-        double others = Math.max(
-                0, ProcessUsage.cpuTimeOfOtherProcesses().minus(othersBefore).toNanos() / nanos);
-        double rows = job == null ? 0 : job.stop() * 1e9 / nanos;
-        Percentiles latencies = load.get();
+        Percentiles latencies = application.get();
+        restoreTable();
         return new LatencyRunResult(
-                rows,
-                latencies.percentile(0.5),
+                startSeconds,
+                rowsPerSecond,
+                latencies.median(),
                 latencies.percentile(0.95),
                 latencies.percentile(0.99),
-                new Percentiles(sessions).mean(),
-                lag,
-                others);
+                otherProgramsCpu);
+    }
+
+    private void restoreTable() throws SQLException {
+        int changedRows = countChangedRows();
+        primary.cleanUpAfterRun();
+        if (job == JobKind.PURGE && changedRows > 0) {
+            primary.insertFirstOrders(changedRows);
+            primary.cleanUpAfterRun();
+        }
+    }
+
+    /** All contenders follow the primary key, so a binary search counts their rows without a scan of the table. */
+    private int countChangedRows() throws SQLException {
+        int low = 0;
+        int high = primary.rows();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (isChanged(middle)) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private boolean isChanged(int id) throws SQLException {
+        try (PreparedStatement query = observer.prepareStatement("select version from orders where id = ?")) {
+            query.setInt(1, id);
+            try (ResultSet row = query.executeQuery()) {
+                return !row.next() || row.getInt(1) == version;
+            }
+        }
     }
 
     @Override
     public void close() throws SQLException {
-        users.close();
-        busy.close();
+        try (observer) {
+            users.close();
+        }
     }
 }

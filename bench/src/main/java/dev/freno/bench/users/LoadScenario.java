@@ -2,26 +2,30 @@ package dev.freno.bench.users;
 
 import java.util.Locale;
 
-/** The conditions under which the latency benchmark runs its bulk job, such as a surge of users or a slow replica. */
+/** What the application does while the benchmark's job runs. */
 public enum LoadScenario {
-    CALM("nothing else happens"),
-    SURGE("for the middle two thirds of the time there are twice as many users"),
-    SLOW("the replica is slow"),
-    ALONE("there is no replica"),
-    READING("the job has no index, so each chunk reads the whole table");
+    IDLE(0, "no application"),
+    STEADY(0.4, "a steady application"),
+    SURGE(0.35, "the application's load doubles for a while"),
+    BUSY(1.1, "more requests than the server can answer");
+
+    /** The application's rate of arrival, as a share of what the server can do without a job. */
+    final double shareOfCapacity;
 
     private final String description;
 
-    LoadScenario(String description) {
+    LoadScenario(double shareOfCapacity, String description) {
+        this.shareOfCapacity = shareOfCapacity;
         this.description = description;
     }
 
-    int replicas() {
-        return this == ALONE ? 0 : 1;
+    /** Whether the application's latency is of interest. On an overloaded server, latency only grows with time. */
+    public boolean comparesLatency() {
+        return this == STEADY || this == SURGE;
     }
 
     /** Returns the scenario's name and description, for headings in the report. */
-    public String title() {
+    String title() {
         return name().toLowerCase(Locale.ROOT) + ": " + description;
     }
 }

@@ -2,78 +2,100 @@ package dev.freno.bench.users;
 
 import dev.freno.bench.Percentiles;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 
-/**
- * The measurements of one benchmark scenario, for each strategy of pacing the bulk job and for each round. Latencies
- * are reported as ratios to the same round's run without a bulk job. Not thread-safe.
- */
+/** The runs of all contenders in one scenario on one server. Not thread-safe. */
 public final class ScenarioResults {
-    private final Map<JobPacing, List<LatencyRunResult>> runs = new LinkedHashMap<>();
+    private final String server;
+    private final LoadScenario scenario;
+    private final Map<Contender, List<LatencyRunResult>> runs = new LinkedHashMap<>();
+
+    public ScenarioResults(String server, LoadScenario scenario, List<Contender> contenders) {
+        this.server = server;
+        this.scenario = scenario;
+        contenders.forEach(contender -> runs.put(contender, new ArrayList<>()));
+    }
+
+    public void addRunResult(Contender contender, LatencyRunResult run) {
+        runsOf(contender).add(run);
+    }
+
+    private List<LatencyRunResult> runsOf(Contender contender) {
+        return runs.computeIfAbsent(contender, _ -> new ArrayList<>());
+    }
+
+    public String title() {
+        return server + ", " + scenario.title();
+    }
+
+    LoadScenario scenario() {
+        return scenario;
+    }
+
+    List<Contender> contenders() {
+        return List.copyOf(runs.keySet());
+    }
+
+    /** Returns one figure of each round of a contender. */
+    Percentiles figures(Contender contender, ToDoubleFunction<LatencyRunResult> figure) {
+        return Percentiles.of(runsOf(contender), figure);
+    }
+
+    /** Returns the median of each figure over a contender's rounds. */
+    LatencyRunResult medians(Contender contender) {
+        return new LatencyRunResult(
+                figures(contender, LatencyRunResult::startSeconds).median(),
+                figures(contender, LatencyRunResult::rowsPerSecond).median(),
+                figures(contender, LatencyRunResult::p50).median(),
+                figures(contender, LatencyRunResult::p95).median(),
+                figures(contender, LatencyRunResult::p99).median(),
+                figures(contender, LatencyRunResult::otherProgramsCpu).median());
+    }
+
+    /** Returns the medians of the first contender of a kind, or empty if no such contender has run. */
+    Optional<LatencyRunResult> medians(Contender.Kind kind) {
+        return contenders().stream()
+                .filter(contender -> contender.kind() == kind)
+                .findFirst()
+                .map(this::medians);
+    }
 
     /**
-     * Creates an empty collection of results.
-     *
-     * @param pacings the pacings in display order, including {@link JobPacing#NO_JOB}
+     * Returns the most rows a second that a loop with a fixed sleep changes without exceeding a p95. Sleeps between the
+     * measured ones are interpolated, and the run without a job stands for an endless sleep. Empty unless the application
+     * has run alone and beside a loop that sleeps, or if even the application alone exceeds that p95.
      */
-    public ScenarioResults(List<JobPacing> pacings) {
-        pacings.forEach(pacing -> runs.put(pacing, new ArrayList<>()));
-    }
-
-    /** Adds the measurements of one run of the bulk job, as the next round of its pacing strategy. */
-    public void addRunResult(JobPacing pacing, LatencyRunResult run) {
-        runs(pacing).add(run);
-    }
-
-    /** Returns the measurements of one strategy for pacing the bulk job, ordered by round. */
-    List<LatencyRunResult> runs(JobPacing pacing) {
-        return runs.getOrDefault(pacing, List.of());
-    }
-
-    /** Returns all pacing strategies of the benchmark, except the baseline that runs no bulk job. */
-    List<JobPacing> strategiesExceptBaseline() {
-        return runs.keySet().stream()
-                .filter(pacing -> pacing.kind() != JobPacing.PacingKind.NO_JOB)
-                .toList();
-    }
-
-    Percentiles percentilesOf(JobPacing pacing, ToDoubleFunction<LatencyRunResult> figure) {
-        return Percentiles.of(runs(pacing), figure);
-    }
-
-    /** Returns how many processors were used by unrelated programs, with one value per run. */
-    Percentiles cpuUsageOfOtherProcesses() {
-        return Percentiles.of(
-                runs.values().stream().flatMap(List::stream).toList(), LatencyRunResult::otherProgramsCpu);
-    }
-
-    /** Returns, for each round, the users' latency under this pacing divided by their latency without a bulk job. */
-    Percentiles latencyRatiosToBaseline(JobPacing pacing, ToDoubleFunction<LatencyRunResult> latency) {
-        List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < runs(pacing).size(); round++) {
-            ratios.add(latencyRatioToBaseline(pacing, round, latency));
+    OptionalDouble findFastestFixedSleep(double p95) {
+        if (medians(Contender.Kind.NONE).isEmpty()
+                || medians(Contender.Kind.SLEEP).isEmpty()) {
+            return OptionalDouble.empty();
         }
-        return new Percentiles(ratios);
-    }
-
-    double latencyRatioToBaseline(JobPacing pacing, int round, ToDoubleFunction<LatencyRunResult> latency) {
-        return latency.applyAsDouble(runs(pacing).get(round))
-                / latency.applyAsDouble(runs(JobPacing.NO_JOB).get(round));
-    }
-
-    /** Returns a chart point for each pacing, except for the baseline that runs no bulk job. */
-    List<ChartPoint> chartPoints() {
-        return strategiesExceptBaseline().stream()
-                .map(pacing -> {
-                    Percentiles latencies = latencyRatiosToBaseline(pacing, LatencyRunResult::p95);
-                    double rows = percentilesOf(pacing, LatencyRunResult::rowsPerSecond)
-                            .median();
-                    return new ChartPoint(
-                            pacing, rows, latencies.median(), latencies.percentile(0.25), latencies.percentile(0.75));
-                })
+        List<Contender.Kind> kinds = List.of(Contender.Kind.NONE, Contender.Kind.SLEEP, Contender.Kind.LOOP);
+        List<LatencyRunResult> fastestFirst = contenders().stream()
+                .filter(contender -> kinds.contains(contender.kind()))
+                .map(this::medians)
+                .sorted(Comparator.comparingDouble(LatencyRunResult::rowsPerSecond)
+                        .reversed())
                 .toList();
+        if (fastestFirst.getFirst().p95() <= p95) {
+            return OptionalDouble.of(fastestFirst.getFirst().rowsPerSecond());
+        }
+        for (int i = 1; i < fastestFirst.size(); i++) {
+            LatencyRunResult faster = fastestFirst.get(i - 1);
+            LatencyRunResult slower = fastestFirst.get(i);
+            if (slower.p95() <= p95) {
+                // Latency grows about exponentially with the load, so the logarithms are interpolated.
+                double share = Math.log(p95 / slower.p95()) / Math.log(faster.p95() / slower.p95());
+                return OptionalDouble.of(
+                        slower.rowsPerSecond() + share * (faster.rowsPerSecond() - slower.rowsPerSecond()));
+            }
+        }
+        return OptionalDouble.empty();
     }
 }

@@ -36,8 +36,8 @@ final class SimulatedUsers implements AutoCloseable {
             connection.setAutoCommit(false);
             return new Session(
                     connection,
-                    connection.prepareStatement("select sum(balance) from bench.accounts where id > ? and id <= ?"),
-                    connection.prepareStatement("update bench.accounts set balance = balance + 1 where id = ?"));
+                    connection.prepareStatement("select sum(balance) from accounts where id > ? and id <= ?"),
+                    connection.prepareStatement("update accounts set balance = balance + 1 where id = ?"));
         }
 
         @Override

@@ -33,6 +33,7 @@ public final class ConfigKeys {
      *       because the operator would wrongly believe that the store is guarded.
      *   <li>{@code protects}: keeps out intruders or wrong values. An unknown key that resembles such a key is an
      *       error, but only in the JSON object that can contain the key.
+     *   <li>{@code rare}: few configurations need this key, so the manual lists it apart from the others.
      * </ul>
      */
     private static final List<KeyTable> CORE_TABLES = List.of(
@@ -40,11 +41,11 @@ public final class ConfigKeys {
                 ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port; use 0 only for a node without a group
                 ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
                 HttpAdvertise | string: `host`, `host:port` | "" | | address at which other nodes reach this node's HTTP API; by default the host of `RaftBind`, or with a MySQL backend the machine's host name
-                FollowerRequests | `forward`, `refuse` | "forward" | | whether a follower forwards checks and commands to the leader, or refuses them with an answer that names the leader
-                StandbyProbeMillis | integer, 10–60000 | 1000 | | shortest time between two probes of a host for the same metric [while this node is a follower](#nodes-that-do-not-lead)
+                FollowerRequests | `forward`, `refuse` | "forward" | rare | whether a follower forwards checks and commands to the leader, or refuses them with an answer that names the leader
+                StandbyProbeMillis | integer, 10–60000 | 1000 | rare | shortest time between two probes of a host for the same metric [while this node is a follower](#nodes-that-do-not-lead)
                 DefaultThrottleTTLMinutes | integer, 0–5256000 | 60 | original | how long a throttle lasts if it is set without a TTL; with 0, such a throttle never expires
                 HistoryHours | integer, 0–8784 | 48 | | how long the [recorded history](#the-recorded-past) is kept. With 0, the node keeps only events, in memory, for an hour
-                EnableProfiling | boolean | false | original | accepted for compatibility with the original freno; has no effect
+                EnableProfiling | boolean | false | original, rare | accepted for compatibility with the original freno; has no effect
                 """),
             parseTable("access", "", """
                 Anonymous | `none`, `ask`, `observe`, `operate`, `administer` | "operate" | live, protects | access level of clients that do not log in
@@ -68,62 +69,62 @@ public final class ConfigKeys {
                 RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
                 RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
                 RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
-                DefaultRaftPort | integer, 0–65535 | 0 | original | port for addresses in `RaftBind` and `RaftNodes` that have no port
+                DefaultRaftPort | integer, 0–65535 | 0 | original, rare | port for addresses in `RaftBind` and `RaftNodes` that have no port
                 GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](group.md#the-secret-of-the-group)
-                RaftTLS | object | | protects | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
-                RaftTLS.Certificate | string | "" | | PEM file with this node's certificate chain
-                RaftTLS.Key | string | "" | | PEM file with this node's private key, in PKCS #8
-                RaftTLS.CA | string | "" | | PEM file with the CAs that sign the certificates of all nodes
-                RaftTLS.Mutual | boolean | true | | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
-                RaftInsecure | boolean | false | original | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
+                RaftTLS | object | | protects, rare | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
+                RaftTLS.Certificate | string | "" | rare | PEM file with this node's certificate chain
+                RaftTLS.Key | string | "" | rare | PEM file with this node's private key, in PKCS #8
+                RaftTLS.CA | string | "" | rare | PEM file with the CAs that sign the certificates of all nodes
+                RaftTLS.Mutual | boolean | true | rare | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
+                RaftInsecure | boolean | false | original, rare | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
                 ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](group.md#in-an-emergency)
-                BackendMySQLHost | string | "" | original | host of the [MySQL backend](mysql-backend.md), without a port
-                BackendMySQLPort | integer, 1–65535 | 3306 | original | port of the MySQL backend
-                BackendMySQLSchema | string | "" | original | schema with freno's tables; required if `BackendMySQLHost` is set
-                BackendMySQLUser | string | "" | original | freno's account on the MySQL backend
-                BackendMySQLPassword | string | "" | original | password of `BackendMySQLUser`
-                BackendMySQLCollation | string | "" | original | collation of connections to the MySQL backend; empty for the default collation of utf8mb4
-                BackendMySQLTLS | object | | protects | TLS for connections to the MySQL backend, with the same keys as a store's [`TLS`](#connections-to-databases)
-                DataCenter | string | "" | original | only used for the default of `Domain`
-                Environment | string | "" | original | only used for the default of `Domain`
-                Domain | string | | original | with a MySQL backend, the nodes that have the same `Domain` form a group and elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
-                ShareDomain | string | "" | original | with a MySQL backend, groups that have the same `ShareDomain` [refuse checks of a store that one of them reports as unhealthy](mysql-backend.md#share-domains); up to 32 characters
+                BackendMySQLHost | string | "" | original, rare | host of the [MySQL backend](mysql-backend.md), without a port
+                BackendMySQLPort | integer, 1–65535 | 3306 | original, rare | port of the MySQL backend
+                BackendMySQLSchema | string | "" | original, rare | schema with freno's tables; required if `BackendMySQLHost` is set
+                BackendMySQLUser | string | "" | original, rare | freno's account on the MySQL backend
+                BackendMySQLPassword | string | "" | original, rare | password of `BackendMySQLUser`
+                BackendMySQLCollation | string | "" | original, rare | collation of connections to the MySQL backend; empty for the default collation of utf8mb4
+                BackendMySQLTLS | object | | protects, rare | TLS for connections to the MySQL backend, with the same keys as a store's [`TLS`](#connections-to-databases)
+                DataCenter | string | "" | original, rare | only used for the default of `Domain`
+                Environment | string | "" | original, rare | only used for the default of `Domain`
+                Domain | string | | original, rare | with a MySQL backend, the nodes that have the same `Domain` form a group and elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
+                ShareDomain | string | "" | original, rare | with a MySQL backend, groups that have the same `ShareDomain` [refuse checks of a store that one of them reports as unhealthy](mysql-backend.md#share-domains); up to 32 characters
                 """),
             parseTable("stores", "Stores.MySQL", """
                 User | string | "" | original | freno's account on the database servers
                 Password | string | "" | original | password of `User`
                 Port | integer, 0–65535 | 3306 | original | port of hosts that are listed without a port
                 TLS | object | | | TLS for [connections to databases](#connections-to-databases)
-                Collation | string | "" | original | collation of freno's connections; empty for the default collation of utf8mb4
+                Collation | string | "" | original, rare | collation of freno's connections; empty for the default collation of utf8mb4
                 MetricQuery | string | "" | original, guards | what to measure on the hosts: the [name of a built-in metric](signals.md), or your own `select …`, `with …` or `show …`; empty for the [replication lag](lag.md)
                 Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds, such as `lag`, do not inherit `primary` from their cluster
                 Primary | string: `host`, `host:port` | | | address of the primary, if freno [cannot discover it](mysql.md#when-the-primary-cannot-be-asked)
-                MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
+                MetricIsAge | boolean | false | rare | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
-                Foresight | boolean | false | guards | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
-                ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
-                MaxProbeMillis | integer, 0–60000 | 500 | | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off
-                DormantProbeMillis | integer, 0–300000 | 0 | | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
-                ProbeDeadlineMillis | integer, 1–60000 | 1000 | | timeout for connecting to a host, and for each query
-                CacheMillis | integer, 0–86400000 | 0 | original | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
-                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale, so that checks \
+                Foresight | boolean | false | guards, rare | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
+                ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
+                MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off
+                DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
+                ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query
+                CacheMillis | integer, 0–86400000 | 0 | original, rare | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
+                FreshnessMillis | integer, 1–86400000 | | guards, rare | age at which a value becomes stale, so that checks \
                 are refused. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds \
                 `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four times that \
                 metric's interval, such as 4 × 2 s for Prometheus
                 IgnoreHosts | list of strings | [] | original | leave out hosts whose `host:port` contains one of these strings. With `=` in front, the name must match exactly: `=db1` matches db1, but not db10
                 IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts: first those whose probes fail, then those with the highest values
-                IgnoreHostsThreshold | number | 0 | original, guards | limits `IgnoreHostsCount`: a host whose probe succeeds is left out only if its value is above this number; 0 or less for no such limit
+                IgnoreHostsThreshold | number | 0 | original, guards, rare | limits `IgnoreHostsCount`: a host whose probe succeeds is left out only if its value is above this number; 0 or less for no such limit
                 IgnoreDialTcpErrors | boolean | false | original | leave out hosts that cannot be reached
-                JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a store may lag without blocking writes
-                HttpCheckPort | integer, -1–65535 | 0 | original | port of the [HTTP check](#http-checks) of each host; 0 or −1 for no HTTP check
-                HttpCheckPath | string | "" | original | URL path of the HTTP check
-                ProxySQLAddresses | list of strings | [] | original | default for `ProxySQLSettings.Addresses`
-                ProxySQLUser | string | "" | original | default for `ProxySQLSettings.User`
-                ProxySQLPassword | string | "" | original | default for `ProxySQLSettings.Password`
-                ProxySQLTLS | object | | | default for `ProxySQLSettings.TLS`
-                VitessCells | list of strings | [] | original | default for `VitessSettings.Cells`
-                FallbackCluster | string | "" | original | cluster that answers `/check` and `/check-read` for store names that are not configured. Set this key next to `Clusters`, not inside a cluster
+                JoinGraceSeconds | integer, 0–86400 | 0 | rare | how long a host that [joins](#hosts-that-join) a store may lag without blocking writes
+                HttpCheckPort | integer, -1–65535 | 0 | original, rare | port of the [HTTP check](#http-checks) of each host; 0 or −1 for no HTTP check
+                HttpCheckPath | string | "" | original, rare | URL path of the HTTP check
+                ProxySQLAddresses | list of strings | [] | original, rare | default for `ProxySQLSettings.Addresses`
+                ProxySQLUser | string | "" | original, rare | default for `ProxySQLSettings.User`
+                ProxySQLPassword | string | "" | original, rare | default for `ProxySQLSettings.Password`
+                ProxySQLTLS | object | | rare | default for `ProxySQLSettings.TLS`
+                VitessCells | list of strings | [] | original, rare | default for `VitessSettings.Cells`
+                FallbackCluster | string | "" | original, rare | cluster that answers `/check` and `/check-read` for store names that are not configured. Set this key next to `Clusters`, not inside a cluster
                 """),
             parseTable("postgresql", "Stores.PostgreSQL", """
                 Database | string | "postgres" | | the database that jobs write to. freno connects to this database, and so notices [if it is read-only](postgresql.md#a-read-only-database)
@@ -145,7 +146,7 @@ public final class ConfigKeys {
                 RecoveryThreshold | number from 0 | | original, guards | during recovery, the cluster counts as \
                 healthy only while its [first metric](#several-metrics) is at or below this value. That metric's \
                 `ThrottleThreshold` is both the default and the maximum
-                FailOnNoHosts | boolean | true | original, guards | accepted for compatibility with the original freno; has no effect
+                FailOnNoHosts | boolean | true | original, guards, rare | accepted for compatibility with the original freno; has no effect
                 """),
             parseTable("connections", "Stores.MySQL.TLS", """
                 Mode | `disabled`, `required`, `verify-ca`, `verify-full` | "disabled" | protects | `required` encrypts the connection, but accepts any server certificate; `verify-ca` also checks that a trusted CA signed the certificate; `verify-full` also checks the host name

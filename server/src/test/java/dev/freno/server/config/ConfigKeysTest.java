@@ -276,9 +276,9 @@ class ConfigKeysTest {
         return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static String rendered(ConfigKeys.KeyTable table) {
+    private static String rendered(List<ConfigKeys.KeyDescription> keys) {
         return "| key | value | meaning |\n|---|---|---|\n"
-                + table.keys().stream()
+                + keys.stream()
                         .map(key -> "| `" + key.name() + "` | " + value(key) + " | " + key.description() + " |\n")
                         .collect(Collectors.joining());
     }
@@ -297,19 +297,23 @@ class ConfigKeysTest {
         return byDefault + (others.isEmpty() ? "" : " (" + others + ")");
     }
 
-    private static String begin(ConfigKeys.KeyTable table) {
-        return "<!-- begin: " + table.name() + ", rendered from ConfigKeys -->\n";
+    private static String withTable(String page, String name, List<ConfigKeys.KeyDescription> keys) {
+        if (keys.isEmpty()) {
+            return page;
+        }
+        String begin = "<!-- begin: " + name + ", rendered from ConfigKeys -->\n";
+        assertThat(page).contains(begin);
+        int from = page.indexOf(begin) + begin.length();
+        return page.substring(0, from) + rendered(keys) + page.substring(page.indexOf("<!-- end -->", from));
     }
 
     private static String withTables(String page) {
         String changed = page;
         for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).documentationTables()) {
-            int from = changed.indexOf(begin(table)) + begin(table).length();
-            int to = changed.indexOf("<!-- end -->", from);
-            assertThat(from)
-                    .as(begin(table))
-                    .isGreaterThanOrEqualTo(begin(table).length());
-            changed = changed.substring(0, from) + rendered(table) + changed.substring(to);
+            List<ConfigKeys.KeyDescription> common = new ArrayList<>();
+            List<ConfigKeys.KeyDescription> rare = new ArrayList<>();
+            table.keys().forEach(key -> (key.marks().contains("rare") ? rare : common).add(key));
+            changed = withTable(withTable(changed, table.name(), common), "rare " + table.name(), rare);
         }
         return changed;
     }

@@ -128,6 +128,25 @@ abstract class ChangeRunContract {
         assertThat(queryLong("select count(*) from orders")).isEqualTo(4);
     }
 
+    /** Regression: the job reconnected, and went on deleting. */
+    @Test
+    void jobStopsWhenAnAdministratorEndsItsSession(@TempDir Path directory) throws SQLException {
+        try (FrenoProcess job = startChangeCommand(
+                directory, "--json", "--delete-from", "orders", "--where", slowKeySearchCondition())) {
+            awaitSleepingKeySearch();
+            execute(
+                    kind == TwinDatabases.ServerProduct.POSTGRESQL
+                            ? "select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'"
+                            : "kill "
+                                    + queryLong(
+                                            "select id from information_schema.processlist where state = 'User sleep'"));
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.err()).contains("0 rows deleted", "error: an administrator has ended the job's session");
+            assertThat(job.out()).contains("\"StoppedBy\":\"killed-session\"");
+        }
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(4);
+    }
+
     @Test
     void sigtermCancelsASlowRowCountOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job = startChangeCommand(directory, "--delete-from", "orders", "--where", slowCondition())) {

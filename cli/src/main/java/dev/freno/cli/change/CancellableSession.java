@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -83,6 +84,7 @@ final class CancellableSession implements InvocationHandler {
     private boolean isCancelled;
     private volatile boolean isGivingWay;
     private volatile boolean isClosed;
+    private volatile Consumer<SQLException> failureListener = _ -> {};
 
     private CancellableSession(Connection connection, ServerSession sessionBackend, String marker) {
         this.connection = connection;
@@ -141,9 +143,18 @@ final class CancellableSession implements InvocationHandler {
      */
     synchronized void onTransactionBegun(TransactionPurpose transactionPurpose, Map<String, String> postgresIdentity) {
         purpose = transactionPurpose;
+        if (transactionPurpose == TransactionPurpose.COUNT) {
+            // Watchdogs such as pt-kill end long queries. The job does not need its count, and so continues.
+            failureListener = _ -> {};
+        }
         if (!marker.isEmpty() && isInTransaction) {
             backend = ServerSession.PostgreSql.byPid(postgresIdentity, "xact_start");
         }
+    }
+
+    /** Passes each error that the driver reports on this connection to a listener, before the job handles the error. */
+    void reportFailuresTo(Consumer<SQLException> listener) {
+        failureListener = listener;
     }
 
     /** Returns the text to send for a statement, so that its backend can be found behind a pooler. */
@@ -303,11 +314,14 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    static @Nullable Object invokeOn(Object target, Method method, @Nullable Object @Nullable [] arguments)
-            throws Throwable {
+    @Nullable
+    Object invokeOn(Object target, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException failure) {
+            if (failure.getCause() instanceof SQLException error) {
+                failureListener.accept(error);
+            }
             throw Objects.requireNonNull(failure.getCause());
         }
     }

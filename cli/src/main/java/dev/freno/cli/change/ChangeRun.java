@@ -20,6 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,10 @@ public final class ChangeRun {
         } catch (IOException failed) {
             throw recordFailure(failed);
         }
+        String stoppedFromOutside = stop.outsideMessage();
+        if (!isFinished && stoppedFromOutside != null) {
+            throw recordFailure(new IOException(stoppedFromOutside));
+        }
         if (!isFinished && stop.stopCause() == StopSwitch.StopCause.SIGNAL) {
             log.printBufferedLines();
         }
@@ -143,7 +148,9 @@ public final class ChangeRun {
             return StopSwitch.StopCause.KEPT_ROWS;
         }
         StopSwitch.StopCause requested = stop.stopCause();
-        return requested != null && error == null ? requested : StopSwitch.StopCause.ERROR;
+        return requested != null && Objects.equals(error, stop.outsideMessage())
+                ? requested
+                : StopSwitch.StopCause.ERROR;
     }
 
     private void watchReplicasAndRun(Connection session) throws SQLException, IOException {
@@ -186,6 +193,10 @@ public final class ChangeRun {
         try (RunMonitor monitor = new RunMonitor(view, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
             sessions.adopt(session);
+            sessions.killedSessionDetector()
+                    .whenKilled(() -> stop.requestStopFromOutside(
+                            StopSwitch.StopCause.KILLED_SESSION,
+                            "an administrator has ended the job's session in the database, so the job has stopped"));
             stop.onStopRequested(() -> sessions.statementCanceller()
                     .startCancelling(change.timing().statementTimeout()));
             if (change.timing().runTimeLimit() != null) {

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -68,6 +69,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private final ChangeSettings.TimingOptions pace;
     private final StatementCanceller canceller;
     private final TableLockWatcher tableLocks;
+    private final KilledSessionDetector kills;
     private @Nullable SlowStatementKiller statementLimit;
 
     /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
@@ -86,6 +88,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
         this.database = database;
         this.pace = pace;
         this.canceller = new StatementCanceller(database, warnings);
+        this.kills = new KilledSessionDetector(database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL);
         this.tableLocks =
                 new TableLockWatcher(database, canceller::findOpenTransactions, pace.statementTimeout(), warnings);
     }
@@ -93,12 +96,28 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     @Override
     public Connection open() throws SQLException {
         Connection reusable = spare.take();
-        return reusable == null ? canceller.makeCancellable(database.connect()) : reusable;
+        return reusable == null ? watchNewConnection(database.connect()) : reusable;
+    }
+
+    /** @throws SQLException also if this connection would replace one that an administrator has ended */
+    private Connection watchNewConnection(Connection opened) throws SQLException {
+        Connection connection = canceller.makeCancellable(opened);
+        try {
+            if (kills.examineServer(opened)) {
+                throw new SQLTransientConnectionException("an administrator has ended the job's session");
+            }
+        } catch (SQLException failed) {
+            connection.close();
+            throw failed;
+        }
+        Objects.requireNonNull(CancellableSession.fromProxiedConnection(connection))
+                .reportFailuresTo(kills::onFailure);
+        return connection;
     }
 
     /** Lets the next {@link #open} return a connection that the command has opened before, and has only read from. */
     void adopt(Connection connection) throws SQLException {
-        release(canceller.makeCancellable(connection));
+        release(watchNewConnection(connection));
     }
 
     @Override
@@ -213,6 +232,10 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     /** Makes the next chunk fail as if its connection were lost, so that the job logs in again. Thread-safe. */
     void reconnectBeforeNextChunk() {
         isReconnectDue.set(true);
+    }
+
+    KilledSessionDetector killedSessionDetector() {
+        return kills;
     }
 
     StatementCanceller statementCanceller() {

@@ -20,6 +20,8 @@ final class StopSwitch {
         DEADLINE,
         /** The user pressed Ctrl-C, or the process received SIGTERM. */
         SIGNAL,
+        /** An administrator ended the job's session, with {@code KILL} or {@code pg_terminate_backend}. */
+        KILLED_SESSION,
         /** The job has finished, but had to leave some of the matching rows unchanged. */
         KEPT_ROWS,
         /** freno rejected the job's statement, or the job failed with an error. */
@@ -33,6 +35,7 @@ final class StopSwitch {
 
     private final CompletableFuture<StopCause> cause = new CompletableFuture<>();
     private @Nullable Thread waitingThread;
+    private @Nullable String outsideMessage;
 
     /** Asks the run to stop, and returns without waiting. If several stops are requested, the first cause is kept. */
     synchronized void requestStop(StopCause why) {
@@ -42,8 +45,22 @@ final class StopSwitch {
         }
     }
 
+    /** Asks the run to stop for a cause outside of this process, and to end with the given error message. */
+    synchronized void requestStopFromOutside(StopCause why, String message) {
+        if (!cause.isDone()) {
+            outsideMessage = message;
+            requestStop(why);
+        }
+    }
+
+    /** Returns the message of {@link #requestStopFromOutside}; null if the run has not been stopped in that way. */
+    synchronized @Nullable String outsideMessage() {
+        return outsideMessage;
+    }
+
     /** Returns why the stop was requested; null if no stop was requested. */
-    @Nullable StopCause stopCause() {
+    @Nullable
+    StopCause stopCause() {
         return cause.isDone() ? cause.join() : null;
     }
 

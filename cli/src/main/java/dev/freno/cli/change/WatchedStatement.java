@@ -41,7 +41,7 @@ final class WatchedStatement implements InvocationHandler {
             throws Throwable {
         Object result = method.getName().startsWith("execute")
                 ? execute(method, arguments)
-                : CancellableSession.invokeOn(statement, method, arguments);
+                : session.invokeOn(statement, method, arguments);
         // With a fetch size, the query is still running while its rows are read.
         return result instanceof ResultSet rows && statement.getFetchSize() > 0
                 ? createProxy(ResultSet.class, (_, called, values) -> invokeUnlessGivingWay(rows, called, values))
@@ -58,7 +58,7 @@ final class WatchedStatement implements InvocationHandler {
         SQLException failure = null;
         Object result = null;
         try {
-            result = CancellableSession.invokeOn(statement, method, arguments);
+            result = session.invokeOn(statement, method, arguments);
         } catch (SQLException failed) {
             failure = failed;
         }
@@ -73,7 +73,7 @@ final class WatchedStatement implements InvocationHandler {
             ResultSet rows, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         Object result;
         try {
-            result = CancellableSession.invokeOn(rows, method, arguments);
+            result = session.invokeOn(rows, method, arguments);
         } catch (SQLException failed) {
             session.throwIfGivingWay(failed);
             throw failed;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ public final class KnownClusterFile {
 
     private @Nullable KnownCluster current;
     private @Nullable String writeFailure;
+    private boolean isFirstWrite = true;
 
     /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
     public KnownClusterFile(@Nullable Path directory, StoreKey store) {
@@ -71,11 +73,20 @@ public final class KnownClusterFile {
         return current;
     }
 
-    /** Saves the known cluster if it has changed. Returns a warning if the file cannot be written; otherwise null. */
+    /**
+     * Saves the known cluster if it has changed. The first call saves it in any case, so that a full disk is reported at
+     * the start. Returns a warning if the file cannot be written; otherwise null.
+     */
     synchronized @Nullable String write(KnownCluster latest) {
-        if (file != null && (writeFailure != null || !latest.equals(current))) {
+        boolean hasChanged = writeFailure != null || !latest.equals(current);
+        if (file != null && (hasChanged || isFirstWrite)) {
+            isFirstWrite = false;
             try {
                 AtomicFiles.write(file, encode(latest));
+                if (!hasChanged && savedAtStartMillis > 0) {
+                    // Other nodes adopt the servers of a file that is newer than their own.
+                    Files.setLastModifiedTime(file, FileTime.fromMillis(savedAtStartMillis));
+                }
                 writeFailure = null;
             } catch (IOException failed) {
                 String warning = "freno cannot write " + file + " (" + failed

@@ -75,6 +75,16 @@ class KnownClusterFileTest {
                 .hasMessageContainingAll(NAME, "a newer freno wrote it");
     }
 
+    /** After a restart on a full disk, freno warned only once the known servers had changed. */
+    @Test
+    void fileThatCannotBeReplacedIsReportedBeforeAnyChange() throws IOException {
+        assertThat(new KnownClusterFile(directory, STORE).write(CLUSTER)).isNull();
+        Files.createDirectory(directory.resolve(NAME + ".tmp"));
+
+        KnownClusterFile restarted = new KnownClusterFile(directory, STORE);
+        assertThat(restarted.write(restarted.read())).contains("a restart forgets");
+    }
+
     @Test
     void unwritableDirectoryWarnsAndKeepsTheServersInMemory() throws IOException {
         KnownClusterFile file = new KnownClusterFile(Files.createFile(directory.resolve("no-directory")), STORE);

@@ -50,9 +50,7 @@ public final class LocalRulesCopy {
             return;
         }
         try {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectory(directory);
-            }
+            Files.createDirectories(directory);
             new SnapshotStore(directory).write(new RulesSnapshot(0, 0, rules, null));
             copied = rules;
             outage.recordSuccess();

@@ -167,7 +167,8 @@ final class BackendOutageIT {
 
     /** Regression: after a restart, a forced node had no rules and allowed every throttled app. */
     @Test
-    void forcedLeaderRestoresItsRulesFromTheLocalCopyAfterARestart(@TempDir Path state) throws Exception {
+    void forcedLeaderRestoresItsRulesFromTheLocalCopyAfterARestart(@TempDir Path parent) throws Exception {
+        Path state = parent.resolve("not/created/yet");
         BackendNodeIdentity member = MySqlBackendFixture.nodeIdentity("127.0.0.1:2");
         int port = fixture.server.port();
         MySqlGroup before = fixture.openNode(

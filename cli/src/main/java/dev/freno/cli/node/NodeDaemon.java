@@ -9,6 +9,7 @@ import dev.freno.server.FrenoServer.StartException;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.NodeGroupSettings;
 import java.io.PrintWriter;
+import java.net.BindException;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class NodeDaemon {
     private final CountDownLatch broken = new CountDownLatch(1);
     private volatile @Nullable FrenoServer server;
     private volatile boolean failed;
+    private boolean couldNotBindPort;
     private volatile @Nullable ConfigReloader reload;
 
     NodeDaemon(NodeConfig config, ConfigReloader.WatchedFiles files, boolean showsStack) {
@@ -62,6 +64,7 @@ final class NodeDaemon {
             SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
             broken.await();
         } catch (StartException e) {
+            couldNotBindPort = e.getCause() != null && e.getCause().getCause() instanceof BindException;
             printStartFailure(e, err);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -71,6 +74,11 @@ final class NodeDaemon {
             failed = true;
         }
         return FAILED;
+    }
+
+    /** Returns whether {@link #run} has failed because the HTTP port is taken or privileged. */
+    boolean couldNotBindPort() {
+        return couldNotBindPort;
     }
 
     /** Handles SIGHUP. The signal is ignored during startup, after which the node rereads its configuration anyway. */

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -55,12 +54,14 @@ public record SingleDatabaseNode(
     int run(boolean showsStack, PrintWriter err, Runnable afterFirstLines) {
         ConfigReloader.WatchedFiles source =
                 new ConfigReloader.WatchedFiles(List.of(), () -> new ConfigResult.Loaded(node, List.of()));
-        AtomicBoolean hasStarted = new AtomicBoolean();
-        int exitCode = new NodeDaemon(node, source, showsStack).run(err, server -> {
-            hasStarted.set(true);
-            Thread.ofPlatform().daemon().name("freno-output").start(() -> printStatus(server, afterFirstLines));
-        });
-        if (!hasStarted.get()) {
+        NodeDaemon daemon = new NodeDaemon(node, source, showsStack);
+        int exitCode = daemon.run(
+                err,
+                server -> Thread.ofPlatform()
+                        .daemon()
+                        .name("freno-output")
+                        .start(() -> printStatus(server, afterFirstLines)));
+        if (daemon.couldNotBindPort()) {
             err.println("note: --http-port names another port. If the installed service has this one,"
                     + " 'sudo systemctl stop freno' frees it");
             err.flush();

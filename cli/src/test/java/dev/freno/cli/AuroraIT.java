@@ -69,7 +69,7 @@ class AuroraIT {
                     "create schema aurora authorization job",
                     "create table aurora.instances (server_id text, session_id text, millis float8, age int)",
                     "insert into aurora.instances values ('writer', 'MASTER_SESSION_ID', null, null),"
-                            + " ('db2', 'b3-45', 20, 1), ('original', 'MASTER_SESSION_ID', null, 30000)",
+                            + " ('db2', 'b3-45', 20, 0), ('original', 'MASTER_SESSION_ID', null, 30000)",
                     "create function aurora.aurora_db_instance_identifier() returns text language sql"
                             + " as $$ select 'writer' $$",
                     "create function aurora.aurora_replica_status(out server_id text, out session_id text,"
@@ -111,6 +111,10 @@ class AuroraIT {
             assertThat(writer.queryLong("select count(*) from " + table)).isZero();
         }
         freno.awaitAllowed();
+
+        writer.execute("update aurora.instances set age = 5 where server_id = 'db2'");
+        freno.awaitRefusal("THRESHOLD_EXCEEDED", "reader.db2");
+        writer.execute("update aurora.instances set age = 0 where server_id = 'db2'");
 
         writer.execute("insert into aurora.instances values ('restarting', 'd5-67', 20, 60)");
         freno.followAdvice("skip-host", "reader.restarting");

@@ -27,7 +27,7 @@ final class AuroraMySqlImitation implements AutoCloseable {
                 "create database aurora",
                 "create table aurora.instance as select 'writer' as id, 0 as is_reader",
                 "create table aurora.instances (server_id varchar(100), session_id varchar(100), millis double, age int)",
-                "insert into aurora.instances values ('writer', 'MASTER_SESSION_ID', 0, 0), ('db2', 'b3-45', 20, 1),"
+                "insert into aurora.instances values ('writer', 'MASTER_SESSION_ID', 0, 0), ('db2', 'b3-45', 20, 0),"
                         + " ('deleted', 'c4-56', 900000, 0), ('original', 'MASTER_SESSION_ID', 0, 30000)",
                 "create view aurora.replica_host_status as select server_id, session_id,"
                         + " millis as replica_lag_in_milliseconds,"

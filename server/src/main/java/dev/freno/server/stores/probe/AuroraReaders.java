@@ -35,6 +35,7 @@ public final class AuroraReaders {
     /** Aurora MySQL reports exactly this lag for a deleted reader. A live reader is restarted long before. */
     private static final double DELETED_READER_LAG_SECONDS = 900;
 
+    private static final double NOTABLE_AGE_SECONDS = 0.5;
     private static final double STALE_ROW_SECONDS = 10;
     private static final double DROPPED_ROW_SECONDS = 300;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -53,7 +54,7 @@ public final class AuroraReaders {
     public enum Engine {
         MYSQL("show global variables like 'aurora_server_id'", """
                 select server_id, session_id = 'MASTER_SESSION_ID', replica_lag_in_milliseconds / 1000,
-                  timestampdiff(second, '2000-01-01', last_update_timestamp),
+                  timestampdiff(microsecond, '2000-01-01', last_update_timestamp) / 1e6,
                   server_id = @@aurora_server_id, @@innodb_read_only
                 from information_schema.replica_host_status
                 """),
@@ -199,7 +200,11 @@ public final class AuroraReaders {
     private static MetricReading toReading(InstanceRow reader, double ageSeconds, long askedNanos) {
         // After a failover, the former writer keeps the writer's session id and a lag of 0 until it has restarted.
         if (ageSeconds <= STALE_ROW_SECONDS && !reader.hasWriterSession() && reader.lagSeconds() >= 0) {
-            return new Value(reader.lagSeconds(), askedNanos, true, null);
+            // The reader may have replayed nothing since it wrote its row.
+            ReadingExplanation note = ageSeconds > Math.max(reader.lagSeconds(), NOTABLE_AGE_SECONDS)
+                    ? ReadingExplanation.of("most of that is the age of its row in Aurora's status")
+                    : null;
+            return new Value(reader.lagSeconds() + ageSeconds, askedNanos, true, note);
         }
         String why = ageSeconds > STALE_ROW_SECONDS
                 ? "has not updated its status in Aurora for " + Math.round(ageSeconds) + " s"

@@ -42,8 +42,16 @@ class AuroraReadersTest {
 
     @Test
     void eachReaderHasTheLagThatTheWriterReports() {
-        assertThat(read(0, WRITER, "a 0 0.02 999 0 0", "b 0 30 1000 0 0"))
+        assertThat(read(0, WRITER, "a 0 0.02 1000 0 0", "b 0 30 1000 0 0"))
                 .isEqualTo(Map.of("reader.a", "0.02 s", "reader.b", "30.0 s"));
+    }
+
+    /** A reader that had stalled eight seconds ago counted with the lag of its last row. */
+    @Test
+    void ageOfARowIsAddedToItsLag() {
+        assertThat(read(0, WRITER, "a 0 0.25 992 0 0", "b 0 0.25 999.5 0 0"))
+                .isEqualTo(Map.of("reader.a", "8.25 s", "reader.b", "0.75 s"));
+        assertThat(read(2, WRITER, "b 0 0.25 999.5 0 0")).isEqualTo(Map.of("reader.b", "2.75 s"));
     }
 
     @Test

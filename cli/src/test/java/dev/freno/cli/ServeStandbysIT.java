@@ -45,8 +45,8 @@ class ServeStandbysIT {
         lab.close();
     }
 
-    private ServedDatabase serve(int port) {
-        return new ServedDatabase(home, "postgresql://watcher@127.0.0.1:" + port + "/postgres");
+    private ServedDatabase serve(int port, String... flags) {
+        return new ServedDatabase(home, "postgresql://watcher@127.0.0.1:" + port + "/postgres", flags);
     }
 
     private void awaitOnPrimary(String condition) {
@@ -141,6 +141,23 @@ class ServeStandbysIT {
             primary.execute("select pg_create_physical_replication_slot('retired', true)");
             freno.awaitAdvice("slot.retired", "pg_drop_replication_slot");
             primary.execute("select pg_drop_replication_slot('retired')");
+            freno.awaitAllowed();
+        }
+    }
+
+    /** Patroni creates a dropped slot again, and neither a skip nor {@code forget-host} ended the refusal for good. */
+    @Test
+    void adviceForASlotThatPatroniKeepsLasts() {
+        primary.execute("select pg_create_physical_replication_slot('member', true)");
+        try (ServedDatabase freno = serve(primary.port())) {
+            freno.awaitAdvice("slot.member", "name all standbys with '--replica'");
+            freno.followAdvice("forget-host", "slot.member");
+            freno.awaitAllowed();
+            freno.restart();
+            freno.awaitAllowed();
+        }
+        primary.execute("select pg_create_physical_replication_slot('cascading', true)");
+        try (ServedDatabase freno = serve(primary.port(), "--replica", standby.address())) {
             freno.awaitAllowed();
         }
     }

@@ -136,8 +136,9 @@ public enum KnownProblem {
             "The primary has a physical replication slot that freno has never seen in use, so a standby may be cut"
                     + " off.",
             "Start the slot's standby, or look for the reason in its log. Until it is back, jobs can continue"
-                    + " without it: `freno skip-host`. If nothing needs the slot any more, drop it, which frees the"
-                    + " disk space: `select pg_drop_replication_slot('…')`."),
+                    + " without it: `freno skip-host`. If the standby is gone for good, run `freno forget-host`. Unless"
+                    + " Patroni manages the slot, also drop it, which frees the disk space:"
+                    + " `select pg_drop_replication_slot('…')`."),
     AURORA_READER(
             "The address leads to an Aurora reader, through which freno cannot measure the other readers.",
             "Give freno the cluster endpoint, which always leads to the writer. During a failover, wait until that"

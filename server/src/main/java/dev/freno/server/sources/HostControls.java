@@ -11,9 +11,9 @@ import dev.freno.core.store.InstanceKey;
 public record HostControls(boolean remembersServers, boolean isFromFlags) {
     public static final HostControls CONFIGURATION = new HostControls(false, false);
 
-    /** Returns whether {@code forget-host} removes this host. The primary itself reports slots and Aurora's readers. */
+    /** Returns whether {@code forget-host} removes this host. The writer itself reports Aurora's readers. */
     public boolean canForgetHost(InstanceKey host) {
         return remembersServers
-                && (host.port() != InstanceKey.NO_PORT || host.host().startsWith("standby."));
+                && (host.port() != InstanceKey.NO_PORT || host.host().startsWith("standby.") || host.host().startsWith(KnownStandbys.SLOT_PREFIX));
     }
 }

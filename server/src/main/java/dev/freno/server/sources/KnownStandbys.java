@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param systemIdAndTimeline the primary's system identifier and timeline, separated by a slash; empty at first
  * @param names the names of the standbys in checks, such as {@code standby.db2}
- * @param usedSlots the physical replication slots that freno has seen in use. Any other inactive physical slot is
- *     evidence of a standby that freno has never seen
+ * @param usedSlots the physical replication slots that freno has seen in use, or that an operator has forgotten. Any
+ *     other inactive physical slot is evidence of a standby that freno has never seen
  * @param ofPreviousCluster the standbys of the cluster to which the seed has led before. A proxy that was pointed at
  *     another cluster by mistake must not erase them
  */
@@ -22,6 +22,9 @@ public record KnownStandbys(
         Set<String> usedSlots,
         @Nullable KnownStandbys ofPreviousCluster) {
     public static final KnownStandbys NONE = new KnownStandbys("", Set.of(), Set.of());
+
+    /** Precedes the name of a replication slot in checks and commands. */
+    public static final String SLOT_PREFIX = "slot.";
 
     public KnownStandbys {
         names = Set.copyOf(names);
@@ -54,6 +57,13 @@ public record KnownStandbys(
         Set<InstanceKey> all = new HashSet<>(names);
         all.addAll(other.names);
         return systemIdAndTimeline.equals(other.systemIdAndTimeline) ? withNames(all) : this;
+    }
+
+    /** Returns these standbys after {@code forget-host}, with which a slot stops being evidence of a standby. */
+    public KnownStandbys withForgottenSlot(String slot) {
+        Set<String> slots = new HashSet<>(usedSlots);
+        slots.add(slot);
+        return new KnownStandbys(systemIdAndTimeline, names, slots, ofPreviousCluster);
     }
 
     public KnownStandbys withNames(Set<InstanceKey> latest) {

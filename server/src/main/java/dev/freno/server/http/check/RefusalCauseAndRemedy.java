@@ -57,6 +57,10 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                     : " If another store has a standby of the same name, write `HOST@STORE`. If it replicates from"
                             + " another standby now, name all standbys in `ReplicationSettings.Replicas`.";
         }
+        if (problem == KnownProblem.STANDBY_OF_SLOT_MISSING && controls.remembersServers()) {
+            adapted += " Patroni also keeps a slot for a standby that replicates from another standby. In that case,"
+                    + " name all standbys " + (controls.isFromFlags() ? "with `--replica`." : "in `ReplicationSettings.Replicas`.");
+        }
         boolean advisesForgetting = mayBeRetired
                 && host != null
                 && controls.canForgetHost(host)

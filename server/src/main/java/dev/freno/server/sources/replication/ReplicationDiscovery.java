@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -169,9 +170,18 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 round.servers().forget(isNamed.and(host -> !(wasMissed && isReplicaOfKnownServer(host, round))));
                 standbys.updateAndGet(known -> known.withNames(
                         known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet())));
+                forgetSlot(command);
             }
         }
         return applied;
+    }
+
+    private void forgetSlot(SkippedHost command) {
+        String host = command.host().split(SkippedHost.STORE_SIGN, -1)[0].toLowerCase(Locale.ROOT);
+        if (host.startsWith(KnownStandbys.SLOT_PREFIX)
+                && command.forgetsHost(new InstanceKey(host, InstanceKey.NO_PORT), store.key().name())) {
+            standbys.updateAndGet(known -> known.withForgottenSlot(host.substring(KnownStandbys.SLOT_PREFIX.length())));
+        }
     }
 
     /**

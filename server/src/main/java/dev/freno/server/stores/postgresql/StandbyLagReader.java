@@ -304,7 +304,7 @@ final class StandbyLagReader {
                     KnownProblem.STANDBY_OF_SLOT_MISSING);
             for (String slot : expected.findUnexplainedSlots(isInUseBySlot)) {
                 missing.put(
-                        new InstanceKey("slot." + slot, InstanceKey.NO_PORT),
+                        new InstanceKey(KnownStandbys.SLOT_PREFIX + slot, InstanceKey.NO_PORT),
                         new StandbyOrSlotReading(
                                 new Failure(ProbeFailureKind.REPLICATION_BROKEN, why, askedNanos), false));
             }

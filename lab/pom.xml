@@ -73,13 +73,17 @@
 
   <profiles>
     <profile>
-      <!-- These database programs run only there. On other platforms, the lab uses those that are installed. -->
+      <!-- These database programs run only there. On other platforms, the lab uses those that are installed.
+        The launcher leaves them out with -Dlab.skipDatabases, unless it is asked for demo or bench. -->
       <id>linux-x86-64</id>
       <activation>
         <os>
           <name>linux</name>
           <arch>amd64</arch>
         </os>
+        <property>
+          <name>!lab.skipDatabases</name>
+        </property>
       </activation>
       <dependencies>
         <dependency>

@@ -28,7 +28,7 @@ public interface ExtraCommand extends Callable<Integer> {
     }
 
     /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
-    @Command(description = "Not installed; run it to see how to add it.")
+    @Command(description = "Needs test tools that are not here yet; run it to add them.")
     final class MissingCommandPlaceholder implements ExtraCommand {
         @Spec
         private CommandSpec spec;

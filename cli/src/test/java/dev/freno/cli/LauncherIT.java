@@ -86,6 +86,23 @@ class LauncherIT {
         return new String(launch.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
+    /** The first {@code ./freno change} in a checkout downloaded the database programs of {@code bench}. */
+    @Test
+    void launcherBuildsBenchOnlyForTheCommandsThatNeedIt() throws Exception {
+        assertThat(launch("echo started", "change")).isEqualTo("started");
+        Path home = directory.resolve("freno-home");
+        for (String script : List.of("mvnw", "packaging/progress")) {
+            executable(home.resolve(script));
+        }
+        Files.writeString(home.resolve("mvnw"), "#!/bin/sh\necho \"$@\" >&2\n");
+
+        assertThat(launch("echo started", "bench simulate"))
+                .contains("-pl bench ")
+                .doesNotContain("skipDatabases");
+        Files.delete(home.resolve("cli/target/freno/lib/.built"));
+        assertThat(launch("echo started", "change")).contains("-pl cli ", "-Dlab.skipDatabases");
+    }
+
     /** Regression: every account of the machine could read the files that a node wrote. */
     @Test
     void launcherSetsUmask077OnlyForANode() throws Exception {

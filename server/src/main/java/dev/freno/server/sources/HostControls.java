@@ -14,6 +14,8 @@ public record HostControls(boolean remembersServers, boolean isFromFlags) {
     /** Returns whether {@code forget-host} removes this host. The writer itself reports Aurora's readers. */
     public boolean canForgetHost(InstanceKey host) {
         return remembersServers
-                && (host.port() != InstanceKey.NO_PORT || host.host().startsWith("standby.") || host.host().startsWith(KnownStandbys.SLOT_PREFIX));
+                && (host.port() != InstanceKey.NO_PORT
+                        || host.host().startsWith("standby.")
+                        || host.host().startsWith(KnownStandbys.SLOT_PREFIX));
     }
 }

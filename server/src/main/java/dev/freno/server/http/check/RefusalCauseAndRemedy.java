@@ -59,7 +59,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
         }
         if (problem == KnownProblem.STANDBY_OF_SLOT_MISSING && controls.remembersServers()) {
             adapted += " Patroni also keeps a slot for a standby that replicates from another standby. In that case,"
-                    + " name all standbys " + (controls.isFromFlags() ? "with `--replica`." : "in `ReplicationSettings.Replicas`.");
+                    + " name all standbys "
+                    + (controls.isFromFlags() ? "with `--replica`." : "in `ReplicationSettings.Replicas`.");
         }
         boolean advisesForgetting = mayBeRetired
                 && host != null

@@ -179,7 +179,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     private void forgetSlot(SkippedHost command) {
         String host = command.host().split(SkippedHost.STORE_SIGN, -1)[0].toLowerCase(Locale.ROOT);
         if (host.startsWith(KnownStandbys.SLOT_PREFIX)
-                && command.forgetsHost(new InstanceKey(host, InstanceKey.NO_PORT), store.key().name())) {
+                && command.forgetsHost(
+                        new InstanceKey(host, InstanceKey.NO_PORT), store.key().name())) {
             standbys.updateAndGet(known -> known.withForgottenSlot(host.substring(KnownStandbys.SLOT_PREFIX.length())));
         }
     }

@@ -15,8 +15,13 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, slow, packages] # quick has the linters, too
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # .ci/run installs Debian's packages, and tests the freno package in a chroot with its own mounts and network.
     container:
       image: debian:12
@@ -32,9 +37,9 @@ jobs:
           java-version: 25
           cache: maven
       - uses: mamba-org/setup-micromamba@v2 # for MySQL and the newest PostgreSQL
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: git config --global --add safe.directory "$PWD" && .ci/run ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.part }}
           path: "**/target/*-reports"

@@ -24,6 +24,8 @@ final class ChangeFaultInjector implements AutoCloseable {
     /** On a busy machine, chunks of 5 ms shrink to a few rows, so a larger table would take minutes. */
     private static final int ROWS = 3_000;
 
+    private static final int CHUNK_ROWS = 75;
+
     private static final int TRIES = 5;
 
     /** The jobs under test. After each job, the tables show whether a row was changed twice or not at all. */
@@ -99,10 +101,11 @@ final class ChangeFaultInjector implements AutoCloseable {
     }
 
     private FrenoProcess startJob(TestJob work) {
-        return FrenoProcess.start(
+        return FrenoProcess.startInChunksOf(
+                CHUNK_ROWS,
                 directory,
                 Stream.of(
-                                List.of("change", "--database", databases.url(), "--chunk-time", "20ms"),
+                                List.of("change", "--database", databases.url()),
                                 List.of("--freno", service.url(), "--store", STORE),
                                 work.arguments)
                         .flatMap(List::stream)

@@ -47,8 +47,17 @@ public final class FrenoProcess implements AutoCloseable {
 
     /** Starts the command through a wrapper command, such as {@code env}. */
     static FrenoProcess start(List<String> by, Path directory, String... arguments) {
+        return start(by, 0, directory, arguments);
+    }
+
+    /** Starts a job with chunks of a fixed size. Chunks of a few milliseconds would shrink to single rows under load. */
+    static FrenoProcess startInChunksOf(int chunkRows, Path directory, String... arguments) {
+        return start(List.of(), chunkRows, directory, arguments);
+    }
+
+    private static FrenoProcess start(List<String> by, int chunkRows, Path directory, String... arguments) {
         List<String> line = new ArrayList<>(by);
-        line.addAll(InstalledProgram.commandLine());
+        line.addAll(InstalledProgram.commandLine(chunkRows));
         line.addAll(Arrays.asList(arguments));
         try {
             Path out = Files.createTempFile(directory, "out-", ".log");

@@ -26,6 +26,12 @@ final class InstalledProgram {
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
     static List<String> commandLine() {
+        return commandLine(0);
+    }
+
+    /** @param chunkRows the size of all chunks of {@code freno change}; 0 to adapt the size to their duration */
+    static List<String> commandLine(int chunkRows) {
+        String chunkSize = "-Dfreno.test.chunkRows=" + chunkRows;
         // A dozen of these processes run at once, each for seconds, so the optimizing compiler would only waste CPU.
         String options = "-XX:TieredStopAtLevel=1";
         return System.getProperty(JAR) == null
@@ -33,11 +39,15 @@ final class InstalledProgram {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options"),
                         options,
+                        chunkSize,
                         "--enable-native-access=ALL-UNNAMED", // The jar's manifest would set this.
                         "-cp",
                         System.getProperty("java.class.path"),
                         "dev.freno.cli.Freno")
-                : List.of("/usr/bin/env", "FRENO_JAVA_OPTS=" + options, installDirectory() + "/bin/freno");
+                : List.of(
+                        "/usr/bin/env",
+                        "FRENO_JAVA_OPTS=" + options + " " + chunkSize,
+                        installDirectory() + "/bin/freno");
     }
 
     /** Returns the installation directory. The first test process to call this installs freno; the others wait. */

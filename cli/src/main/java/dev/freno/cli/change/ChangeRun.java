@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe, but any thread may call {@link #stop}.
  */
 public final class ChangeRun {
+    /** The size of all chunks in tests whose duration must not depend on the machine's load; otherwise 0. */
+    private static final int FIXED_CHUNK_ROWS = Integer.getInteger("freno.test.chunkRows", 0);
+
     private final ChangeSettings change;
     private final long commandStartNanos;
     private final OutputSettings output;
@@ -231,7 +234,11 @@ public final class ChangeRun {
                 job.work().task(),
                 job.plan(),
                 new ChangeJob.Options(
-                        job.name(), commandStartNanos, change.timing().chunkTime(), 0, change.jobFlags()),
+                        job.name(),
+                        commandStartNanos,
+                        change.timing().chunkTime(),
+                        FIXED_CHUNK_ROWS,
+                        change.jobFlags()),
                 job.sessions(),
                 view::printLine);
     }

@@ -144,9 +144,14 @@ public final class ChunkedJob {
      * @throws InterruptedException if the thread is interrupted between two chunks
      */
     public Progress run(String... statements) throws SQLException, InterruptedException {
+        return runInChunksOf(0, statements);
+    }
+
+    /** @param fixedChunkRows the size of all chunks, for tests that must not depend on timing; 0 to adapt the size */
+    Progress runInChunksOf(int fixedChunkRows, String... statements) throws SQLException, InterruptedException {
         String job = name == null ? table : name;
         ProgressReporter reporter = new ProgressReporter(job);
-        try (ChangeRunner runner = ChangeRunner.of(createChangeJob(job, statements), reporter)) {
+        try (ChangeRunner runner = ChangeRunner.of(createChangeJob(job, fixedChunkRows, statements), reporter)) {
             runner.runToEnd();
             if (runner.keptRows() > 0) {
                 throw skippedRowsException(job, runner.keptRows(), runner.sqlToChangeSkippedRows());
@@ -165,19 +170,19 @@ public final class ChunkedJob {
      */
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
-        try (ChangeJob run = createChangeJob(table, statements)) {
+        try (ChangeJob run = createChangeJob(table, 0, statements)) {
             ChangeJob.DryRunResult trial = run.dryRun();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
         }
     }
 
-    private ChangeJob createChangeJob(String job, String... statements) {
+    private ChangeJob createChangeJob(String job, int fixedChunkRows, String... statements) {
         if (statements.length == 0) {
             throw new IllegalArgumentException("a job needs a statement");
         }
         return new ChangeJob(
                 new ChangeTask.Statements(table, List.of(statements)),
-                new ChangeJob.Options(name, null, chunkTime, 0, new JobFlags(false, allowsTriggers)),
+                new ChangeJob.Options(name, null, chunkTime, fixedChunkRows, new JobFlags(false, allowsTriggers)),
                 connections::open,
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }

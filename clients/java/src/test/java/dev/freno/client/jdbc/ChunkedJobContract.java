@@ -220,9 +220,8 @@ abstract class ChunkedJobContract {
         fillWithConsecutiveIds(3_000);
         execute("DELETE FROM chunked.t WHERE id BETWEEN 2700 AND 3899");
 
-        Progress done = newJob().withChunkTime(Duration.ofMillis(1)).run(ONCE_MORE);
-        Progress again =
-                newJob().withChunkTime(Duration.ofMillis(1)).run("UPDATE t SET times = times - 1 WHERE {chunk}");
+        Progress done = newJob().runInChunksOf(70, ONCE_MORE);
+        Progress again = newJob().runInChunksOf(70, "UPDATE t SET times = times - 1 WHERE {chunk}");
 
         assertThat(List.of(done.changed(), again.changed())).containsOnly(7_800L);
         assertThat(again.chunks()).isGreaterThan(10);

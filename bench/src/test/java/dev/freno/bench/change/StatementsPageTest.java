@@ -151,9 +151,9 @@ class StatementsPageTest {
                         A `DELETE` or `UPDATE` has no `WHERE`, ends with `ORDER BY` or `RETURNING`, or reads a user variable that the script
                         does not set. Or it has a `LIMIT`, which usually belongs to a loop that freno replaces.
 
-                        **Instead:** write `WHERE true` for all rows, and remove `ORDER BY`, `RETURNING` and `LIMIT`. A `LIMIT` that selects
-                        the rows to *keep* is accepted: one in `NOT IN (…)`, or one with an `OFFSET`. To change only a certain number of
-                        rows, use `--delete-from` or `--update`, and put the subquery with `LIMIT` into `--where`.
+                        **Instead:** write `WHERE true` for all rows. Remove `ORDER BY` and `RETURNING` if nothing depends on them. Remove
+                        `LIMIT` only if all matching rows are to change. To change a certain number of rows, select their keys in a subquery
+                        with `LIMIT … OFFSET 0`: freno accepts a `LIMIT` that has an `OFFSET`, or that is in `NOT IN (…)`.
                         """,
                         "UPDATE orders SET state = 'old'",
                         "DELETE FROM orders WHERE state = 'old' LIMIT 1000",

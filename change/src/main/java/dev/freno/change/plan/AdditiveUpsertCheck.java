@@ -194,11 +194,13 @@ final class AdditiveUpsertCheck {
         boolean isSummandNeverNull = !withoutDefaultOfZero(summand).equals(summand) || !source.isNullable();
         if (sum.equals(value) && !(isSummandNeverNull && select.groupBy() != null)) {
             return value.text() + " can be NULL for one chunk, which would make the total NULL. Write COALESCE("
-                    + value.text() + ", 0)";
+                    + value.text() + ", 0), which stores 0 for a group without values";
         }
         NumberType target = readType(column, table);
         return source.scale() < 0 || source.scale() > target.scale()
-                ? value.text() + " could be rounded in each chunk. Cast the summand to the type of " + column
+                ? value.text() + " could be rounded in each chunk. Give " + column
+                        + " a decimal type that holds the exact sum, or cast the" + " summand to the type of " + column
+                        + ", which rounds each row instead of the sum"
                 : "";
     }
 

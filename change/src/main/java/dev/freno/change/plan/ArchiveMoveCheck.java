@@ -1,6 +1,7 @@
 package dev.freno.change.plan;
 
 import dev.freno.change.plan.JobKind.ChildRowsQuery;
+import dev.freno.change.plan.UncopiedChildRowsException.ChildMove;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.Dialect;
@@ -20,7 +21,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -154,16 +154,11 @@ final class ArchiveMoveCheck {
                                 + " as a role that sees all of them");
             }
             if (hasChildRows(key, parents)) {
-                String commands = adviceToMoveChildrenFirst(id, parents, condition);
                 throw new UncopiedChildRowsException(
-                        commands.isEmpty() ? Reason.LOSES_DATA : Reason.UNCOPIED_CHILD_ROWS,
-                        "the foreign key " + key.name() + " would delete rows of "
-                                + child.displayName() + " without a copy. "
-                                + (commands.isEmpty()
-                                        ? "Moving the children first is not possible, because the condition depends on them, or the foreign"
-                                                + " keys form a cycle. Copy each table in a job of its own, with INSERT … SELECT, and then delete"
-                                        : commands),
-                        key.child());
+                        "the foreign key " + key.name() + " would delete rows of " + child.displayName()
+                                + " without a copy. ",
+                        key.child(),
+                        findMovesOfChildren(id, parents, condition));
             }
         }
         return cascades;
@@ -195,39 +190,24 @@ final class ArchiveMoveCheck {
                 + parents.from() + " WHERE (" + parents.where() + ")";
     }
 
-    /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. Empty if there are no such commands. */
-    private String adviceToMoveChildrenFirst(TableId table, Parents parents, SqlTemplate condition)
+    /** Returns the moves of the child rows, deepest table first; none if the children cannot be moved first. */
+    private List<ChildMove> findMovesOfChildren(TableId table, Parents parents, SqlTemplate condition)
             throws SQLException {
-        Set<String> children = new LinkedHashSet<>();
-        List<String> moves = new ArrayList<>();
+        List<ChildMove> moves = new ArrayList<>();
         ExpressionEffects effects = ExpressionEffects.of(catalog, condition);
         boolean isPossible = !effects.isRandom()
                 && effects.unknowns().isEmpty()
-                && suggestChildArchiveCommands(table.name(), parents, new HashSet<>(Set.of(table)), children, moves);
-        for (String name : children) {
-            TableId child = catalog.resolveExisting(name);
+                && addMovesOfChildren(table.name(), parents, new HashSet<>(Set.of(table)), moves);
+        for (ChildMove move : moves) {
+            TableId child = catalog.resolveExisting(move.table());
             isPossible &=
                     effects.reads().stream().noneMatch(read -> read.table().sharesRowsWith(child));
         }
-        if (!isPossible) {
-            return "";
-        }
-        List<String> lines = new ArrayList<>();
-        for (String child : children) {
-            String like = isPostgres ? " (LIKE " + child + ");" : " LIKE " + child + ";";
-            lines.add("CREATE TABLE IF NOT EXISTS " + archiveTableName(child) + like);
-        }
-        lines.add("and then, each with the same --database:");
-        lines.addAll(moves);
-        return "Move the children first. Execute this in the database:\n" + String.join("\n", lines);
+        return isPossible ? moves : List.of();
     }
 
-    /**
-     * Appends a move command for each child table that has affected rows. Returns false if the foreign keys form a
-     * cycle.
-     */
-    private boolean suggestChildArchiveCommands(
-            String table, Parents parents, Set<TableId> path, Set<String> children, List<String> moves)
+    /** Adds a move for each child table that has affected rows. Returns false if the foreign keys form a cycle. */
+    private boolean addMovesOfChildren(String table, Parents parents, Set<TableId> path, List<ChildMove> moves)
             throws SQLException {
         for (ForeignKey key : cascadingForeignKeys(table)) {
             if (!hasChildRows(key, parents)) {
@@ -236,23 +216,14 @@ final class ArchiveMoveCheck {
             String child = key.child();
             String ofParents = "(" + String.join(", ", key.columns()) + ") IN (" + selectParentsSql(key, parents) + ")";
             if (!path.add(catalog.resolveExisting(child))
-                    || !suggestChildArchiveCommands(child, new Parents(child, "", ofParents), path, children, moves)) {
+                    || !addMovesOfChildren(child, new Parents(child, "", ofParents), path, moves)) {
                 return false;
             }
             path.remove(catalog.resolveExisting(child));
-            children.add(child);
-            moves.add("freno change --delete-from " + shellQuote(child) + " --move-to "
-                    + shellQuote(archiveTableName(child)) + " --where " + shellQuote(ofParents));
+            // MySQL's LIKE keeps a generated column, which accepts no value. PostgreSQL's makes it an ordinary one.
+            moves.add(new ChildMove(
+                    child, ofParents, isPostgres ? List.of() : dialect.writableColumns(connection, child), isPostgres));
         }
         return true;
-    }
-
-    /** Proposes a name for a table's archive, such as {@code old_items} for {@code items}, in the same schema. */
-    private static String archiveTableName(String table) {
-        return table.replaceFirst("((?:[`\"])(?=[^`\"]*[`\"]$)|(?=[^.`\"]+$))", "$1old_");
-    }
-
-    private static String shellQuote(String argument) {
-        return argument.matches("[\\w.]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -40,7 +40,7 @@ record Planning(
                         RefusedException.Reason.UNSUPPORTED_SYNTAX,
                         "freno selects the rows of a chunk by the text in " + column + ", but this session can alter"
                                 + " text on its way to the server. Use SET NAMES utf8mb4, and an sql_mode without"
-                                + " EMPTY_STRING_IS_NULL");
+                                + " EMPTY_STRING_IS_NULL. If that mode was on, write NULL for each '' in the statements");
             }
         }
     }

@@ -35,7 +35,8 @@ final class TriggerCheck {
                         "the rule " + trigger.name()
                                 + " has a query, or an action that is not limited to one OLD or NEW row. It would"
                                 + " run once for each chunk, and see the changes of earlier chunks. Replace the rule by a"
-                                + " row-level trigger, or disable it during the job with ALTER TABLE … DISABLE RULE");
+                                + " row-level trigger. If you do not want its action for these rows, you can instead disable it during the job"
+                                + " with ALTER TABLE … DISABLE RULE");
             }
             if (syntax.isPostgres
                     && trigger.kind() == Routine.Kind.OTHER_TRIGGER

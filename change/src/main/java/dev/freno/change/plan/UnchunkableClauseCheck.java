@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnchunkableClauseCheck {
     private static final String DIFFERS = " would return something else for a chunk than for the whole table";
-    private static final String OMITS = " would leave out rows of the chunk. Remove it";
+    private static final String OMITS =
+            " would leave out rows of the chunk. Remove it only if all matching rows are meant. Otherwise, first write the"
+                    + " keys of the rows into a table of their own, and use that table";
 
     private final SqlTemplate sql;
     private final SqlStatement statement;
@@ -141,7 +143,9 @@ final class UnchunkableClauseCheck {
                 Reason.NOT_LIMITED_TO_CHUNK,
                 isWhole
                         ? "this would change rows outside of the chunk"
-                        : "only one part of a statement can be split, so this part would change rows outside of the chunk, again in each chunk. Make it a statement of its own: "
+                        : "only one part of a statement can be split, so this part would change rows outside of the chunk, again in each chunk."
+                                + " All parts see the tables as they were at the start, so a part that reads a table must run before the part that changes it."
+                                + " Make it a statement of its own: "
                                 + text.substring(0, Math.min(text.length(), 100)),
                 sql);
     }
@@ -152,7 +156,7 @@ final class UnchunkableClauseCheck {
         }
         refuseLimit(limit);
         if (orderBy != null && !isOrderOfKey(change, List.of(), orderBy)) {
-            throw refusal("ORDER BY would sort only within each chunk. Remove it");
+            throw refusal("ORDER BY would sort only within each chunk. Remove it if the order does not matter");
         }
     }
 

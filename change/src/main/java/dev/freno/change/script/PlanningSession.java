@@ -1,11 +1,13 @@
 package dev.freno.change.script;
 
+import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.sql.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -30,6 +32,17 @@ final class PlanningSession implements AutoCloseable {
     /** Returns another session, without settings. */
     PlanningSession newSession() {
         return new PlanningSession(sessions);
+    }
+
+    /** Returns the quoted columns of a table's key, as a new session with these settings finds it; none without a key. */
+    List<String> findKey(List<SqlTemplate> earlierSettings, String table) throws SQLException {
+        try (PlanningSession own = newSession()) {
+            own.applySettings(earlierSettings.stream()
+                    .filter(setting ->
+                            SessionSettings.assignedUserVariables(setting).isEmpty())
+                    .toList());
+            return UniqueKeyFinder.findColumns(own.connection(), Dialect.of(own.connection()), table);
+        }
     }
 
     Connection connection() throws SQLException {

@@ -94,7 +94,6 @@ final class ScriptCheck {
 
     private @Nullable RefusalReason findObjection(int index) throws SQLException {
         SqlTemplate statement = script.statements().get(index);
-        String client = statement.isPostgres() ? "psql" : "mysql";
         return switch (kinds.get(index)) {
             case BEGIN, COMMIT, MAINTENANCE -> null;
             case SETTING -> SessionSettings.checkSetting(statement);
@@ -115,20 +114,35 @@ final class ScriptCheck {
             case NEEDLESS -> new RefusalReason("freno paces and reports its work itself, so this is not needed", "");
             case ROLLBACK ->
                 new RefusalReason("freno commits each chunk, so it cannot roll a script back. Use --dry-run", null);
-            case OTHER ->
-                new RefusalReason(
-                        statement.tokenEquals(0, "\\") || statement.tokenEquals(0, "SOURCE")
-                                ? "this is a command of " + client + ", and freno executes only SQL. Remove it"
-                                : "freno executes only DELETE, UPDATE, INSERT … SELECT, SELECT, SET, ANALYZE and VACUUM."
-                                        + " Check the spelling, or run this with " + client,
-                        null);
+            case OTHER -> new RefusalReason(explainOtherStatement(statement), null);
         };
+    }
+
+    /** Never advises to just remove the statement, which may fill a table that a later {@code NOT IN} reads. */
+    private static String explainOtherStatement(SqlTemplate statement) {
+        String client = statement.isPostgres() ? "psql" : "mysql";
+        String text = statement.toString();
+        if (!text.matches("(?is)(\\\\|source\\b).*")) {
+            return "freno executes only DELETE, UPDATE, INSERT … SELECT, SELECT, SET, ANALYZE and VACUUM. Check the"
+                    + " spelling. " + StatementKind.describeHowToRunInPlace(statement);
+        }
+        String cause = "this is a command of " + client + ", and freno executes only SQL. ";
+        if (text.matches("(?is)(source|\\\\(\\.|ir?|include(_relative)?))\\s.*")) {
+            return cause + "Write the statements of that file in its place";
+        }
+        if (text.matches("(?is)\\\\(c|connect|r|u)\\s.*")) {
+            return cause + "Run the statements after it as a command of their own, with that database in --database";
+        }
+        return cause
+                + "Remove it only if no later statement depends on it. Otherwise, write its result into the script";
     }
 
     private @Nullable RefusalReason checkQuery(int index) throws SQLException {
         boolean locksRows = parse(index).descendants(Query.class).stream().anyMatch(query -> query.locking() != null);
         return locksRows
-                ? new RefusalReason("freno cannot keep rows locked, because it commits each chunk. Remove this", null)
+                ? new RefusalReason(
+                        "freno cannot keep rows locked, because it commits each chunk. Remove the clause that locks them",
+                        null)
                 : StatementSafetyChecks.checkSessionState(script.statements().get(index));
     }
 
@@ -143,7 +157,10 @@ final class ScriptCheck {
                 && delete.where() == null
                 && delete.targets().get(0).alias() != null
                 && delete.limit() == null;
-        RefusalReason objection = StatementSafetyChecks.checkDataChange(CteInliner.inline(statement));
+        RefusalReason objection = StatementSafetyChecks.checkDataChange(
+                CteInliner.inline(statement),
+                script.after(index),
+                table -> session.findKey(findSettingsBefore(index), table));
         // The suggested replacement has its WITH queries inlined, which could hide a misspelt column from the server.
         if (lacksWhere || (objection != null && !parsed.descendants(With.class).isEmpty())) {
             askServer(index);
@@ -180,12 +197,16 @@ final class ScriptCheck {
             return;
         }
         try (PlanningSession own = session.newSession()) {
-            own.applySettings(IntStream.range(0, index)
-                    .filter(i -> kinds.get(i) == StatementKind.SETTING)
-                    .mapToObj(script.statements()::get)
-                    .filter(setting -> SessionSettings.checkSetting(setting) == null)
-                    .toList());
+            own.applySettings(findSettingsBefore(index));
             ServerCheck.requireValid(own.connection(), script, index);
         }
+    }
+
+    private List<SqlTemplate> findSettingsBefore(int index) {
+        return IntStream.range(0, index)
+                .filter(i -> kinds.get(i) == StatementKind.SETTING)
+                .mapToObj(script.statements()::get)
+                .filter(setting -> SessionSettings.checkSetting(setting) == null)
+                .toList();
     }
 }

@@ -278,7 +278,7 @@ final class ScriptPlanner {
             // Moving these parent rows would delete child rows by a cascade, without a copy. Accept the move anyway if
             // an earlier statement of the script deletes from the child table. The job checks again when it starts.
             if (!purgedTables.contains(unqualifiedName(children.childTable()))) {
-                throw children;
+                throw hasSettingOrChangeBefore(start) ? children.afterOtherStatements() : children;
             }
         } catch (RefusedException refused) {
             List<String> alternative = splitter.suggestAlternative(last);
@@ -307,6 +307,11 @@ final class ScriptPlanner {
                             purgedTables.add(unqualifiedName(target.name().text())));
         }
         addJob(Objects.requireNonNull(task), plan, hashStatementsUpTo(end), statements.subList(start, end), warnings);
+    }
+
+    private boolean hasSettingOrChangeBefore(int index) {
+        return kinds.subList(0, index).stream()
+                .anyMatch(kind -> kind == StatementKind.SETTING || kind == StatementKind.CHANGE);
     }
 
     private void checkTextAsWritten(int start, int end) throws SQLException {
@@ -375,6 +380,9 @@ final class ScriptPlanner {
             String identity = isAsGiven ? "" : hashStatementsUpTo(statements.size()) + " " + input.table();
             addJob(plan.job(), plan, identity, changes, warnings(plan, last));
         } catch (RefusedException refused) {
+            if (refused instanceof UncopiedChildRowsException children && hasSettingOrChangeBefore(first)) {
+                throw children.afterOtherStatements();
+            }
             throw new RefusedException(refused.reason(), refused.explanation(), plain);
         } catch (SQLException refused) {
             // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
@@ -406,7 +414,7 @@ final class ScriptPlanner {
     /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
     private List<String> warnings(ChangePlan plan, SqlTemplate plain) throws SQLException {
         List<String> warnings = new ArrayList<>(ChunkCostProbe.findWarnings(connection(), plan));
-        if (StatementSafetyChecks.containsBatchLimit(plain)) {
+        if (BatchLimit.findIn(plain) != null) {
             warnings.add("the LIMIT applies to the whole job, which ends after that many rows. If it is left from a"
                     + " loop, remove it");
         }

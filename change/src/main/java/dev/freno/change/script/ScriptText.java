@@ -133,6 +133,11 @@ record ScriptText(List<SqlTemplate> written, List<SqlTemplate> statements, boole
         return written.get(statement).lineOf(Integer.MAX_VALUE);
     }
 
+    /** Returns the statements that follow a statement. */
+    List<SqlTemplate> after(int statement) {
+        return statements.subList(statement + 1, statements.size());
+    }
+
     List<String> texts() {
         return statements.stream().map(SqlTemplate::toString).toList();
     }

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -117,7 +118,7 @@ final class SessionSettings {
                 : List.<Span>of()) {
             String name = systemVariableName(setting, item);
             if (SET_BY_FRENO.contains(name)
-                    || (setting.containsKeyword(Set.of("ISOLATION")) && !setting.containsKeyword(Set.of("ONLY")))) {
+                    || (setsIsolationLevel(setting) && !setting.containsKeyword(Set.of("ONLY")))) {
                 return new RefusalReason(
                         "a script cannot set timeouts or the isolation level, because freno manages the transaction of"
                                 + " each chunk: see --lock-timeout and --chunk-time",
@@ -147,6 +148,11 @@ final class SessionSettings {
         return StatementSafetyChecks.checkSessionState(setting);
     }
 
+    private static boolean setsIsolationLevel(SqlTemplate setting) {
+        List<String> words = setting.normalizedTokens(0, setting.tokens.size());
+        return Collections.indexOfSubList(words, List.of("ISOLATION", "LEVEL")) >= 0;
+    }
+
     /** Returns whether an assignment may read a table, or reads a user variable that the same statement assigns. */
     private static boolean hasChangingValue(SqlTemplate setting, Span item) {
         List<String> assigned = assignedUserVariables(setting);
@@ -161,7 +167,7 @@ final class SessionSettings {
 
     private static String removeAssignmentFromSet(SqlTemplate setting, Span item) {
         List<Span> items = splitAssignments(setting);
-        return items.size() == 1 || setting.containsKeyword(Set.of("ISOLATION"))
+        return items.size() == 1 || setsIsolationLevel(setting)
                 ? ""
                 : item.equals(items.get(0))
                         ? setting.replaceTokens(item.start(), item.end() + 1, "")

@@ -66,7 +66,8 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
             throw new RefusedException(
                     Reason.UNKNOWN_EFFECTS,
                     "freno runs a query only if it certainly changes nothing, but this one uses a function or view that"
-                            + " may. Remove it, and run it with " + (query.isPostgres() ? "psql" : "mysql"));
+                            + " may. If it changes a setting, write SET in its place. "
+                            + StatementKind.describeHowToRunInPlace(query));
         }
     }
 

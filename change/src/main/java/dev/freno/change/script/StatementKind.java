@@ -74,6 +74,10 @@ enum StatementKind {
             + "|SELECT (ROW_COUNT|FOUND_ROWS) ?\\(\\)( AS)?( [^ ,]++| '[^']*+')?|DELIMITER ;"
             + "|\\\\(timing|x|pset|set ON_ERROR_STOP|set ECHO|echo)( [^\\\\]*+)?");
 
+    /** Matches a statement that fills a table from a file, or writes one, unless the data follows in the script. */
+    private static final Pattern TRANSFERS_FILE =
+            Pattern.compile("(?is)(\\\\copy|COPY|LOAD (DATA|XML))\\b(?!.*\\bSTDIN\\b).*");
+
     /** Classifies a statement whose whitespace is collapsed. */
     static StatementKind of(SqlTemplate statement) {
         String text = statement.toString();
@@ -85,6 +89,9 @@ enum StatementKind {
         }
         if (PAUSES_OR_PRINTS.matcher(text).matches()) {
             return NEEDLESS;
+        }
+        if (TRANSFERS_FILE.matcher(text).matches()) {
+            return FOR_CLIENT;
         }
         if (SessionSettings.isSessionSettingStatement(statement)) {
             return SETTING;
@@ -164,6 +171,13 @@ enum StatementKind {
                         && !isName
                 ? at
                 : -1;
+    }
+
+    /** Returns the advice for a statement that only the database's client can run, and on which later ones may depend. */
+    static String describeHowToRunInPlace(SqlTemplate statement) {
+        return "Otherwise, divide the script here, and run this statement with "
+                + (statement.isPostgres() ? "psql" : "mysql")
+                + " between the two parts, because later statements may depend on it";
     }
 
     /** Returns whether freno executes such a statement between its jobs. */

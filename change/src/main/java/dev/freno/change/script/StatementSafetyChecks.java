@@ -1,18 +1,12 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.syntax.ColumnEquality;
 import dev.freno.change.syntax.Expression;
-import dev.freno.change.syntax.FromItem;
-import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.Query;
-import dev.freno.change.syntax.QueryBody;
-import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowChange;
-import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlStatement;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +25,13 @@ final class StatementSafetyChecks {
 
     private StatementSafetyChecks() {}
 
-    /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
-    static @Nullable RefusalReason checkDataChange(SqlTemplate statement) {
-
+    /**
+     * Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null.
+     *
+     * @param later the statements that follow in the script
+     */
+    static @Nullable RefusalReason checkDataChange(
+            SqlTemplate statement, List<SqlTemplate> later, BatchLimit.KeyFinder keys) throws SQLException {
         if (numbersRowsInOrder(statement)) {
             return new RefusalReason(
                     "freno chooses the order of the chunks, so the rows would not get their numbers in the order of"
@@ -41,13 +39,16 @@ final class StatementSafetyChecks {
                             + " the numbers into a table of their own",
                     null);
         }
-        for (SqlStatement query : statement.tree().descendants(SqlStatement.class)) {
-            if (hasBatchLimit(query)) {
-                return new RefusalReason(
-                        "a statement with LIMIT is usually the body of a loop. freno is that loop: it changes all rows"
-                                + " that match, and chooses the size of the chunks",
-                        withoutLimit(query));
-            }
+        if (statement.tree() instanceof SqlStatement.Update update && mayNeedOrder(update)) {
+            return new RefusalReason(
+                    "freno chooses the order of the chunks, but this ORDER BY can decide whether new values collide in a"
+                            + " unique key. Remove it if no unique key has an updated column. Otherwise, first move the"
+                            + " values to an unused range with an UPDATE of its own",
+                    null);
+        }
+        BatchLimit limit = BatchLimit.findIn(statement);
+        if (limit != null) {
+            return limit.refuse(later, keys);
         }
         for (RowChange change : statement.tree().descendants(RowChange.class)) {
             RefusalReason objection = checkDeleteOrUpdate(change);
@@ -67,8 +68,19 @@ final class StatementSafetyChecks {
                                 || (statement.tokenEquals(i, "VALUE") && statement.tokenEquals(i + 1, "FOR")));
     }
 
-    static boolean containsBatchLimit(SqlTemplate statement) {
-        return statement.tree().descendants(SqlStatement.class).stream().anyMatch(StatementSafetyChecks::hasBatchLimit);
+    /**
+     * Recognises {@code SET place = place + 1 ORDER BY place DESC}, which would fail halfway in another order, and
+     * {@code UPDATE IGNORE}, which would skip other rows.
+     */
+    private static boolean mayNeedOrder(SqlStatement.Update update) {
+        Query.OrderBy orderBy = update.orderBy();
+        if (orderBy == null) {
+            return false;
+        }
+        Set<String> shifted = BatchLimit.findAssignedColumns(update);
+        shifted.retainAll(BatchLimit.findNames(update.assignments()));
+        return update.modifiers().contains(SqlStatement.Modifier.IGNORE)
+                || BatchLimit.findNames(List.of(orderBy)).stream().anyMatch(shifted::contains);
     }
 
     private static @Nullable RefusalReason checkDeleteOrUpdate(RowChange change) {
@@ -84,15 +96,23 @@ final class StatementSafetyChecks {
                     "freno chooses the order of the chunks, so it cannot honour ORDER BY",
                     sql.replaceTokens(afterWhere, endBeforeReturning(change), ""));
         }
-        if (sql.tokenEquals(afterWhere, "RETURNING") && change.equals(sql.tree())) {
-            return new RefusalReason(
-                    "freno does not print the rows of RETURNING. If you need them, copy them to a table first",
-                    sql.replaceTokens(afterWhere, change.span().end(), ""));
+        if (change.returning().isEmpty() || !change.equals(sql.tree())) {
+            return null;
         }
-        return null;
+        boolean callsFunction = change.returning().stream()
+                .flatMap(item -> item.descendants(Expression.class).stream())
+                .anyMatch(value -> !value.calls().isEmpty());
+        return callsFunction
+                ? new RefusalReason(
+                        "freno does not evaluate RETURNING. Remove that clause if its functions only compute a value. If"
+                                + " one has an effect, as lo_unlink() and pg_notify() do, first call it from a trigger instead",
+                        null)
+                : new RefusalReason(
+                        "freno does not print the rows of RETURNING. If you need them, copy them to a table first",
+                        sql.replaceTokens(afterWhere, change.span().end(), ""));
     }
 
-    private static int endBeforeReturning(RowChange change) {
+    static int endBeforeReturning(RowChange change) {
         return change.returning().isEmpty()
                 ? change.span().end()
                 : change.returning().get(0).span().start() - 1;
@@ -113,91 +133,5 @@ final class StatementSafetyChecks {
             }
         }
         return null;
-    }
-
-    /**
-     * Returns whether a query has a {@code LIMIT} on the rows to change, as the body of a manual batching loop does. A
-     * {@code LIMIT} that selects the rows to keep does not count: one with an offset, one inside {@code NOT IN} or an
-     * outer join, or one in a scalar subquery.
-     */
-    private static boolean hasBatchLimit(SqlStatement part) {
-        if (part instanceof RowChange change) {
-            return isLimitWithoutOffset(change.limit());
-        }
-        if (!(part instanceof Query query) || !isLimitWithoutOffset(query.limit())) {
-            return false;
-        }
-        Select select = findSelectBesideLimit(query);
-        return select != null && selectsRowsToChange(query.span().source(), select.verbIndex());
-    }
-
-    private static boolean isLimitWithoutOffset(Query.@Nullable Limit limit) {
-        return limit != null && !limit.hasOffset();
-    }
-
-    /** Returns the {@code SELECT} of a query, or the first one of its {@code UNION} that is not in parentheses. */
-    private static @Nullable Select findSelectBesideLimit(Query query) {
-        List<QueryBody> parts =
-                query.body() instanceof QueryBody.SetOperation union ? union.operands() : List.of(query.body());
-        return parts.stream()
-                .filter(Select.class::isInstance)
-                .map(Select.class::cast)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static boolean selectsRowsToChange(SqlTemplate sql, int verb) {
-        int open = sql.tokens.get(verb).group();
-        int outerVerb = open < 0 ? -1 : sql.enclosingQueryStart(open);
-        if (!sql.tokenEquals(verb, "SELECT") || open < 0 || sql.isKeyword(outerVerb, Set.of("INSERT", "REPLACE"))) {
-            return true;
-        }
-        RowSelection outer = sql.tree().descendants(RowSelection.class).stream()
-                .filter(query -> query.verbIndex() == outerVerb)
-                .findFirst()
-                .orElse(null);
-        if (outer == null) {
-            return false; // The subquery belongs to a MERGE, or to a WITH clause that could not be inlined.
-        }
-        int before = open - 1;
-        while (sql.tokenEquals(before, "(") || sql.tokenEquals(before, "ARRAY")) {
-            before--;
-        }
-        boolean isMembership = (sql.tokenEquals(before, "IN") && !sql.tokenEquals(before - 1, "NOT"))
-                || (sql.tokenEquals(before, "ANY") && sql.tokenEquals(before - 1, "="));
-        boolean isRequired = outer.whereTerms().stream()
-                .map(Expression::span)
-                .anyMatch(part -> part.start() < open && open < part.end() && !sql.tokenEquals(part.start(), "NOT"));
-        boolean isJoined = outer.fromItems().stream()
-                .anyMatch(item -> item.span().start() == open
-                        && item.isInnerJoined()
-                        && (outer.fromItems().size() == 1
-                                || !item.using().isEmpty()
-                                || isJoinedByEquality(outer, item)));
-        return ((isMembership && isRequired) || isJoined) && selectsRowsToChange(sql, outerVerb);
-    }
-
-    private static boolean isJoinedByEquality(RowSelection outer, FromItem item) {
-        return ColumnEquality.findFor(outer, item).stream()
-                .anyMatch(equality -> equality.left().size() == 1 || equality.startsAt(item));
-    }
-
-    /**
-     * Removes a batching loop's {@code LIMIT} from a query, along with {@code ORDER BY} and
-     * {@code FOR UPDATE SKIP LOCKED}.
-     */
-    private static String withoutLimit(SqlStatement part) {
-        SqlTemplate sql = part.span().source();
-        if (part instanceof RowChange change) {
-            return sql.replaceTokens(change.whereClause().end(), endBeforeReturning(change), "");
-        }
-        Query query = (Query) part;
-        // Keep the ORDER BY that determines the row which DISTINCT ON returns.
-        boolean needsOrder = !Objects.requireNonNull(findSelectBesideLimit(query))
-                .distinctOn()
-                .isEmpty();
-        Query.OrderBy orderBy = query.orderBy();
-        Node kept = needsOrder && orderBy != null ? orderBy : query.body();
-        return sql.replaceTokens(kept.span().end(), query.span().end(), "");
     }
 }

@@ -120,7 +120,7 @@ final class StepPlanner {
             }
             case BEGIN, NEEDLESS -> {}
             case LOCK -> notes.add("The steps leave out the lock, so other sessions can use the table meanwhile.");
-            case CHANGE -> add(!changesTemporaryTable(statement), statement);
+            case CHANGE -> add(!changesTemporaryTable(statement) && !copiesLimitedRows(index), statement);
             case QUERY, MAINTENANCE ->
                 add(!steps.isEmpty() && steps.get(steps.size() - 1).isForFreno() && !mustBeginStep, statement);
             case TEMPORARY_TABLE -> {
@@ -141,6 +141,15 @@ final class StepPlanner {
             }
         }
         return true;
+    }
+
+    private boolean copiesLimitedRows(int index) throws SQLException {
+        BatchLimit limit =
+                BatchLimit.findIn(CteInliner.inline(script.statements().get(index)));
+        return limit != null
+                && limit.needsClient(
+                        script.after(index),
+                        table -> session.findKey(settingsSoFar().toList(), table));
     }
 
     private void noteHowToReplaceLoop(SqlTemplate procedure) {
@@ -235,9 +244,13 @@ final class StepPlanner {
         return true;
     }
 
+    private Stream<SqlTemplate> settingsSoFar() {
+        return Stream.concat(earlierSettings.stream(), pendingSettings.stream());
+    }
+
     private boolean tableExists(String name) throws SQLException {
         try (PlanningSession own = session.newSession()) {
-            own.applySettings(Stream.concat(earlierSettings.stream(), pendingSettings.stream())
+            own.applySettings(settingsSoFar()
                     .filter(setting ->
                             SessionSettings.assignedUserVariables(setting).isEmpty())
                     .toList());

@@ -106,7 +106,7 @@ final class StepPrinter {
                 && statement.tokenEquals(0, "SET")
                 && statement.tokenEquals(1, "LOCAL");
         return (isLocal ? statement.replaceTokens(1, 2, "") : statement.toString())
-                + (statement.tokenEquals(0, "DELIMITER") ? "" : ";");
+                + (statement.tokenEquals(0, "DELIMITER") || statement.toString().startsWith("\\") ? "" : ";");
     }
 
     /** Prints only the settings and the statements that differ from the script, and names the lines of the others. */

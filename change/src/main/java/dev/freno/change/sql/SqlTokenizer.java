@@ -308,7 +308,8 @@ public final class SqlTokenizer {
             throw new RefusedException(
                     Reason.UNSUPPORTED_SYNTAX,
                     "line " + lineAt(sql, start) + ": the server runs an executable comment (/*! … */) or skips it,"
-                            + " depending on its version. Remove it, or write its content without the comment: "
+                            + " depending on its version. If your server runs it, write its content without the comment."
+                            + " Otherwise, remove it: "
                             + quote(sql, start));
         }
         int depth = 1;

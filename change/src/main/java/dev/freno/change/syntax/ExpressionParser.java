@@ -368,7 +368,10 @@ final class ExpressionParser {
                     Reason.NEEDS_ALL_ROWS, "a variable that := changes would have another value in each chunk");
         }
         if (!in.isPostgres && (in.isAt("ROWNUM", "(") || (in.isAt("ROWNUM") && in.sql.syntax.isOracleMode))) {
-            throw in.refusal(Reason.NEEDS_ALL_ROWS, "ROWNUM would begin at 1 in each chunk. Remove it");
+            throw in.refusal(
+                    Reason.NEEDS_ALL_ROWS,
+                    "ROWNUM would begin at 1 in each chunk. Remove it only if all matching rows are meant. Otherwise, first write"
+                            + " the keys of the rows into a table of their own, and use that table");
         }
     }
 

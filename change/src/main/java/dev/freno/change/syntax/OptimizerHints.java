@@ -43,7 +43,8 @@ public final class OptimizerHints {
                     throw new RefusedException(
                             Reason.UNSUPPORTED_SYNTAX,
                             "line " + statement.lineOf(0) + ": freno cannot pass the optimizer hint " + name
-                                    + " on to the chunks. Remove it; to set a variable, put SET before the statement");
+                                    + " on to the chunks. Remove it. If it sets a variable, set that variable before the statement,"
+                                    + " and set it back afterwards");
                 }
             }
         }

@@ -364,6 +364,76 @@ abstract class ScriptContract {
         assertThat(Dialect.of(connection).hasTable(connection, "few")).isFalse();
     }
 
+    /** Regression: freno suggested the copy without its LIMIT, so the DELETE kept all rows. */
+    @Test
+    void limitThatSelectsTheRowsToKeepStaysInTheSteps() throws SQLException {
+        String script = "INSERT INTO totals SELECT id, total FROM orders WHERE total > 9 ORDER BY total, id LIMIT 30;"
+                + " DELETE FROM orders WHERE id NOT IN (SELECT id FROM totals)";
+
+        assertStepsWork(script, script.split(";", -1));
+    }
+
+    @Test
+    void loopThatCopiesAndDeletesABatchBecomesAMove() throws SQLException {
+        String move =
+                "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50%1$s; DELETE FROM orders WHERE total < 50%1$s";
+
+        assertAdviceWorks(scriptTask(move.formatted(" ORDER BY id LIMIT 10")), "body of a loop", move.formatted(""));
+    }
+
+    /** Regression: freno advised to remove the line, and the DELETE then found the table empty and deleted all rows. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "\\copy totals FROM 'keep.csv' CSV | Step 2, in a shell",
+                "LOAD DATA INFILE 'keep.csv' INTO TABLE totals; | Step 2, in a shell",
+                "\\i keep.sql | statements of that file in its place",
+                "source keep.sql; | statements of that file in its place",
+                "\\c other | with that database in --database",
+                "\\gexec | only if no later statement depends on it",
+                "HANDLER totals OPEN; | between the two parts",
+            })
+    void lineOnWhichALaterStatementMayDependIsNotJustRemoved(String line, String advice) {
+        assertNoAdvice(line + "\nDELETE FROM orders WHERE id NOT IN (SELECT id FROM totals)", advice);
+    }
+
+    @Test
+    void clauseWithAnEffectIsNotRemovedByTheSuggestion() {
+        assertNoAdvice("UPDATE orders SET total = total + 1 WHERE true ORDER BY total DESC", "collide in a unique key");
+        assertNoAdvice("DELETE FROM orders WHERE id > 9 RETURNING release_note(note)", "does not evaluate RETURNING");
+    }
+
+    /** Regression: freno took the word for SET TRANSACTION ISOLATION LEVEL, and advised to remove the statement. */
+    @Test
+    void variableMayBeNamedIsolation() throws SQLException {
+        assertSameAsPlain(
+                isPostgres()
+                        ? "SET app.isolation = '9'; DELETE FROM orders WHERE id > current_setting('app.isolation')::int"
+                        : "SET @isolation = 9; DELETE FROM orders WHERE id > @isolation");
+    }
+
+    /** Regression: the printed command ran before the script had filled totals, and so moved the children of all orders. */
+    @Test
+    void childrenOfAMoveLaterInAScriptAreMovedInThatPlace() throws SQLException {
+        executeSql(
+                "CREATE TABLE remarks (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE)",
+                "INSERT INTO remarks SELECT id, id FROM orders");
+        try {
+            String fill = "INSERT INTO totals SELECT id, total FROM orders WHERE id <= 150";
+            String rows = " FROM orders WHERE id NOT IN (SELECT id FROM totals);";
+            String move = "INSERT INTO old_orders SELECT *" + rows + " DELETE" + rows;
+            String[] advice = refusalOf(scriptTask(fill, move)).getMessage().split("\n", 4);
+            executeSql(advice[1]);
+            run(scriptTask(fill, advice[3], move));
+
+            assertThat(List.of(countRows("old_orders"), countRows("old_remarks"), countRows("remarks")))
+                    .containsExactly(50L, 50L, 150L);
+        } finally {
+            executeSql("DROP TABLE remarks");
+        }
+    }
+
     @Test
     void temporaryTableThatHidesARealTableGetsNoSteps() {
         assertThat(
@@ -491,7 +561,15 @@ abstract class ScriptContract {
             delimiter = '|',
             value = {
                 "DELETE FROM items; UPDATE orders SET total = 0 | WHERE true | DELETE FROM items; UPDATE orders SET total = 0",
-                "DELETE FROM orders ORDER BY id LIMIT 10 | no WHERE | DELETE FROM orders",
+                "DELETE FROM orders LIMIT 10 | no WHERE | DELETE FROM orders",
+                "DELETE FROM orders ORDER BY id LIMIT 10 | does not guess | DELETE FROM orders WHERE id <= 10",
+                "DELETE FROM orders WHERE total = 7 ORDER BY id DESC LIMIT 1 | does not guess | DELETE FROM orders WHERE id = 101",
+                "UPDATE orders SET note = 'won' WHERE customer = 3 ORDER BY total, id LIMIT 2"
+                        + " | does not guess | UPDATE orders SET note = 'won' WHERE id IN (3, 43)",
+                "UPDATE orders SET note = 'x' WHERE id > 20 ORDER BY id LIMIT 5"
+                        + " | body of a loop | UPDATE orders SET note = 'x' WHERE id > 20",
+                "DELETE FROM items WHERE order_id IN (SELECT id FROM (SELECT id FROM orders WHERE total < 50 ORDER BY id"
+                        + " LIMIT 3) few) | OFFSET 0 | DELETE FROM items WHERE order_id IN (1, 2, 3)",
                 "DELETE FROM orders WHERE id IN (SELECT id FROM (SELECT id FROM orders WHERE total < 50 LIMIT 10) batch)"
                         + " | body of a loop | DELETE FROM orders WHERE total < 50",
                 "DELETE FROM orders WHERE total < 9 OR total > 90 AND {chunk}"

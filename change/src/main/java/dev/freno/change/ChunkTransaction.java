@@ -8,6 +8,7 @@ import dev.freno.change.cost.ChunkSql;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.SqlFailure;
@@ -74,7 +75,8 @@ final class ChunkTransaction {
     }
 
     /** Returns the rows that the transaction has to examine; null if none of the candidates matches. */
-    @Nullable ChunkRows narrow(ChunkRows candidates) throws SQLException {
+    @Nullable
+    ChunkRows narrow(ChunkRows candidates) throws SQLException {
         return filter.narrow(candidates, needsRepeatableRead);
     }
 
@@ -121,7 +123,8 @@ final class ChunkTransaction {
                     && ++foreignKeyViolations < MAX_FOREIGN_KEY_VIOLATIONS) {
                 throw new RepeatChunkException("another session may have added a child row", failed);
             }
-            throw TriggerConfirmation.addAdviceOnGroups(plan, failed);
+            throw ErrorLocation.attachChunkKeys(
+                    TriggerConfirmation.addAdviceOnGroups(plan, failed), plan.key(), request.rows());
         }
     }
 

@@ -15,6 +15,7 @@ import dev.freno.change.chunk.RepeatChunkException;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
@@ -173,11 +174,8 @@ final class DryRun {
         ChunkRows candidates = chunk.rows();
         if (candidates != null) {
             transactions.beginChunk(TransactionPurpose.CHANGE, writer.needsRepeatableRead());
-            ChunkWriter.Result result = TriggerConfirmation.writeChunk(
-                    transactions.connection(),
-                    plan,
-                    writer,
-                    new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
+            ChunkWriter.Result result =
+                    writeChunk(writer, new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
             transactions.rollback();
             changed += result.changed();
             tables = TableRowCount.sum(tables, result.tables());
@@ -185,6 +183,14 @@ final class DryRun {
         }
         rows += chunk.after().seen() - before.seen();
         return chunk.after();
+    }
+
+    private ChunkWriter.Result writeChunk(ChunkWriter writer, ChunkWriter.Request request) throws SQLException {
+        try {
+            return TriggerConfirmation.writeChunk(transactions.connection(), plan, writer, request);
+        } catch (SQLException failed) {
+            throw ErrorLocation.attachChunkKeys(failed, key, request.rows());
+        }
     }
 
     private List<String> queryPlanWarnings(Connection connection, JobPosition first) throws SQLException {

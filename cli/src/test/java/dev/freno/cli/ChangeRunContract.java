@@ -296,6 +296,26 @@ abstract class ChangeRunContract {
         }
     }
 
+    /** Regression: an error of the schema that freno did not know was retried for a minute, and named no keys. */
+    @Test
+    void permanentErrorEndsTheJobAtOnceAndNamesTheKeysOfItsChunk(@TempDir Path directory) throws SQLException {
+        boolean isPostgres = kind == TwinDatabases.ServerProduct.POSTGRESQL;
+        execute(
+                isPostgres
+                        ? "create function reject() returns trigger language plpgsql as"
+                                + " $$ begin raise 'is archived' using errcode = 'U0001'; end $$"
+                        : "create trigger reject before delete on orders for each row"
+                                + " signal sqlstate 'U0001' set message_text = 'is archived'");
+        if (isPostgres) {
+            execute("create trigger reject before delete on orders for each row execute function reject()");
+        }
+        try (FrenoProcess job = startChangeCommand(directory, "DELETE FROM orders WHERE total < 100")) {
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.out()).doesNotContain("retrying");
+            assertThat(job.err()).contains("is archived").containsPattern("in the chunk with .*id.* 4");
+        }
+    }
+
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
     void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {

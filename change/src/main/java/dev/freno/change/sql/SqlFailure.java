@@ -1,8 +1,6 @@
 package dev.freno.change.sql;
 
 import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
-import java.sql.SQLNonTransientException;
 import java.util.Set;
 
 /**
@@ -19,29 +17,12 @@ public record SqlFailure(Kind kind, SQLException cause) {
         SLOW,
         /** A transient error, such as a lost connection. Retried a limited number of times. */
         PASSING,
-        /** A permanent error, such as wrong SQL or a missing privilege. Not retried. */
+        /** Any error that is not known to pass, such as wrong SQL or a missing privilege. Not retried. */
         FINAL
     }
 
-    /**
-     * The SQLSTATE prefixes of errors that a retry cannot fix. PostgreSQL's driver has no exception classes for these
-     * errors. 53100 is a full disk, whose remaining space the job must not use up, and 45000 is a {@code SIGNAL} from a
-     * MySQL trigger.
-     */
-    private static final Set<String> PERMANENT_STATES =
-            Set.of("0A", "21", "22", "23", "28", "3D", "3F", "42", "45", "53100", "P0");
-
-    /** MySQL's error codes for a full disk and a full table. */
-    private static final Set<Integer> FULL_IN_MYSQL = Set.of(1021, 1114);
-
     /** MySQL's error code for {@code EXPLAIN} of a query on a view without the {@code SHOW VIEW} privilege. */
     public static final int NO_EXPLAIN_IN_MYSQL = 1345;
-
-    /** MySQL's error code for a trigger or function that changes a table which the calling statement uses. */
-    private static final int TABLE_IN_USE_BY_CALLER_IN_MYSQL = 1442;
-
-    /** MySQL's error codes for an exceeded connection limit, which is transient but has a syntax error's SQLSTATE. */
-    private static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1203, 1226);
 
     /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
     public static final String SERIALIZATION_FAILURE = "40001";
@@ -75,13 +56,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
         if (SLOW.contains(state) || code == SLOW_IN_MYSQL) {
             return Kind.SLOW;
         }
-        boolean isPermanent = PERMANENT_STATES.stream().anyMatch(state::startsWith)
-                || FULL_IN_MYSQL.contains(code)
-                || code == NO_EXPLAIN_IN_MYSQL
-                || code == TABLE_IN_USE_BY_CALLER_IN_MYSQL
-                || (cause instanceof SQLNonTransientException
-                        && !(cause instanceof SQLNonTransientConnectionException));
-        return isPermanent && !CONNECTION_LIMIT_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;
+        return PassingErrors.includes(cause) ? Kind.PASSING : Kind.FINAL;
     }
 
     /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */

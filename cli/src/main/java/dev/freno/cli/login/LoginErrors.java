@@ -1,5 +1,6 @@
 package dev.freno.cli.login;
 
+import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
@@ -75,6 +76,7 @@ final class LoginErrors {
                         url.server().host() + ": " + SqlFailure.of(attempt).message())
                 .distinct()
                 .forEach(lines::add);
+        ErrorLocation.describe(failure).ifPresent(lines::add);
         if (isPeerAuthenticationError(failure)) {
             lines.add("On the socket, the server accepts only the system user of that name. Run freno with sudo -u "
                     + url.user() + ", or connect by TCP with the host localhost");

@@ -88,6 +88,11 @@ class ChangePostgresIT {
     }
 
     @Test
+    void tutorialWorksAsWritten(@TempDir Path directory) throws Exception {
+        Tutorial.followOnPostgres(directory, lab.primary(), lab.rootUser());
+    }
+
+    @Test
     void jobWaitsWhileTheStandbysReplayIsPaused(@TempDir Path directory) {
         // Chunks of 1 ms have at most 100 rows, so the lag passes the limit long before the job reaches the last row.
         int rows = 60_000;

@@ -57,6 +57,11 @@ class ChangeScriptIT {
     }
 
     @Test
+    void tutorialWorksAsWritten() throws Exception {
+        Tutorial.followOnMariaDb(directory, server, lab.rootUser());
+    }
+
+    @Test
     void correctedScriptResumesWithoutRepeatingFinishedStatements() throws Exception {
         String script = "\uFEFF-- counts\r\nSET @step = 2;\r\nUPDATE t SET n = n + @step WHERE true;\r\n"
                 + "UPDATE t SET note = '%s' WHERE id <= 100;\r\n";

@@ -125,6 +125,9 @@ class DocumentedOutputTest {
     private static List<Sample> samples() throws IOException {
         List<Sample> samples = new ArrayList<>();
         for (DocumentedCommandsIT.Block block : DocumentedCommandsIT.blocks()) {
+            if (block.page().equals("tutorial.md")) {
+                continue; // Tutorial compares these with the output of real jobs.
+            }
             String text = block.text().stripIndent().strip() + "\n";
             if (block.language().equals("text")) {
                 samples.add(new Sample(block.page(), text.lines().findFirst().orElseThrow(), text));

@@ -22,10 +22,11 @@ record ManualPage(String chapter, String file, String label) {
     static final List<ManualPage> ALL = List.of(
             new ManualPage("Start", START, "What freno does"),
             new ManualPage("Start", "docs/installing.md", "Install"),
-            new ManualPage("Start", "docs/supported.md", "Supported databases"),
+            new ManualPage("Start", "docs/tutorial.md", "Ten-minute tutorial"),
             new ManualPage("Start", "docs/change.md", "Your first purge"),
             new ManualPage("Start", "docs/start.md", "Your first service"),
             new ManualPage("Start", "docs/rights.md", "Accounts and rights"),
+            new ManualPage("Start", "docs/supported.md", "Supported databases"),
             new ManualPage("Change rows", "docs/nightly-purge.md", "Purge each night"),
             new ManualPage("Change rows", "docs/backfill.md", "Backfill"),
             new ManualPage("Change rows", "docs/duplicates.md", "Remove duplicates"),

@@ -113,6 +113,9 @@ public final class ChangeJob implements AutoCloseable {
     /** Executes the job's chunks; null until this run has found its start position. */
     private @Nullable ChunkExecutor chunks;
 
+    /** Where the job was when an unknown trigger made a key list necessary; null unless that list is yet to be read. */
+    private @Nullable JobPosition positionBeforeKeyList;
+
     /** Whether a transaction has failed since the checkpoint was last read. */
     private boolean isCheckpointStale;
 
@@ -179,6 +182,8 @@ public final class ChangeJob implements AutoCloseable {
             isPlanOutdated = true;
             rollBackOrDisconnect();
             return new StepResult.HousekeepingDone();
+        } catch (TriggerConfirmation.KeyListNeededException needed) {
+            return prepareToListKeys(needed);
         } catch (RepeatChunkException repeated) {
             rollBackOrDisconnect();
             return new StepResult.HousekeepingDone();
@@ -196,6 +201,37 @@ public final class ChangeJob implements AutoCloseable {
             close();
             throw refused;
         }
+    }
+
+    /**
+     * Lets the next step start again with a key list. The committed chunks have changed nothing that the condition reads,
+     * so the list will hold the remaining rows of the plain statement. An update could not tell them from those it has done.
+     */
+    private StepResult prepareToListKeys(TriggerConfirmation.KeyListNeededException needed) {
+        Checkpoint last = Objects.requireNonNull(chunks).checkpoint();
+        if (last.position().changed() > 0 && !plan().canRestartFromFirstRow()) {
+            close();
+            throw needed.toRollback();
+        }
+        earlierCheckpoint = last;
+        positionBeforeKeyList = last.position();
+        chunks = null;
+        transactions.rollBackOrDisconnect();
+        return new StepResult.HousekeepingDone();
+    }
+
+    /**
+     * Returns what detects that the table was truncated and reloaded between two runs. A job that can safely restart from
+     * the first row, such as a {@code DELETE}, needs no such detection.
+     */
+    private @Nullable TableReloadDetector createDetector(ChangePlan plan) throws SQLException {
+        if (options.name() == null
+                || plan.canRestartFromFirstRow()
+                || !plan.key().isUnique()) {
+            return null;
+        }
+        transactions.connection().setAutoCommit(true);
+        return new TableReloadDetector(transactions.connection(), transactions.dialect(), plan);
     }
 
     private void rollBackOrDisconnect() {
@@ -216,14 +252,7 @@ public final class ChangeJob implements AutoCloseable {
                     open -> ResumeCheck.planWithKeyFromCheckpoint(
                             open, plan, opened.store().read(open))));
         }
-        // Detect whether the table was truncated and reloaded between two runs. A job that can safely restart from the
-        // first row, such as a DELETE, needs no such detection.
-        if (options.name() != null
-                && !plan.canRestartFromFirstRow()
-                && plan().key().isUnique()) {
-            connection.setAutoCommit(true);
-            detector = new TableReloadDetector(connection, transactions.dialect(), plan());
-        }
+        detector = createDetector(plan());
         SavedCheckpoint saved = readCheckpoint(opened);
 
         boolean isDone = earlierCheckpoint != null && isNothingLeftToDo(earlierCheckpoint, opened);
@@ -234,7 +263,7 @@ public final class ChangeJob implements AutoCloseable {
         List<TableRowCount> tables = plan.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
             return new StepResult.JobReady(
-                    "", "", 0, 0, !plan.reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
+                    "", "", 0, 0, !plan().reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
         }
         JobPosition position = earlierCheckpoint.position();
         return new StepResult.JobReady(
@@ -295,6 +324,16 @@ public final class ChangeJob implements AutoCloseable {
 
     /** Reads the saved checkpoint, and sets the field {@link #earlierCheckpoint} to the checkpoint to resume, if any. */
     private @Nullable SavedCheckpoint readCheckpoint(CheckpointSetup from) throws SQLException {
+        SavedCheckpoint stopped = plan().planWithKeyList() == null
+                ? null
+                : transactions.runReadOnly(TransactionPurpose.CHANGE, from.store()::read);
+        if (stopped != null
+                && stopped.checkpoint().list() != null
+                && stopped.checkpoint().state() == State.RUNNING) {
+            PlannedJob listing = Objects.requireNonNull(planned).withKeyList();
+            detector = createDetector(listing.plan());
+            planned = listing;
+        }
         return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
             SavedCheckpoint saved = from.store().read(connection);
             earlierCheckpoint = ResumeCheck.checkpointToResume(
@@ -364,15 +403,29 @@ public final class ChangeJob implements AutoCloseable {
 
     private StepResult startChunkExecution() throws SQLException {
         long startNanos = System.nanoTime();
+        // If another run of the job has gone on meanwhile, the next chunk shows again whether a key list is needed.
+        boolean startsAgain = plan().planWithKeyList() != null
+                && earlierCheckpoint != null
+                && earlierCheckpoint.position().equals(positionBeforeKeyList);
+        PlannedJob next = startsAgain ? Objects.requireNonNull(planned).withKeyList() : Objects.requireNonNull(planned);
+        TableReloadDetector nextDetector = startsAgain ? createDetector(next.plan()) : detector;
         ChunkExecutor started = ChunkExecutor.start(
                 transactions,
-                Objects.requireNonNull(planned),
+                next,
                 checkpointStorage(),
-                detector,
+                nextDetector,
                 size,
                 slowChunks,
-                earlierCheckpoint);
+                startsAgain ? null : earlierCheckpoint);
         chunks = started;
+        planned = next;
+        detector = nextDetector;
+        positionBeforeKeyList = null;
+        if (startsAgain) {
+            started.addEarlierRowCounts(
+                    Objects.requireNonNull(earlierCheckpoint).position());
+            earlierCheckpoint = null;
+        }
         if (!started.chunkingStrategyMessage().isEmpty()) {
             notices.accept(started.chunkingStrategyMessage());
         }
@@ -457,7 +510,17 @@ public final class ChangeJob implements AutoCloseable {
         try {
             ChangePlan plan = connectAndPlan().plan();
             CheckpointSetup checkpoint = CheckpointSetup.forDryRun(transactions, plan, options);
-            return new DryRun(transactions, plan, trialSize, slowChunks).run(checkpoint.refusalIfStillMatching());
+            try {
+                return new DryRun(transactions, plan, trialSize, slowChunks).run(checkpoint.refusalIfStillMatching());
+            } catch (TriggerConfirmation.KeyListNeededException needed) {
+                transactions.rollback();
+                return new DryRun(
+                                transactions,
+                                Objects.requireNonNull(planned).withKeyList().plan(),
+                                trialSize,
+                                slowChunks)
+                        .run(checkpoint.refusalIfStillMatching());
+            }
         } finally {
             close();
         }

@@ -213,6 +213,12 @@ final class ChunkExecutor {
         return isSameJob;
     }
 
+    /** Adds the rows that the job has changed before it started again with a key list. The next step saves the sums. */
+    void addEarlierRowCounts(JobPosition earlier) {
+        JobPosition position = checkpoint.position().addChunkRowCounts(earlier.changed(), earlier.tables(), 0);
+        checkpoint = checkpoint.withProgress(position, checkpoint.list(), checkpoint.sample());
+    }
+
     void saveNextKeyListPart() throws SQLException {
         KeyListMetadata list = Objects.requireNonNull(checkpoint.list());
         Checkpoint next =
@@ -301,7 +307,8 @@ final class ChunkExecutor {
     }
 
     /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
-    @Nullable Long matchingRowCount() {
+    @Nullable
+    Long matchingRowCount() {
         return checkpoint.position().finished() ? null : chunker.matchingRowCount();
     }
 
@@ -309,7 +316,8 @@ final class ChunkExecutor {
         return checkpoint.position().finished() ? "" : chunker.strategyMessageForUser(checkpoint.position());
     }
 
-    @Nullable ChunkRows remainingRows() {
+    @Nullable
+    ChunkRows remainingRows() {
         return chunker.remainingRows(checkpoint.position());
     }
 

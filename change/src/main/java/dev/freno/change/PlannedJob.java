@@ -13,6 +13,7 @@ import dev.freno.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -69,6 +70,11 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
         return new PlannedJob(other, schema, canRollBack);
     }
 
+    /** Returns this job with {@link ChangePlan#planWithKeyList}, if its plan has one. */
+    PlannedJob withKeyList() {
+        return withPlan(Objects.requireNonNullElse(plan.planWithKeyList(), plan));
+    }
+
     /**
      * Plans the job again after a migration, so that its next chunk can continue at the same position.
      *
@@ -92,6 +98,9 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
         }
         String keyColumns = ResumeCheck.keyColumns(plan);
         ChangePlan after = next.plan.withKey(next.plan.key().findKeyWithColumns(transactions.connection(), keyColumns));
+        if (!plan.reasonToCollectKeysFirst().isEmpty() && after.planWithKeyList() != null) {
+            after = after.planWithKeyList();
+        }
         if (!ResumeCheck.keyColumns(after).equals(keyColumns)
                 || (plan.reasonToCollectKeysFirst().isEmpty()
                         && !after.reasonToCollectKeysFirst().isEmpty())) {

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param statements the statements that are executed for each chunk, including the user's condition
  * @param tables for each statement, the table that the statement writes to
  * @param readsOtherRows whether the condition or the new values depend on other rows than the changed or copied row
+ * @param planWithKeyList the plan to use instead if a chunk shows that an unknown trigger changes which rows match; null
+ *     if there is no such trigger, or if a key list is impossible
  */
 public record ChangePlan(
         ParsedJob job,
@@ -34,7 +36,8 @@ public record ChangePlan(
         Copying copying,
         RepeatSafety repeatSafety,
         boolean readsOtherRows,
-        FiredTriggers triggers) {
+        FiredTriggers triggers,
+        @Nullable ChangePlan planWithKeyList) {
 
     /**
      * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
@@ -100,7 +103,9 @@ public record ChangePlan(
 
     /** Returns this plan for another unique key of the same table. */
     public ChangePlan withKey(TableKey otherKey) {
-        return new ChangePlan(job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows, triggers);
+        ChangePlan listing = planWithKeyList == null ? null : planWithKeyList.withKey(otherKey);
+        return new ChangePlan(
+                job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows, triggers, listing);
     }
 
     /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */

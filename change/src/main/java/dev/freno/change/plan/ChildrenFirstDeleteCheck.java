@@ -21,11 +21,13 @@ final class ChildrenFirstDeleteCheck {
     private final Catalog catalog;
     private final JobEffects effects;
     private final SqlTokenizer syntax;
+    private final boolean allowsTriggers;
 
     ChildrenFirstDeleteCheck(Planning planning, JobEffects effects, SqlTokenizer syntax) {
         this.catalog = planning.catalog();
         this.effects = effects;
         this.syntax = syntax;
+        this.allowsTriggers = planning.flags().allowsTriggers();
     }
 
     /**
@@ -62,7 +64,15 @@ final class ChildrenFirstDeleteCheck {
         for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
             TableId childId = catalog.resolveExisting(child.table());
             refuseIfConditionSeesDelete(childId);
-            refuseIfDeleteHasUnknownEffects(childId);
+        }
+        if (!allowsTriggers) {
+            checkTriggers(root);
+        }
+    }
+
+    private void checkTriggers(ChildTableTree root) throws SQLException {
+        for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
+            refuseIfDeleteHasUnknownEffects(catalog.resolveExisting(child.table()));
         }
         for (ChildTableTree table : root.tables()) {
             for (Routine trigger : catalog.triggers(table.table(), TriggerEvent.DELETE)) {
@@ -72,7 +82,7 @@ final class ChildrenFirstDeleteCheck {
                             Reason.CHILDREN_FIRST_IMPOSSIBLE,
                             "--children-first is not possible: the trigger "
                                     + trigger.name() + " of " + table.name() + " " + problem
-                                    + ". Delete the child rows with jobs of their own");
+                                    + ". Delete the child rows with jobs of their own. " + FiredTriggers.WAY_OUT);
                 }
             }
         }
@@ -123,6 +133,7 @@ final class ChildrenFirstDeleteCheck {
             boolean isByTrigger = write.cause().foreignKeys().isEmpty() && !write.isDirect();
             for (ConditionTerm term : effects.terms()) {
                 boolean isHarmless = write.table() == null
+                        || (isByTrigger && allowsTriggers)
                         || (write.event() == TriggerEvent.DELETE
                                 && !isByTrigger
                                 && term.staysTrueAfterDeletes()
@@ -132,12 +143,13 @@ final class ChildrenFirstDeleteCheck {
                 if (isHarmless || reads.stream().noneMatch(read -> effects.changesColumnOf(read, write))) {
                     continue;
                 }
-                throw refusalException(
+                RefusedException refusal = refusalException(
                         write.isDirect()
                                 ? "the condition " + (term.unknowns().isEmpty() ? "reads " : "may read ")
                                         + child.displayName() + ", whose rows the job deletes"
                                 : write.cause().describe() + " can change what the condition reads when a row of "
                                         + child.displayName() + " is deleted");
+                throw isByTrigger ? refusal.withSentence(FiredTriggers.WAY_OUT) : refusal;
             }
         }
     }
@@ -154,11 +166,11 @@ final class ChildrenFirstDeleteCheck {
                             + (syntax.isPostgres
                                     ? "Delete"
                                     : "Use an account that may read the trigger (the right TRIGGER) and what it calls, or delete")
-                            + " the child rows with jobs of their own");
+                            + " the child rows with jobs of their own. " + FiredTriggers.WAY_OUT);
         }
     }
 
-    private static IllegalArgumentException refusalException(String cause) {
+    private static RefusedException refusalException(String cause) {
         return new RefusedException(
                 Reason.CHILDREN_FIRST_IMPOSSIBLE,
                 "--children-first is not possible: " + cause

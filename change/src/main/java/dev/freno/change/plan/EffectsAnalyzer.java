@@ -68,10 +68,16 @@ final class EffectsAnalyzer {
 
     /** Analyses statements that run as they are written. */
     JobEffects analyseStatements() throws SQLException {
+        // No key list can protect these statements from a trigger that changes the key. Real triggers do that only if
+        // the
+        // key has a second column, such as a version.
+        if (chunkedTable.key().size() == 1) {
+            writes.ignoreColumnsOfHiddenTriggers();
+        }
         for (ChunkedStatement statement : statements) {
             addStatement(statement);
         }
-        return finish(false);
+        return finish();
     }
 
     /**
@@ -100,7 +106,7 @@ final class EffectsAnalyzer {
         }
         Set<String> columns = statement.scopes.findColumnsRead(target.table(), values);
         reads.add(Read.of(chunkedTable.id(), columns, Purpose.VALUE, Rows.OF_CHUNK));
-        return finish(statements.size() == 1);
+        return finish();
     }
 
     private void addNewValue(ChunkedStatement statement, Assignment assignment) throws SQLException {
@@ -116,8 +122,7 @@ final class EffectsAnalyzer {
         }
     }
 
-    /** Completes the analysis; {@code reportsChangedRows} if the job is one statement whose row count is that of its table. */
-    private JobEffects finish(boolean reportsChangedRows) throws SQLException {
+    private JobEffects finish() throws SQLException {
         // A policy is a further condition on each row, but no key list can make the rows that it hides visible again.
         for (String policy : catalog.rowSecurityConditions(chunkedTable.id())) {
             String select =
@@ -131,10 +136,6 @@ final class EffectsAnalyzer {
             }
         }
         addSnapshotReads(writes.firedTriggers());
-        boolean needsConfirmation = reportsChangedRows && writes.canConfirmDynamicChangesOf(chunkedTable.id());
-        if (!needsConfirmation) {
-            writes.addDynamicChangesOf(chunkedTable.id());
-        }
         List<Read> allReads = new ArrayList<>(reads);
         terms.forEach(term -> allReads.addAll(term.otherReads()));
         for (Read read : allReads) {
@@ -150,8 +151,7 @@ final class EffectsAnalyzer {
                 List.copyOf(indirect),
                 writes.writes(),
                 writes.firedTriggers(),
-                syntax.isPostgres,
-                needsConfirmation);
+                syntax.isPostgres);
     }
 
     private void addStatement(ChunkedStatement statement) throws SQLException {

@@ -34,7 +34,7 @@ final class EffectsCheck {
 
     EffectsCheck(Catalog catalog, JobEffects effects, List<ChunkedStatement> statements) {
         this.catalog = catalog;
-        this.effects = effects;
+        this.effects = effects.withoutUnseenWrites();
         this.statements = statements;
     }
 

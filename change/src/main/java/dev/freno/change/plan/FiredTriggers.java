@@ -1,5 +1,6 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.SqlTokenizer;
 import java.sql.SQLException;
@@ -15,8 +16,8 @@ import java.util.TreeSet;
  *
  * @param mayReadTables whether a trigger may run a query, whose result then depends on the chunk's isolation level
  * @param areAllowed whether the job runs with {@code --allow-triggers}
- * @param confirmedTableOid the OID of the job's table if each chunk must confirm that no trigger has changed further
- *     rows of that table; otherwise empty
+ * @param counters the counters with which each chunk confirms that unknown triggers have changed nothing that the job reads
+ * @param onlyDeletesFrom for a move with an unknown trigger, the OIDs of the only tables that may lose rows; otherwise empty
  * @param mayUnlinkLargeObjects whether the job is a move whose triggers may call {@code lo_unlink}
  * @param settings the settings that the job reads, and that no trigger may change
  * @param unknown the names of the triggers that use {@code EXECUTE}, or have no readable source
@@ -25,7 +26,8 @@ import java.util.TreeSet;
 public record FiredTriggers(
         boolean mayReadTables,
         boolean areAllowed,
-        String confirmedTableOid,
+        List<UnseenWrites.Counter> counters,
+        List<String> onlyDeletesFrom,
         boolean mayUnlinkLargeObjects,
         Set<String> settings,
         Set<String> unknown,
@@ -33,7 +35,7 @@ public record FiredTriggers(
     /** The sentence with which a refusal or a rollback ends if {@code --allow-triggers} lifts it. */
     public static final String WAY_OUT = "To accept what the triggers do, chunk by chunk, add --allow-triggers";
 
-    static FiredTriggers of(Job job, JobEffects effects) throws SQLException {
+    static FiredTriggers of(Job job, JobEffects effects, List<UnseenWrites.Counter> counters) throws SQLException {
         Planning planning = job.planning();
         SqlTokenizer syntax = job.lastStatement().scopes.sql.syntax;
         boolean mayReadTables = false;
@@ -55,11 +57,27 @@ public record FiredTriggers(
         return new FiredTriggers(
                 mayReadTables,
                 planning.flags().allowsTriggers(),
-                effects.needsConfirmation() ? planning.catalog().objectId(effects.table()) : "",
+                counters,
+                syntax.isPostgres && job.copying().copiesAndDeletes() ? findTablesThatMayLoseRows(job) : List.of(),
                 syntax.isPostgres && mayUnlink && job.copying().copiesAndDeletes(),
                 syntax.isPostgres && !effects.triggers().isEmpty() ? findSettingsRead(job, effects) : Set.of(),
                 unknown,
                 dependOnChunks);
+    }
+
+    private static List<String> findTablesThatMayLoseRows(Job job) throws SQLException {
+        List<Write> writes = job.effects().writes();
+        if (writes.stream()
+                .noneMatch(write -> write.isUnseen() && write.cause().statementEvent() == TriggerEvent.DELETE)) {
+            return List.of();
+        }
+        Set<String> oids = new TreeSet<>();
+        for (Write write : writes) {
+            if (write.table() != null && write.event() == TriggerEvent.DELETE) {
+                oids.add(job.planning().catalog().objectId(write.table()));
+            }
+        }
+        return List.copyOf(oids);
     }
 
     /** In the plain statement, an {@code AFTER} trigger of PostgreSQL runs only when all rows are changed. */

@@ -95,7 +95,7 @@ final class JobChecks {
         if (job.kind() == Job.Kind.MOVE && job.parsed().archive() == null) {
             check.refuseConditionOnCopies();
         }
-        return effects;
+        return effects.withoutUnseenWrites();
     }
 
     /** Refuses a plan that its session or its table cannot carry out, such as a key list for a table without a key. */

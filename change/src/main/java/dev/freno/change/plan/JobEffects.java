@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param reads what the job reads outside of these terms
  * @param indirect the effects of the functions and views outside of these terms
  * @param triggers the triggers and rules that run, even those that change no table
- * @param needsConfirmation whether the writes assume that dynamic SQL leaves the rows of the chunked table alone, which
- *     each chunk must then confirm
  */
 record JobEffects(
         TableId table,
@@ -33,14 +31,23 @@ record JobEffects(
         List<ExpressionEffects> indirect,
         List<Write> writes,
         List<Routine> triggers,
-        boolean isPostgres,
-        boolean needsConfirmation) {
+        boolean isPostgres) {
 
     /** A write of one chunk that can change what a later chunk reads. */
     record Conflict(Read read, Write write) {}
 
+    /** Returns these effects under the assumption that {@link UnseenWrites} makes. */
+    JobEffects withoutUnseenWrites() {
+        return withWrites(writes.stream().filter(write -> !write.isUnseen()).toList());
+    }
+
+    JobEffects withWrites(List<Write> otherWrites) {
+        return new JobEffects(table, terms, reads, indirect, otherWrites, triggers, isPostgres);
+    }
+
     /** Returns the first write of this job that a later chunk can see through one of the reads; null if there is none. */
-    @Nullable Conflict findConflict(List<Read> candidates) {
+    @Nullable
+    Conflict findConflict(List<Read> candidates) {
         for (Read read : candidates) {
             for (Write write : writes) {
                 if (changesColumnOf(read, write) && mayMeetInRow(read, write)) {
@@ -64,17 +71,11 @@ record JobEffects(
         if (write.isDirect() || read.table() == null) {
             return true;
         }
-        if (read.rows() != Rows.OF_CHUNK) {
-            // MySQL rejects a statement whose trigger changes a table that the statement reads (error 1442). Only a
-            // condition may be tested in a statement of its own.
-            return isPostgres || read.purpose() == Purpose.CONDITION;
-        }
-        // Dynamic SQL that can update or delete rows of the chunked table is a write of its own. What remains only
-        // inserts, or is a trigger without a source, such as one in C. Assume that such a trigger changes the rows of
-        // later chunks only where a key list helps, or where the original rows would be lost.
-        return isPostgres
-                && (read.purpose() == Purpose.CONDITION
-                        || (read.purpose() == Purpose.COPY && write.cause().statementEvent() == TriggerEvent.DELETE));
+        // MySQL rejects a statement whose trigger changes a table that the statement reads (error 1442). Only a
+        // condition on other rows may be tested in a statement of its own.
+        return read.rows() == Rows.OF_CHUNK
+                ? isPostgres && read.purpose() == Purpose.CONDITION
+                : isPostgres || read.purpose() == Purpose.CONDITION;
     }
 
     private static boolean mayMeetInColumn(Read read, Write write) {
@@ -131,7 +132,8 @@ record JobEffects(
     }
 
     /** Returns the columns that the job's own {@code UPDATE} changes in its rows of a table; null for all columns. */
-    @Nullable Set<String> columnsUpdatedIn(TableId updated) {
+    @Nullable
+    Set<String> columnsUpdatedIn(TableId updated) {
         Set<String> columns = new TreeSet<>();
         for (Write write : writes) {
             if (write.isDirect() && write.event() == TriggerEvent.UPDATE && write.mayChange(updated)) {

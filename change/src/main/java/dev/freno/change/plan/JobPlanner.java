@@ -15,11 +15,17 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Plans a job in three steps: {@link JobResolver}, {@link JobChecks}, and the {@link ChangePlan} for the job's kind. */
 final class JobPlanner {
     private static final String AMBIGUOUS_COLUMN_STATE = "42702";
     private static final int MYSQL_AMBIGUOUS_COLUMN = 1052;
+
+    /** Describes a job's kind, which includes the analysis of its condition, for the given effects. */
+    private interface KindBuilder {
+        JobKind build(JobEffects effects) throws SQLException;
+    }
 
     private final Job job;
     private final Planning planning;
@@ -78,19 +84,34 @@ final class JobPlanner {
     }
 
     private ChangePlan buildPlan(JobChecks.Findings findings) throws SQLException {
-        JobKind kind =
-                switch (job.kind()) {
-                    case DELETE -> new JobKind.Delete(describeRows(findings));
-                    case UPDATE -> new JobKind.Update(describeRows(findings));
-                    case MOVE ->
-                        new JobKind.Move(describeRows(findings), new ArchiveMoveForeignKeys(findings.cascades()));
-                    case STATEMENTS ->
-                        new JobKind.Statements(job.lastStatement().onlyDeletes(), findings.uncopiedChildren());
-                };
-        return buildPlan(kind, job.effects());
+        return buildPlan(job.effects(), effects -> switch (job.kind()) {
+            case DELETE -> new JobKind.Delete(describeRows(findings, effects));
+            case UPDATE -> new JobKind.Update(describeRows(findings, effects));
+            case MOVE ->
+                new JobKind.Move(describeRows(findings, effects), new ArchiveMoveForeignKeys(findings.cascades()));
+            case STATEMENTS -> new JobKind.Statements(job.lastStatement().onlyDeletes(), findings.uncopiedChildren());
+        });
     }
 
-    private ChangePlan buildPlan(JobKind kind, JobEffects effects) throws SQLException {
+    /** Builds the plan for the known effects. If there are {@link UnseenWrites}, a plan with a key list backs it up. */
+    private ChangePlan buildPlan(JobEffects effects, KindBuilder kinds) throws SQLException {
+        if (effects.writes().stream().noneMatch(Write::isUnseen)) {
+            return buildPlan(kinds.build(effects), effects, List.of(), null);
+        }
+        UnseenWrites unseen = new UnseenWrites(job, effects);
+        JobEffects known = effects.withoutUnseenWrites();
+        ChangePlan listing = buildPlan(kinds.build(effects), effects, unseen.countersBesideKeyList(), null);
+        boolean canList =
+                planning.key().isUnique() && !listing.reasonToCollectKeysFirst().isEmpty();
+        ChangePlan plan = buildPlan(kinds.build(known), known, unseen.counters(), canList ? listing : null);
+        boolean needsList = !plan.reasonToCollectKeysFirst().isEmpty()
+                || (unseen.hasUncountedCondition() && !planning.flags().allowsTriggers());
+        return canList && needsList ? listing : plan;
+    }
+
+    private ChangePlan buildPlan(
+            JobKind kind, JobEffects effects, List<UnseenWrites.Counter> counters, @Nullable ChangePlan planWithKeyList)
+            throws SQLException {
         RepeatAnalyzer repeats = new RepeatAnalyzer(effects, planning.table().key());
         List<SqlTemplate> statements;
         RepeatSafety repeatSafety;
@@ -113,15 +134,16 @@ final class JobPlanner {
                 job.copying(),
                 repeatSafety,
                 effects.readsOtherRows(),
-                FiredTriggers.of(job, effects));
+                FiredTriggers.of(job, effects, counters),
+                planWithKeyList);
     }
 
-    private ChangeWithWhereClause describeRows(JobChecks.Findings findings) throws SQLException {
+    private ChangeWithWhereClause describeRows(JobChecks.Findings findings, JobEffects effects) throws SQLException {
         SingleTableChange change = job.requireChange();
         ChunkedStatement main = job.lastStatement();
         Set<String> assigned = new TreeSet<>();
         main.targets().get(0).assignments().forEach(assignment -> assigned.addAll(main.columnsOf(assignment)));
-        ConditionAnalysis analysis = new ConditionAnalyzer(planning, job.effects()).analyse();
+        ConditionAnalysis analysis = new ConditionAnalyzer(planning, effects).analyse();
         boolean deletes = job.kind() != Job.Kind.UPDATE;
         analysis = deletes
                 ? new DeferredChecks(planning).orderSelfReferencingRows(change, change.where(), analysis)
@@ -162,16 +184,18 @@ final class JobPlanner {
         JobEffects effects = new EffectsAnalyzer(planning.catalog(), planning.table(), job.statements(), true)
                 .analyseJobWithCondition();
         ChildTableTree family = JobChecks.checkChildrenFirst(job, effects);
-        ChangeWithWhereClause analysed = new ChangeWithWhereClause(
-                rows.from(),
-                rows.alias(),
-                rows.condition(),
-                rows.where(),
-                rows.statementsWithoutCondition(),
-                Set.of(),
-                new ConditionAnalyzer(planning, effects).analyse(),
-                true);
-        return buildPlan(new JobKind.ChildrenFirstDelete(analysed, family), effects);
+        return buildPlan(effects, assumed -> {
+            ChangeWithWhereClause analysed = new ChangeWithWhereClause(
+                    rows.from(),
+                    rows.alias(),
+                    rows.condition(),
+                    rows.where(),
+                    rows.statementsWithoutCondition(),
+                    Set.of(),
+                    new ConditionAnalyzer(planning, assumed).analyse(),
+                    true);
+            return new JobKind.ChildrenFirstDelete(analysed, family);
+        });
     }
 
     /** Converts a MySQL or MariaDB {@code DELETE} to the multi-table syntax, so that a chunk avoids a table scan. */

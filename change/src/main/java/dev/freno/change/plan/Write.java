@@ -70,6 +70,11 @@ record Write(
         return cause.origin() == Origin.STATEMENT;
     }
 
+    /** Whether this stands for whatever a trigger with {@code EXECUTE} or without a readable source may change. */
+    boolean isUnseen() {
+        return table == null && !isDirect() && cause.origin() != Origin.FUNCTION;
+    }
+
     boolean mayChange(TableId other) {
         return table == null || table.sharesRowsWith(other);
     }

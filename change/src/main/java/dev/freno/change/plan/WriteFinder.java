@@ -39,12 +39,11 @@ final class WriteFinder {
     /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
     private final Set<List<?>> visited = new HashSet<>();
 
-    private final List<Cause> causesOfDynamicChanges = new ArrayList<>();
-
     /** The causes, such as triggers, that lead to a routine or a view with an unreadable definition. */
     private final List<Cause> causesOfUnreadableChanges = new ArrayList<>();
 
     private boolean ignoresTriggers;
+    private boolean ignoresColumnsOfHiddenTriggers;
 
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
@@ -78,24 +77,15 @@ final class WriteFinder {
         ignoresTriggers = true;
     }
 
+    /** Assumes that a {@code BEFORE} trigger without a readable source sets no column that matters to the job. */
+    void ignoreColumnsOfHiddenTriggers() {
+        ignoresColumnsOfHiddenTriggers = true;
+    }
+
     private List<Routine> findTriggers(TableId table, TriggerEvent event) throws SQLException {
         return catalog.triggers(table.name(), event).stream()
                 .filter(trigger -> !ignoresTriggers || trigger.kind() == Routine.Kind.RULE)
                 .toList();
-    }
-
-    /**
-     * Whether PostgreSQL's counters can show what routines with a computed table name do to a table. They cannot if a
-     * cascade or another trigger updates that table, too, or if it deletes there beside an update.
-     */
-    boolean canConfirmDynamicChangesOf(TableId table) {
-        return syntax.isPostgres
-                && !causesOfDynamicChanges.isEmpty()
-                && writes.stream()
-                        .filter(write -> !write.isDirect() && write.table() != null && write.mayChange(table))
-                        .allMatch(write -> write.event() == TriggerEvent.INSERT
-                                || (write.event() == TriggerEvent.DELETE
-                                        && write.cause().statementEvent() == TriggerEvent.DELETE));
     }
 
     List<Write> writes() {
@@ -241,7 +231,8 @@ final class WriteFinder {
             TableId table, Set<String> assigned, Set<String> kept, List<Routine> triggers) throws SQLException {
         Set<String> changed = new TreeSet<>(assigned);
         for (Routine trigger : triggers) {
-            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER) {
+            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER
+                    && (trigger.source() != null || !ignoresColumnsOfHiddenTriggers)) {
                 SqlCode body = SqlCode.ofSource(syntax, trigger.source());
                 Set<String> columns = body == null ? null : body.assignedColumnsOfRow();
                 if (columns == null) {
@@ -324,7 +315,12 @@ final class WriteFinder {
             } else if (routine.behavior() == Routine.Behavior.UNKNOWN
                     || routine.behavior() == Routine.Behavior.AS_IN_SOURCE) {
                 writes.add(new Write(null, TriggerEvent.UPDATE, null, cause));
-                addDynamicChanges(routine, keyInRow, cause);
+                SqlCode source = SqlCode.ofSource(syntax, routine.source());
+                if (source == null) {
+                    causesOfUnreadableChanges.add(cause);
+                } else {
+                    addWrittenChanges(routine, source, keyInRow, cause); // The statements beside its EXECUTE.
+                }
             }
         }
     }
@@ -352,34 +348,5 @@ final class WriteFinder {
     private static boolean keepsColumnsOfRow(SqlCode body, List<String> columns) {
         Set<String> assigned = body.assignedColumnsOfRow();
         return assigned != null && Collections.disjoint(assigned, columns);
-    }
-
-    /**
-     * Records the tables that a routine with dynamic SQL ({@code EXECUTE}) may change: those of its ordinary statements,
-     * and those named in its string literals, as in {@code EXECUTE 'DELETE FROM items'}.
-     */
-    private void addDynamicChanges(Routine routine, List<String> keyInRow, Cause cause) throws SQLException {
-        SqlCode body = SqlCode.ofSource(syntax, routine.source());
-        if (body == null) {
-            causesOfUnreadableChanges.add(cause);
-            return;
-        }
-        addWrittenChanges(routine, body, keyInRow, cause);
-        DynamicSql dynamic = DynamicSql.of(body);
-        for (TableId table : ExpressionEffects.findTables(catalog, dynamic.tables(), body, routine.schema())) {
-            addChange(table, TriggerEvent.UPDATE, null, cause.leavingRow());
-            addChange(table, TriggerEvent.DELETE, null, cause.leavingRow());
-        }
-        for (TableId table : ExpressionEffects.findTables(catalog, dynamic.insertedTables(), body, routine.schema())) {
-            addChange(table, TriggerEvent.INSERT, null, cause.leavingRow());
-        }
-        if (dynamic.mayChangeAnyTable()) {
-            causesOfDynamicChanges.add(cause.leavingRow());
-        }
-    }
-
-    /** Counts a table as changed by each routine that computes the name of the table which it updates or deletes from. */
-    void addDynamicChangesOf(TableId table) {
-        causesOfDynamicChanges.forEach(cause -> writes.add(new Write(table, TriggerEvent.UPDATE, null, cause)));
     }
 }

@@ -256,17 +256,10 @@ class EffectsAnalyzerTest {
             quoteCharacter = '^',
             value = {
                 "EXECUTE format('INSERT INTO %I SELECT ($1).*', 'archive') USING OLD # accepted",
-                "IF TG_OP = 'UPDATE' THEN EXECUTE 'INSERT INTO ' || log || ' VALUES (1)'; END IF # accepted",
-                "EXECUTE 'UPDATE shops SET quota = 0' # accepted",
-                "EXECUTE 'INSERT INTO orders VALUES (1)' # READS_OWN_WRITES",
-                "EXECUTE 'UPDATE orders SET total = 0' # NEEDS_ALL_ROWS",
-                "EXECUTE format('UPDATE %I SET total = 0', TG_TABLE_NAME) # NEEDS_ALL_ROWS",
-                "EXECUTE 'DELETE FROM ' || TG_TABLE_NAME # NEEDS_ALL_ROWS",
-                "EXECUTE TG_ARGV[0] # NEEDS_ALL_ROWS",
+                "EXECUTE TG_ARGV[0] # accepted",
                 "EXECUTE 'SELECT 1'; UPDATE orders SET total = 0 # READS_OWN_WRITES",
             })
-    void triggerWithDynamicSqlIsHarmlessOnlyIfItLeavesTheRowsOfLaterChunksAlone(String body, String expected)
-            throws SQLException {
+    void triggerWithDynamicSqlIsJudgedByItsOtherStatements(String body, String expected) throws SQLException {
         catalog.trigger("orders", TriggerEvent.UPDATE, Routine.Kind.OTHER_TRIGGER, "BEGIN " + body + "; END");
         assertThat(judge("UPDATE orders SET state = total WHERE {chunk}")).isEqualTo(expected);
     }

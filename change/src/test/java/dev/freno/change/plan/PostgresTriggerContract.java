@@ -11,6 +11,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
 abstract class PostgresTriggerContract extends EffectsContract {
@@ -73,6 +75,68 @@ abstract class PostgresTriggerContract extends EffectsContract {
 
         assertThatThrownBy(() -> run("DELETE FROM orders WHERE true")).hasMessageContaining("further rows of orders");
         assertThat(countRows("orders")).isEqualTo(50);
+    }
+
+    /** Regression: beside any trigger with {@code EXECUTE}, these jobs were refused, and a purge had to list its keys. */
+    @Test
+    void unknownTriggerThatWritesOnlyItsHistoryNeedsNeitherAKeyListNorAFlag() throws SQLException {
+        execute("CREATE TABLE history (id INT)", "CREATE TABLE totals AS SELECT id, id * 2 AS total FROM orders");
+        createTrigger(
+                "AFTER UPDATE OR DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'UPDATE ' || 'history' || ' SET id = -id WHERE id = $1' USING OLD.id");
+
+        assertThat(plan("DELETE FROM orders WHERE total < 5").reasonToCollectKeysFirst())
+                .isEmpty();
+        assertSameAsPlain(
+                "UPDATE orders o SET total = t.total FROM totals t WHERE t.id = o.id",
+                "SELECT * FROM orders ORDER BY id");
+        run(new ChangeTask.Delete("orders", "id <= 60", "old_orders"), false);
+        assertThat(countRows("old_orders")).isEqualTo(60);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM orders | 0",
+                "DELETE FROM orders | 30",
+                "UPDATE orders SET total = total + 1 | 0",
+            })
+    void jobStartsAgainWithAKeyListIfAnUnknownTriggerChangesItsCondition(String change, int lastHarmlessId)
+            throws SQLException {
+        createUnknownTriggerThatLowersAQuota(lastHarmlessId);
+        assertSameAsPlain(change + " WHERE (SELECT n FROM quota) > 90", "SELECT * FROM orders ORDER BY id");
+    }
+
+    @Test
+    void updateThatIsHalfDoneStopsIfAnUnknownTriggerChangesWhatItReads() throws SQLException {
+        createUnknownTriggerThatLowersAQuota(30);
+
+        assertThatThrownBy(() -> run("UPDATE orders SET total = 0 WHERE (SELECT n FROM quota) > 90"))
+                .hasMessageContainingAll("updated further rows of quota", "--allow-triggers");
+        assertThatThrownBy(() -> run("UPDATE orders SET total = (SELECT n FROM quota) WHERE id > 30"))
+                .hasMessageContainingAll("updated further rows of quota", "--allow-triggers");
+
+        assertThat(countRows("orders WHERE total <> id")).isEqualTo(25);
+    }
+
+    private void createUnknownTriggerThatLowersAQuota(int lastHarmlessId) throws SQLException {
+        execute("CREATE TABLE quota AS SELECT 100 AS n");
+        createTrigger(
+                "AFTER UPDATE OR DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'UPDATE quota SET n = n - 1 WHERE $1 > " + lastHarmlessId + "' USING OLD.id");
+    }
+
+    @Test
+    void moveKeepsTheRowsThatAnUnknownTriggerWouldDelete() throws SQLException {
+        execute("CREATE TABLE new AS SELECT id FROM orders");
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE format('DELETE FROM %I WHERE id = $1', OLD.note) USING OLD.id");
+
+        assertThatThrownBy(() -> run(new ChangeTask.Delete("orders", "true", "old_orders"), false))
+                .hasMessageContainingAll("deleted rows of new", "--allow-triggers");
+        assertThat(countRows("new")).isEqualTo(100);
     }
 
     @Test

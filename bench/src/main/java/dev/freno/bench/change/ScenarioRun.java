@@ -14,6 +14,7 @@ final class ScenarioRun implements TestCaseRun {
 
     private final ScenarioDatabase database;
     private final Scenario scenario;
+    private final TestAccount account;
     private final Procedure procedure;
     private final String jobName = "freno change " + JOB_NUMBERS.incrementAndGet();
     private final List<String> eventLog = new ArrayList<>();
@@ -36,25 +37,34 @@ final class ScenarioRun implements TestCaseRun {
 
     /** Creates and fills the scenario's tables. */
     ScenarioRun(ScenarioDatabase database, Scenario scenario, Procedure procedure) throws SQLException {
+        this(database, scenario, TestAccount.OWNER, procedure);
+    }
+
+    /** Creates and fills the scenario's tables, for a job that runs with the given account. */
+    ScenarioRun(ScenarioDatabase database, Scenario scenario, TestAccount account, Procedure procedure)
+            throws SQLException {
+        this.account = account;
         this.database = database;
         this.scenario = scenario;
         this.procedure = procedure;
         this.initialRows = database.prepare(scenario);
-        this.network = new JdbcFaultInjector(database.server(), TestAccount.OWNER, List.of());
+        this.network = new JdbcFaultInjector(database.server(), account, List.of());
         this.engine = new StepwiseJobRunner(scenario.arguments(), jobName, typedNanos, scenario.chunkRows(), network);
     }
 
     /** Creates a run in which no other session writes, but the job may be stopped and resumed, up to twice. */
     static ScenarioRun withStops(ScenarioDatabase database, Scenario scenario, SeededRandom dice) throws SQLException {
-        List<Integer> stops = List.of(dice.nextIntBetween(1, 10), dice.nextIntBetween(3, 30));
         return new ScenarioRun(
-                database,
-                scenario,
-                run -> run.compareWithPlainStatements(steps -> {
-                    if (stops.contains(steps) && run.engine.isSafeToRerun()) {
-                        run.runSameCommandAgain();
-                    }
-                }));
+                database, scenario, run -> run.compareWithPlainStatements(run.stopAndResumeUpToTwice(dice)));
+    }
+
+    BetweenSteps stopAndResumeUpToTwice(SeededRandom dice) {
+        List<Integer> stops = List.of(dice.nextIntBetween(1, 10), dice.nextIntBetween(3, 30));
+        return steps -> {
+            if (stops.contains(steps) && engine.isSafeToRerun()) {
+                runSameCommandAgain();
+            }
+        };
     }
 
     @Override
@@ -92,7 +102,7 @@ final class ScenarioRun implements TestCaseRun {
     void runSameCommandAgain() throws SQLException {
         close();
         log("the same command is run again");
-        network = new JdbcFaultInjector(database.server(), TestAccount.OWNER, List.of());
+        network = new JdbcFaultInjector(database.server(), account, List.of());
         engine = new StepwiseJobRunner(scenario.arguments(), jobName, typedNanos, scenario.chunkRows(), network);
     }
 

@@ -14,7 +14,9 @@ enum TestAccount {
      * A second account with table-level privileges, like {@link #COLLEAGUE}. Row-level security shows this account the
      * rows of another tenant.
      */
-    NEIGHBOUR;
+    NEIGHBOUR,
+    /** On MySQL and MariaDB, an account that may read, write and create all tables of the database, but not read triggers. */
+    APPLICATION;
 
     String userName() {
         return "job_" + name().toLowerCase(Locale.ROOT);

@@ -116,6 +116,7 @@ final class TestDatabaseServer implements AutoCloseable {
                 "create database untouched",
                 "grant all on shop.* to " + TestAccount.OWNER.userName(),
                 "grant all on " + ScenarioDatabase.OTHER_SCHEMA + ".* to " + TestAccount.OWNER.userName(),
+                "grant create, select, insert, update, delete on shop.* to " + TestAccount.APPLICATION.userName(),
                 "set global log_bin_trust_function_creators = 1",
                 "grant create, select, insert, update, delete on shop.freno_jobs to "
                         + TestAccount.COLLEAGUE.userName(),

@@ -18,7 +18,11 @@ public enum TestJobKind {
     /** See {@link HiddenReadGenerator}. */
     HIDDEN_READ(0.6),
     /** See {@link DuplicatesAndJoinsGenerator}. */
-    DUPLICATES_AND_JOINS(0.6);
+    DUPLICATES_AND_JOINS(0.6),
+    /** See {@link TriggerRaceGenerator}. */
+    TRIGGER_RACE(0.9),
+    /** See {@link UnknownTriggerCase}. */
+    UNKNOWN_TRIGGER(0.4);
 
     /** This many consecutive seeds share a schema, because creating the tables costs more than running a job. */
     private static final int SEEDS_PER_SCHEMA = 3;
@@ -47,6 +51,8 @@ public enum TestJobKind {
                 yield new JobTestCaseRunner(server, JobTestCaseGenerator.generate(server.product(), seed), seed);
             }
             case OPEN_TRANSACTION -> OpenTransactionCase.prepare(database, schemaDice, dice);
+            case TRIGGER_RACE -> TriggerRaceGenerator.prepare(database, schemaDice, dice);
+            case UNKNOWN_TRIGGER -> UnknownTriggerCase.prepare(database, schemaDice, dice);
             case SCHEMA_CHANGE -> SchemaChangeCase.prepare(database, dice);
             case FAILOVER -> FailoverCase.prepare(database, dice);
             case IMPLICIT_WRITE ->

@@ -49,6 +49,7 @@ class DocumentedOutputTest {
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same
+            "output.md: [############............]   50 %  600,000 deleted  10,000/s  done at 14:32", // the same
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",

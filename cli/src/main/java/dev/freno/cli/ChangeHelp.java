@@ -35,7 +35,7 @@ final class ChangeHelp {
 
     /** The headings under which the help and the manual list the flags, in order. */
     enum FlagGroup {
-        JOB("What to change", "--database --file --children-first"),
+        JOB("What to change", "--database --file --children-first --vacuum"),
         SAFETY("Guard against mistakes", "--dry-run --at-most"),
         TIME("When to stop", "--until --run-time"),
         SPEED("How fast to go", "--max-lag --max-rate --gentle --replica --ignore --ignore-replicas"),

@@ -62,10 +62,15 @@ abstract class ChangeRunContract {
     }
 
     final FrenoProcess startChangeCommand(Path directory, String... work) {
+        return startChangeCommandAs("job", directory, work);
+    }
+
+    final FrenoProcess startChangeCommandAs(String account, Path directory, String... work) {
+        String url = databases.url().replace("//job@", "//" + account + "@");
         return FrenoProcess.start(
                 directory,
                 Stream.concat(
-                                Stream.of("change", "--database", databases.url()),
+                                Stream.of("change", "--database", url),
                                 Stream.concat(Stream.of("--freno", service.url(), "--store", "main1"), Stream.of(work)))
                         .toArray(String[]::new));
     }

@@ -38,4 +38,99 @@ class ChangeRunPostgresIT extends ChangeRunContract {
         }
         assertThat(queryLong("select sum(total) from orders")).isEqualTo(10_000);
     }
+
+    /** Creates a partitioned table that belongs to an account without other rights. */
+    private void createEventsOfAnOrdinaryAccount(int rows) throws SQLException {
+        execute("drop user if exists keeper");
+        execute("create user keeper");
+        execute("grant all on schema public to keeper");
+        execute("set role keeper");
+        execute("create table \"Events\" (id int primary key, n int, note text) partition by range (id)");
+        execute("create table all_events partition of \"Events\" default with (autovacuum_enabled = off)");
+        execute("insert into all_events select i, 0, repeat('x', 100) from generate_series(1, " + rows + ") i");
+        execute("analyze all_events");
+        execute("reset role");
+    }
+
+    /** Regression: neither the job nor its dry run named the slot that kept all WAL, or the session that kept all dead rows. */
+    @Test
+    void largeJobNamesWhatKeepsItsWalAndItsDeadRows(@TempDir Path directory) throws SQLException {
+        createEventsOfAnOrdinaryAccount(100_000);
+        String purge = "DELETE FROM \"Events\" WHERE n = 0";
+        String slotWarning = "the replication slot forgotten has no consumer, so the job's WAL will stay";
+        execute("select pg_create_physical_replication_slot('forgotten', true)");
+        try {
+            try (FrenoProcess job = startChangeCommandAs("keeper", directory, "--dry-run", purge)) {
+                assertThat(job.awaitExit()).as(job.logs()).isZero();
+                assertThat(job.out()).contains(slotWarning).containsPattern("about \\d+ MB of WAL will pile up");
+            }
+            execute("begin isolation level repeatable read");
+            execute("set local application_name = 'report'");
+            long pid = queryLong("select pg_backend_pid()");
+            try (FrenoProcess job = startChangeCommandAs("keeper", directory, purge)) {
+                assertThat(job.awaitExit()).as(job.logs()).isZero();
+                assertThat(job.out())
+                        .containsOnlyOnce(slotWarning)
+                        .containsOnlyOnce("session " + pid + " (job, report) has ")
+                        .contains("VACUUM (ANALYZE) public.\"Events\";\n");
+            }
+        } finally {
+            execute("rollback");
+            execute("select pg_drop_replication_slot('forgotten')");
+        }
+    }
+
+    @Test
+    void vacuumKeepsABackfilledTableFromDoubling(@TempDir Path directory) throws SQLException {
+        createEventsOfAnOrdinaryAccount(60_000);
+        long bytesBefore = queryLong("select pg_table_size('all_events')");
+        try (FrenoProcess job = startChangeCommandAs(
+                "keeper", directory, "--vacuum", "--max-rate=20000", "UPDATE \"Events\" SET n = 1 WHERE n = 0")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out())
+                    .contains("which has grown to", "Done: 60,000 rows updated", "Vacuuming public.\"Events\".")
+                    .doesNotContain("Warning");
+        }
+        assertThat(queryLong("select pg_table_size('all_events')")).isLessThan(bytesBefore * 9 / 5);
+        assertThat(queryLong("select (relallvisible = relpages)::int from pg_class where relname = 'all_events'"))
+                .isOne();
+    }
+
+    @Test
+    void vacuumIsRefusedBeforeTheFirstJobIfTheAccountMayNotVacuumALaterTable(@TempDir Path directory)
+            throws SQLException {
+        createEventsOfAnOrdinaryAccount(10);
+        execute("grant select, update, delete on orders to keeper");
+        try (FrenoProcess job = startChangeCommandAs(
+                "keeper",
+                directory,
+                "--vacuum",
+                "DELETE FROM \"Events\" WHERE n = 0",
+                "DELETE FROM orders WHERE total < 25")) {
+            assertThat(job.awaitExit()).as(job.logs()).isOne();
+            assertThat(job.err()).contains("may not vacuum orders. Log in as job");
+        }
+        assertThat(queryLong("select count(*) from all_events")).isEqualTo(10);
+    }
+
+    /** The role's settings make VACUUM take minutes, until the migration has emptied the table. */
+    @Test
+    void vacuumGivesWayToAMigrationAndIsRepeated(@TempDir Path directory) throws SQLException {
+        createEventsOfAnOrdinaryAccount(60_000);
+        execute("alter role keeper set vacuum_cost_delay = 100");
+        execute("alter role keeper set vacuum_cost_limit = 1");
+        try (FrenoProcess job =
+                startChangeCommandAs("keeper", directory, "--vacuum", "DELETE FROM all_events WHERE id < 10")) {
+            Eventually.eventually(
+                    "VACUUM runs",
+                    NodeFixture.SOON,
+                    () -> queryLong("select count(*) from pg_stat_activity where query like 'VACUUM%'"
+                                    + " and wait_event = 'VacuumDelay'")
+                            > 0);
+            execute("set lock_timeout = '60s'");
+            execute("truncate all_events");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).doesNotContain("has failed");
+        }
+    }
 }

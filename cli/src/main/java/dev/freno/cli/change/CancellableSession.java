@@ -220,6 +220,11 @@ final class CancellableSession implements InvocationHandler {
         return purpose;
     }
 
+    /** Whether a PostgreSQL pooler, such as PgBouncer, stands between this connection and the server. */
+    boolean isBehindPooler() {
+        return !marker.isEmpty();
+    }
+
     boolean isClosed() {
         return isClosed;
     }

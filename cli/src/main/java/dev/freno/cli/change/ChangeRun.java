@@ -261,7 +261,8 @@ public final class ChangeRun {
             }
             throw failed;
         }
-        StepReporter reporter = new StepReporter(list, run);
+        JobLeftovers leftovers = new JobLeftovers(list, run);
+        StepReporter reporter = new StepReporter(list, run, leftovers);
         try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter)) {
             try (reporter) {
                 runner.runToEnd();
@@ -280,20 +281,22 @@ public final class ChangeRun {
                 throw reportSkippedRows(list, runner);
             }
             view.printNoteOnFreedSpace(isPostgres());
+            leftovers.printVacuumCommand();
             view.printFinishedSummary();
             isFinished = true;
             runner.markResultShownToUser();
         }
-        runFinalStatements(list, run);
+        runFinalStatements(list, run, leftovers);
     }
 
     /**
-     * Runs the side statements after the last job. The jobs are marked as reported before, so that the next night's run
+     * Runs {@code --vacuum} and the side statements after the last job. The jobs are marked as reported before, so that the next night's run
      * starts new jobs even if {@code --until} cancels a long {@code VACUUM}.
      */
-    private void runFinalStatements(JobList list, RunContext run) throws SQLException {
+    private void runFinalStatements(JobList list, RunContext run, JobLeftovers leftovers) throws SQLException {
         try {
             run.sessions().statementCanceller().allowCancelling();
+            leftovers.vacuumAtEnd();
             list.runSideStatements(false);
         } catch (InterruptedException stopped) {
             view.printLine("Stopped after the last job. The statements that follow it have not all run.");
@@ -362,11 +365,12 @@ public final class ChangeRun {
         try {
             RowTotals rows = RowTotals.NONE;
             JobList list = JobList.validateScript(change, run, output.command());
+            JobLeftovers leftovers = new JobLeftovers(list, run);
             while (list.hasNext()) {
                 JobList.PreparedJob next = list.next(null);
                 stop.runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
                 try (ChangeJob job = newJob(next)) {
-                    rows = rows.plus(new JobDryRun(next.work(), job, run).run());
+                    rows = rows.plus(new JobDryRun(next.work(), job, run, leftovers).run());
                     dryRunRows = rows;
                 }
             }

@@ -157,6 +157,7 @@ public record ChangeSettings(
      * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
      * @param allowsTriggers whether the user accepts what the triggers do, chunk by chunk
      * @param maxRate the value of {@code --max-rate}: how many rows may change in a second; null for no limit
+     * @param vacuums whether {@code --vacuum} is given
      */
     public record TimingOptions(
             Duration chunkTime,
@@ -165,18 +166,19 @@ public record ChangeSettings(
             boolean isGentle,
             boolean isChildrenFirst,
             boolean allowsTriggers,
-            @Nullable Long maxRate) {
+            @Nullable Long maxRate,
+            boolean vacuums) {
         private static final int TIMEOUT_IN_CHUNK_TIMES = 4;
         private static final Duration MIN_STATEMENT_TIMEOUT = Duration.ofSeconds(1);
 
-        /** Creates the options of a run without {@code --max-rate}. */
+        /** Creates the options of a run without {@code --max-rate} and {@code --vacuum}. */
         public TimingOptions(
                 Duration chunkTime,
                 Duration lockTimeout,
                 @Nullable Duration runTimeLimit,
                 boolean isGentle,
                 boolean isChildrenFirst) {
-            this(chunkTime, lockTimeout, runTimeLimit, isGentle, isChildrenFirst, false, null);
+            this(chunkTime, lockTimeout, runTimeLimit, isGentle, isChildrenFirst, false, null, false);
         }
 
         /** Returns the timeout for a chunk's statement, without lock waits: four times the chunk time, at least 1 s. */

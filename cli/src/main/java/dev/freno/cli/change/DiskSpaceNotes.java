@@ -17,7 +17,7 @@ final class DiskSpaceNotes {
         return findTablesWithManyRows(rows, Action.UPDATED).stream()
                 .findFirst()
                 .map(table -> "Note: PostgreSQL keeps the old version of each updated row until VACUUM, so " + table
-                        + " and its indexes can double in size.");
+                        + " and its indexes can double in size. --vacuum limits that.");
     }
 
     /** Returns the note for a run that has deleted many rows. */

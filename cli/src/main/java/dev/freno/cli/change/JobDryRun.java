@@ -7,6 +7,7 @@ import dev.freno.change.RowRateLimit;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The dry run of one job: changes a few chunks, rolls them back, and prints what a real run would do. Not thread-safe. */
@@ -15,8 +16,10 @@ final class JobDryRun {
     private final ChangeJob job;
     private final RunContext run;
     private final ProgressPrinter view;
+    private final JobLeftovers leftovers;
 
-    JobDryRun(ChangeSettings change, ChangeJob job, RunContext run) {
+    JobDryRun(ChangeSettings change, ChangeJob job, RunContext run, JobLeftovers leftovers) {
+        this.leftovers = leftovers;
         this.change = change;
         this.job = job;
         this.run = run;
@@ -29,14 +32,16 @@ final class JobDryRun {
      * @throws InterruptedException if the run was stopped
      */
     RowTotals run() throws SQLException, InterruptedException {
+        OptionalLong walPosition = leftovers.beforeTrial(job);
         ChangeJob.DryRunResult trial = tryChunkWithRetries();
+        long keptWalBytes = leftovers.afterTrial(job, trial, walPosition);
         RowTotals tried = new RowTotals(trial.tables());
         view.printLine("Tried " + RowTotals.formatRows(trial.rows()) + " in "
                 + trial.time().toMillis() + " ms and rolled back: "
                 + tried.describe("would be ", change.pastTenseVerb()) + ".");
         trial.examples().forEach(row -> view.printLine("  " + row));
         trial.warnings().forEach(warning -> view.printLine("Warning: " + warning));
-        printMatchCount(trial);
+        printMatchCount(trial, keptWalBytes);
         return tried;
     }
 
@@ -58,7 +63,7 @@ final class JobDryRun {
         }
     }
 
-    private void printMatchCount(ChangeJob.DryRunResult trial) throws InterruptedException {
+    private void printMatchCount(ChangeJob.DryRunResult trial, long keptWalBytes) throws InterruptedException {
         run.stop().throwIfStopRequested();
         try {
             Long rows = countRowsDespiteLocks();
@@ -69,6 +74,7 @@ final class JobDryRun {
                 view.printLine((change.table().isEmpty() ? "" : change.table() + ": ")
                         + RowTotals.formatMatchingRows(rows)
                         + estimateDuration(trial, rows, change.timing()));
+                leftovers.printWalEstimate(trial.changed() == 0 ? 0 : (double) keptWalBytes * rows / trial.changed());
             }
         } catch (SQLException failed) {
             run.stop().throwIfStopRequested();

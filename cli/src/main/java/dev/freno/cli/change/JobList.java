@@ -180,6 +180,22 @@ final class JobList {
         }
     }
 
+    /** Whether the script itself ends with {@code VACUUM} or {@code ANALYZE}. */
+    boolean endsWithMaintenance() {
+        return script.finalStatements().stream().anyMatch(statement -> !statement.isQuery());
+    }
+
+    /** Returns the tables that the jobs after the current one change, up to the first job whose SET may select another schema. */
+    List<String> findTablesOfLaterJobs() {
+        return script.jobs().stream()
+                .takeWhile(job -> job.settings().isEmpty())
+                .skip(startedJobs)
+                .map(job -> change.withTask(job.task()).table())
+                .filter(table -> !table.isEmpty())
+                .distinct()
+                .toList();
+    }
+
     boolean hasNext() {
         return startedJobs < script.jobs().size();
     }

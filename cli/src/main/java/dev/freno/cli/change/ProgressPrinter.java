@@ -118,6 +118,11 @@ final class ProgressPrinter implements ThrottleListener {
         return jobs.getLast().rowsChangedInThisRun();
     }
 
+    /** Returns the completed fraction of the current job; 0 while that is unknown. */
+    synchronized double completedFraction() {
+        return jobs.getLast().canShowPercentage() ? jobs.getLast().completedFraction() : 0;
+    }
+
     /**
      * Records how many rows still match the job's condition. Prints the first count, and warns if new rows match faster
      * than the job changes them.

@@ -14,10 +14,12 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private final RunContext run;
     private final ProgressPrinter view;
     private final JobPacer pacer;
+    private final JobLeftovers leftovers;
     private @Nullable BackgroundRowCounter count;
     private boolean needsCount;
 
-    StepReporter(JobList jobs, RunContext run) {
+    StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers) {
+        this.leftovers = leftovers;
         this.jobs = jobs;
         this.run = run;
         this.view = run.view();
@@ -45,13 +47,16 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             case StepResult.ChunkDone done -> onChunkDone(job, change, done);
             case StepResult.HousekeepingDone _, StepResult.Failed _ -> {}
         }
+        leftovers.onStep(job, step);
     }
 
     private void onChunkDone(ChangeJob job, ChangeSettings change, StepResult.ChunkDone done)
             throws SQLException, InterruptedException {
         run.sessions().onChunkSucceeded();
         view.onChunkCommitted(done);
-        run.warnAboutTableBloat();
+        if (!change.timing().vacuums()) {
+            run.warnAboutTableBloat();
+        }
         if (done.isLast()) {
             if (done.changed() == 0) {
                 run.sessions().rowSecurityHint(change.table()).ifPresent(view::printLine);

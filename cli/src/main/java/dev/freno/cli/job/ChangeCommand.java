@@ -154,6 +154,11 @@ public final class ChangeCommand extends FrenoCommand {
     private @Nullable Long maxRate;
 
     @Option(
+            names = "--vacuum",
+            description = "On PostgreSQL, vacuum the table when it has grown by a tenth, and at the end.")
+    private boolean vacuums;
+
+    @Option(
             names = "--max-busy",
             paramLabel = "N",
             description = "Wait while the primary has more active sessions than this (default: slow down when the"
@@ -276,6 +281,9 @@ public final class ChangeCommand extends FrenoCommand {
         if (atMost != null && atMost < 0) {
             throw new IllegalArgumentException("--at-most is a number of rows, and cannot be negative");
         }
+        if (vacuums && kind != DatabaseUrl.DatabaseProduct.POSTGRESQL) {
+            throw new IllegalArgumentException("--vacuum is only for PostgreSQL: InnoDB removes dead rows by itself");
+        }
         if (maxRate != null && maxRate < 1) {
             throw new IllegalArgumentException("--max-rate is a number of rows a second, and must be at least 1");
         }
@@ -314,7 +322,14 @@ public final class ChangeCommand extends FrenoCommand {
                 name == null ? "" : name,
                 guard,
                 new ChangeSettings.TimingOptions(
-                        chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst, allowsTriggers, maxRate),
+                        chunkTime,
+                        lockTimeout,
+                        runTimeLimit(),
+                        gentle,
+                        childrenFirst,
+                        allowsTriggers,
+                        maxRate,
+                        vacuums),
                 atMost);
     }
 

@@ -15,7 +15,7 @@ class RequestedPausesTest {
     private static final Duration CHUNK_TIME = Duration.ofMillis(50);
 
     private static TimingOptions timing(boolean isGentle, Long maxRate) {
-        return new TimingOptions(CHUNK_TIME, Duration.ZERO, null, isGentle, false, false, maxRate);
+        return new TimingOptions(CHUNK_TIME, Duration.ZERO, null, isGentle, false, false, maxRate, false);
     }
 
     /** The trial has deleted 1,000 orders and their 2,000 items in 20 ms, and a million orders match. */

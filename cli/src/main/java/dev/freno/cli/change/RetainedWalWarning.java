@@ -1,0 +1,109 @@
+package dev.freno.cli.change;
+
+import dev.freno.change.ChangeJob;
+import dev.freno.cli.terminal.DisplayFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns if a replication slot or the archiver of PostgreSQL will keep a job's WAL on the primary's disk, and estimates how
+ * much WAL that will be. Not thread-safe.
+ */
+final class RetainedWalWarning {
+    private static final String WAL_POSITION =
+            "SELECT pg_catalog.pg_wal_lsn_diff(pg_catalog.pg_current_wal_insert_lsn(), '0/0')::bigint AS bytes";
+
+    /** An empty archive_command is no failure, but the server keeps all WAL until a command is set. */
+    private static final String WAL_KEEPERS = """
+            (SELECT 'the replication slot ' || slot_name || CASE WHEN active
+                 THEN ' is ' || pg_size_pretty(pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn)) || ' behind'
+                 ELSE ' has no consumer' END AS cause
+             FROM pg_catalog.pg_replication_slots
+             WHERE wal_status <> 'lost' AND (NOT active OR pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn) > 2 ^ 30)
+             ORDER BY restart_lsn, slot_name LIMIT 5)
+            UNION ALL
+            SELECT 'archiving of WAL fails (see pg_stat_archiver)' FROM pg_catalog.pg_stat_archiver
+            WHERE current_setting('archive_mode') <> 'off' AND last_failed_time > coalesce(last_archived_time, '-infinity')
+            UNION ALL
+            SELECT 'archive_mode is on, but archive_command is empty'
+            WHERE current_setting('archive_mode') <> 'off' AND current_setting('archive_command') = ''
+              AND coalesce(current_setting('archive_library', true), '') = ''""";
+
+    /** The estimate is made when the job has advanced by this share, or for {@link #MEASURED_TIME}. */
+    private static final double MEASURED_SHARE = 0.1;
+
+    private static final Duration MEASURED_TIME = Duration.ofSeconds(10);
+    private static final double LEAST_SHOWN_BYTES = 1e6;
+
+    private final ProgressPrinter view;
+    private boolean hasChecked;
+    private boolean isWalKept;
+
+    /** Where the measurement for the current job's estimate has begun; null before and after that measurement. */
+    private @Nullable Measurement measurement;
+
+    private @Nullable ChangeJob measuredJob;
+
+    private record Measurement(long walPosition, double completedFraction, long nanos) {}
+
+    RetainedWalWarning(ProgressPrinter view) {
+        this.view = view;
+    }
+
+    /** Prints a warning for each slot or archiver that keeps WAL. Only the first call of a run does anything. */
+    void warnOnce(ChangeJob job) {
+        if (hasChecked) {
+            return;
+        }
+        hasChecked = true;
+        for (Map<String, String> keeper : BetweenChunks.queryRowsIfPossible(job, WAL_KEEPERS)) {
+            isWalKept = true;
+            view.printLine("Warning: " + keeper.get("cause") + ", so the job's WAL will stay on the primary's disk.");
+        }
+    }
+
+    /** Returns the server's WAL position in bytes if something keeps the WAL, and otherwise nothing. */
+    OptionalLong readPositionIfKept(ChangeJob job) {
+        List<Map<String, String>> rows = isWalKept ? BetweenChunks.queryRowsIfPossible(job, WAL_POSITION) : List.of();
+        return rows.stream()
+                .mapToLong(row -> Long.parseLong(row.getOrDefault("bytes", "0")))
+                .findFirst();
+    }
+
+    /** Measures the WAL of the job's first chunks, and then prints the estimate. Call it after each chunk but the last. */
+    void estimateFromProgress(ChangeJob job, double completedFraction) {
+        if (!isWalKept || completedFraction == 0) {
+            return;
+        }
+        Measurement start = measurement;
+        if (!job.equals(measuredJob)) {
+            measuredJob = job;
+            OptionalLong position = readPositionIfKept(job);
+            measurement = position.isEmpty()
+                    ? null
+                    : new Measurement(position.getAsLong(), completedFraction, System.nanoTime());
+            return;
+        }
+        if (start == null) {
+            return;
+        }
+        double share = completedFraction - start.completedFraction();
+        if (share >= MEASURED_SHARE || (share > 0 && System.nanoTime() - start.nanos() >= MEASURED_TIME.toNanos())) {
+            measurement = null;
+            readPositionIfKept(job)
+                    .ifPresent(position ->
+                            printEstimate((position - start.walPosition()) * (1 - start.completedFraction()) / share));
+        }
+    }
+
+    /** Prints how much WAL the server will write during the job. That includes the WAL of other sessions. */
+    void printEstimate(double bytes) {
+        if (bytes >= LEAST_SHOWN_BYTES) {
+            view.printLine("Warning: about " + DisplayFormat.valueWithUnit(bytes, "B")
+                    + " of WAL will pile up during this job. Check that the primary's disk has room for it.");
+        }
+    }
+}

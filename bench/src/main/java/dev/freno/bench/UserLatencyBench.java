@@ -81,7 +81,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     JobKind job = JobKind.BACKFILL;
 
     @Option(names = "--seconds", description = "How long each run is measured (default: ${DEFAULT-VALUE}).")
-    int seconds = 6;
+    int seconds = 8;
 
     @Option(
             names = "--rows",
@@ -93,7 +93,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     Optional<Path> svg = Optional.empty();
 
     /** How often the server's maximum throughput is measured. The first trials are slow because of the warm-up. */
-    int trials = 4;
+    int trials = 7;
 
     UserLatencyBench() {
         super(5);

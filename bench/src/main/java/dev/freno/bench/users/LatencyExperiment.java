@@ -41,7 +41,7 @@ public final class LatencyExperiment implements AutoCloseable {
         this.observer = primary.connect();
     }
 
-    /** Measures the server's maximum throughput in transactions per second, as the best of several trials. */
+    /** Measures the server's maximum throughput in transactions per second, as the median of several trials. */
     public double measureCapacity(int trials) throws InterruptedException, ExecutionException {
         return users.measureCapacity(trials);
     }

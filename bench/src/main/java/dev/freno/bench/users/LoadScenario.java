@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum LoadScenario {
     IDLE(0, "no application"),
     STEADY(0.4, "a steady application"),
-    SURGE(0.35, "the application's load doubles for a while"),
+    SURGE(0.3, "the application's load doubles for a while"),
     BUSY(1.1, "more requests than the server can answer");
 
     /** The application's rate of arrival, as a share of what the server can do without a job. */

@@ -6,8 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * A MariaDB primary for the latency benchmark. The redo log is large enough to postpone flushing dirty pages, and
- * commits do not wait for the disk.
+ * A MariaDB primary for the latency benchmark. Commits wait for the disk, and the redo log is large enough to postpone
+ * flushing dirty pages.
  */
 public final class MariaDbPrimary extends LatencyBenchDatabase {
     private final MariaDbCluster lab;
@@ -21,6 +21,7 @@ public final class MariaDbPrimary extends LatencyBenchDatabase {
         MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0)
                 .withSetting("innodb-buffer-pool-size", "1G")
                 .withSetting("innodb-log-file-size", "2G")
+                .withSetting("innodb-flush-log-at-trx-commit", "1")
                 .withSetting("max-binlog-size", "1G"));
         lab.heartbeatWriter().pause();
         lab.primary().execute("create database bench", "create user job@'%'", "grant all on bench.* to job@'%'");

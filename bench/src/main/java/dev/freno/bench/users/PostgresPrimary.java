@@ -6,8 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * A PostgreSQL primary for the latency benchmark. No checkpoint or autovacuum runs during a measurement, and commits do
- * not wait for the disk.
+ * A PostgreSQL primary for the latency benchmark. Commits wait for the disk, but no checkpoint or autovacuum runs during a
+ * measurement.
  */
 public final class PostgresPrimary extends LatencyBenchDatabase {
     private final PostgresCluster lab;
@@ -20,11 +20,9 @@ public final class PostgresPrimary extends LatencyBenchDatabase {
     public static PostgresPrimary start(int rows) throws SQLException {
         PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
                 .withSetting("shared_buffers", "1GB")
-                .withSetting("synchronous_commit", "off")
+                .withSetting("fsync", "on")
                 .withSetting("max_wal_size", "8GB")
                 .withSetting("checkpoint_timeout", "1h")
-                // Full-page images are written after each checkpoint, and would slow down the start of each run.
-                .withSetting("full_page_writes", "off")
                 .withSetting("autovacuum", "off"));
         PostgresPrimary primary = new PostgresPrimary(lab, rows);
         // Leave room for a second version of each account. Otherwise updated rows would move to other pages, and the

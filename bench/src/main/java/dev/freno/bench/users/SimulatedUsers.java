@@ -24,7 +24,7 @@ final class SimulatedUsers implements AutoCloseable {
     /** The rows that each transaction reads. That costs about 1 ms of CPU, like a long listing or a few joins. */
     private static final int ROWS_READ = 5_000;
 
-    private static final int TRIAL_TRANSACTIONS = 2_000;
+    private static final int TRIAL_TRANSACTIONS = 1_000;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
     private final List<Session> sessions = new ArrayList<>();
@@ -61,18 +61,18 @@ final class SimulatedUsers implements AutoCloseable {
     }
 
     /**
-     * Measures the server's maximum throughput without a bulk job, in transactions per second. Returns the best of
+     * Measures the server's maximum throughput without a bulk job, in transactions per second. Returns the median of
      * several trials, each of which takes about a second.
      */
     double measureCapacity(int trials) throws InterruptedException, ExecutionException {
-        double best = 0;
+        List<Double> rates = new ArrayList<>();
         for (int trial = 0; trial < trials; trial++) {
             long begin = System.nanoTime();
             // A schedule of zeros makes all transactions due at once.
             var _ = run(new long[TRIAL_TRANSACTIONS]);
-            best = Math.max(best, TRIAL_TRANSACTIONS * 1e9 / (System.nanoTime() - begin));
+            rates.add(TRIAL_TRANSACTIONS * 1e9 / (System.nanoTime() - begin));
         }
-        return best;
+        return new Percentiles(rates).median();
     }
 
     /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the rows that match a job's condition on a second connection, while the job runs. The count is repeated after
- * 10, 20, 40 … minutes, since the application may add rows. A count that has met a migration is repeated after
+ * 10, 20, 40 … minutes, since the application may add rows. A count that has met a migration, or was postponed, is repeated after
  * 5, 10, 20 … seconds. If a count fails otherwise, the job's progress is estimated from the rows read.
  *
  * <p>Not thread-safe: only the job's thread may call this class.
@@ -30,6 +30,7 @@ final class BackgroundRowCounter implements AutoCloseable {
     private long startedNanos;
     private @Nullable Thread thread;
     private volatile boolean isClosed;
+    private volatile boolean isPostponed;
 
     BackgroundRowCounter(ChangeJob job, ProgressPrinter view, StatementCanceller canceller) {
         this.job = job;
@@ -41,6 +42,7 @@ final class BackgroundRowCounter implements AutoCloseable {
     void start() {
         startedNanos = System.nanoTime();
         hasMetLock = false;
+        isPostponed = false;
         long changedBefore = view.changedRows();
         try {
             MatchingRowCounter count = job.startRowCount();
@@ -57,7 +59,8 @@ final class BackgroundRowCounter implements AutoCloseable {
     private void reportCount(MatchingRowCounter count, long changedBefore) {
         try {
             long rows = count.countRows();
-            if (!isClosed) {
+            // On MySQL, a cancelled count can return a wrong number.
+            if (!isClosed && !isPostponed) {
                 view.onRowsCounted(rows, changedBefore, "");
             }
         } catch (SQLException uncounted) {
@@ -78,10 +81,20 @@ final class BackgroundRowCounter implements AutoCloseable {
         }
     }
 
+    boolean isRunning() {
+        return thread != null && thread.isAlive() && !isPostponed;
+    }
+
+    /** Cancels the running count. {@link #recountIfDue} begins it again. */
+    void postpone() {
+        isPostponed = true;
+        canceller.cancelCountQueries();
+    }
+
     /** Counts the matching rows again if the interval has passed. Call it only between two chunks of the job. */
     void recountIfDue() {
         long ageNanos = System.nanoTime() - startedNanos;
-        if (hasMetLock && ageNanos > retryPause.toNanos()) {
+        if ((hasMetLock || isPostponed) && ageNanos > retryPause.toNanos()) {
             retryPause = retryPause.multipliedBy(2);
             start();
         } else if (thread != null && !thread.isAlive() && ageNanos > interval.toNanos()) {

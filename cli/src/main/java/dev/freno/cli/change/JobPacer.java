@@ -59,6 +59,9 @@ final class JobPacer {
         pause = rateLimit == null ? Duration.ZERO : rateLimit.remainingPause(nowNanos);
         sampledSession = null;
         if (chunk.isLast()) {
+            if (load != null) {
+                load.onJobEnded();
+            }
             return;
         }
         extendPause(gentlePauseAfter(chunk.time(), timing), Cause.GENTLE);
@@ -67,6 +70,15 @@ final class JobPacer {
         if (load != null && !isSlowEnough) {
             sampledSession = job.sessionBetweenSteps();
             extendPause(load.sampleAfterChunk(sampledSession, chunk.time()), Cause.LOAD);
+        }
+    }
+
+    /** Repeats the count of the job's rows when that is due. The count gives way to the application, as the chunks do. */
+    void paceRowCount(BackgroundRowCounter count) {
+        if (load == null) {
+            count.recountIfDue();
+        } else {
+            load.paceRowCount(count);
         }
     }
 

@@ -46,6 +46,21 @@ final class LoadSampler {
         return isRefused ? Duration.ZERO : controller.pauseAfter(chunkTime);
     }
 
+    /** Cancels the count of the job's rows if it burdens the application, or repeats it if that is due and harmless. */
+    void paceRowCount(BackgroundRowCounter count) {
+        if (count.isRunning() && controller.mustCancelBackgroundQuery()) {
+            count.postpone();
+        } else if (controller.mayStartBackgroundQuery()) {
+            count.recountIfDue();
+        }
+        controller.recordBackgroundQuery(count.isRunning());
+    }
+
+    /** Records that the job's count has ended with the job. */
+    void onJobEnded() {
+        controller.recordBackgroundQuery(false);
+    }
+
     /** Returns how long the job may pause before the next sample is due. */
     long nanosUntilSample() {
         return Math.max(0, intervalNanos() - unsampledPauseNanos);

@@ -73,7 +73,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             run.stop().runInterruptibly(started::awaitCountBriefly);
         }
         if (count != null) {
-            count.recountIfDue();
+            pacer.paceRowCount(count);
         }
     }
 

@@ -66,6 +66,9 @@ public final class SpeedController {
     /** A longer step is followed by the pause for a step of this length. */
     private static final Duration LONGEST_CHUNK = Duration.ofSeconds(5);
 
+    /** A background query of the job must end below this speed, and may begin again at full speed. */
+    private static final double LEAST_SPEED_BESIDE_QUERY = 0.5;
+
     private final NormalLoad normal = new NormalLoad();
     private double speed = HEADROOM;
     private double seconds;
@@ -76,6 +79,7 @@ public final class SpeedController {
     private double churn;
     private double recentSessions;
     private int waitingSessions;
+    private boolean isBackgroundQueryRunning;
 
     /**
      * Records how many sessions of the application are active.
@@ -90,7 +94,7 @@ public final class SpeedController {
         recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
         lastSample = sessions;
 
-        boolean isSettled = sinceChunk.compareTo(SETTLING_TIME) >= 0;
+        boolean isSettled = !isBackgroundQueryRunning && sinceChunk.compareTo(SETTLING_TIME) >= 0;
         if (isSettled || !isApplicationNoticeable()) {
             normal.addSample(sessions);
         }
@@ -140,6 +144,24 @@ public final class SpeedController {
         waitingSessions = sessions;
     }
 
+    /**
+     * Records whether the job runs a query beside its chunks, such as the count of its rows. That query continues during the
+     * job's pauses, which then do not show the normal load.
+     */
+    public void recordBackgroundQuery(boolean isRunning) {
+        isBackgroundQueryRunning = isRunning;
+    }
+
+    /** Whether a background query must end, because the application suffers, or its normal load is still unknown. */
+    public boolean mustCancelBackgroundQuery() {
+        return speed < LEAST_SPEED_BESIDE_QUERY || (isApplicationNoticeable() && !hasMeasured);
+    }
+
+    /** Whether the server has capacity to spare for a background query. */
+    public boolean mayStartBackgroundQuery() {
+        return speed >= 1 && !mustCancelBackgroundQuery();
+    }
+
     /** Returns the share of the time, from {@link #MIN_SPEED} to 1, in which the job may work. */
     public double speed() {
         return Math.min(1, speed);
@@ -149,7 +171,8 @@ public final class SpeedController {
     public Duration pauseAfter(Duration chunk) {
         Duration pause =
                 Duration.ofNanos((long) (Math.min(chunk.toNanos(), LONGEST_CHUNK.toNanos()) * (1 / speed() - 1)));
-        boolean isMeasurementDue = isApplicationNoticeable() && seconds >= nextMeasurementSeconds;
+        boolean isMeasurementDue =
+                !isBackgroundQueryRunning && isApplicationNoticeable() && seconds >= nextMeasurementSeconds;
         return isMeasurementDue && pause.compareTo(MEASURING_PAUSE) < 0 ? MEASURING_PAUSE : pause;
     }
 }

@@ -175,6 +175,31 @@ class SpeedControllerTest {
         assertThat(job.pausedTime).isZero();
     }
 
+    /** Regression: the count of a large table kept a processor busy during the job's pauses, and so became the normal load. */
+    @Test
+    void rowCountEndsBeforeTheNormalLoadIsMeasuredAndWaitsWhileTheApplicationSuffers() {
+        SimulatedPrimary primary = twoCores(1, time -> time < 20 ? 0.7 : 0.002);
+        SpeedController controller = primary.startControlledJob().controller;
+        controller.recordBackgroundQuery(true);
+        primary.runFor(1);
+        assertThat(controller.mustCancelBackgroundQuery()).isTrue();
+
+        controller.recordBackgroundQuery(false);
+        primary.runFor(15);
+        assertThat(controller.mayStartBackgroundQuery()).isFalse();
+        primary.runFor(MINUTE);
+        assertThat(controller.mayStartBackgroundQuery()).isTrue();
+    }
+
+    @Test
+    void rowCountContinuesOnAnIdleServer() {
+        SimulatedPrimary primary = twoCores(1, _ -> 0.002);
+        SpeedController controller = primary.startControlledJob().controller;
+        controller.recordBackgroundQuery(true);
+        primary.runFor(MINUTE);
+        assertThat(controller.mustCancelBackgroundQuery()).isFalse();
+    }
+
     @Test
     void crowdSlowsAJobFromItsFirstChunk() {
         SpeedController controller = new SpeedController();

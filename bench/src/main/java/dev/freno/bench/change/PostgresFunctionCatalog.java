@@ -88,12 +88,18 @@ final class PostgresFunctionCatalog implements FunctionCatalog {
                 + " array_to_string(proargtypes::oid[]::regtype[], ',') as types,"
                 + " (select aggnumdirectargs from pg_aggregate where aggfnoid = p.oid and aggkind <> 'n') as direct"
                 + BUILT_IN + " and proname = '" + name + "' order by oid")) {
-            findCall(function).ifPresent(calls::add);
+            findCall(function, "").ifPresent(calls::add);
+            // An update moves rows within their table, so the result of array_agg depends on whether it is sorted.
+            if (function.columnValue("prokind").equals("a")) {
+                findCall(function, " order by id")
+                        .filter(call -> !calls.contains(call))
+                        .ifPresent(calls::add);
+            }
         }
         return calls;
     }
 
-    private Optional<FunctionCall> findCall(TableRow function) {
+    private Optional<FunctionCall> findCall(TableRow function, String order) {
         List<String> types =
                 new ArrayList<>(Stream.of(function.columnValue("types").split(",", -1))
                         .filter(type -> !type.isEmpty())
@@ -112,12 +118,12 @@ final class PostgresFunctionCatalog implements FunctionCatalog {
         // With real arguments, a volatile function could sleep, take a lock, or end a session.
         boolean isVolatile = function.columnValue("provolatile").equals("v");
         return (isVolatile ? Stream.of(nulls) : Stream.of(columns, nulls))
-                .map(arguments -> buildCall(function, arguments))
+                .map(arguments -> buildCall(function, arguments, order))
                 .filter(call -> isAccepted("select " + hashSql(List.of(call.sql())) + " from samples"))
                 .findFirst();
     }
 
-    private static FunctionCall buildCall(TableRow function, List<String> arguments) {
+    private static FunctionCall buildCall(TableRow function, List<String> arguments, String order) {
         String name = function.columnValue("name");
         String kind = function.columnValue("prokind");
         int direct = function.intValue("direct");
@@ -127,9 +133,8 @@ final class PostgresFunctionCatalog implements FunctionCatalog {
                     Shape.AGGREGATE);
         }
         if (kind.equals("a")) {
-            // Without ORDER BY, SQL does not define the result of an aggregate such as array_agg.
-            String ordered = arguments.isEmpty() ? "*" : String.join(", ", arguments) + " order by id";
-            return new FunctionCall(name + "(" + ordered + ")", Shape.AGGREGATE);
+            String input = arguments.isEmpty() ? "*" : String.join(", ", arguments) + order;
+            return new FunctionCall(name + "(" + input + ")", Shape.AGGREGATE);
         }
         String call = name + "(" + String.join(", ", arguments) + ")";
         if (kind.equals("w")) {

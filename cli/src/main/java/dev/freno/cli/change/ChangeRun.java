@@ -116,9 +116,10 @@ public final class ChangeRun {
         try (Connection session = firstSession == null ? database.connect() : firstSession) {
             watchReplicasAndRun(session);
         } catch (SQLException refused) {
-            throw recordFailure(database.explainError(refused, change.task().text()));
+            throw recordFailure(nameTypingMistake(
+                    database.explainError(refused, change.task().text()), refused));
         } catch (NotPermittedException | IllegalArgumentException | IllegalStateException failure) {
-            throw recordFailure(new IOException(failure.getMessage(), failure));
+            throw recordFailure(nameTypingMistake(new IOException(failure.getMessage(), failure), failure));
         } catch (IOException failed) {
             throw recordFailure(failed);
         }
@@ -130,6 +131,12 @@ public final class ChangeRun {
             log.printBufferedLines();
         }
         return isFinished;
+    }
+
+    private IOException nameTypingMistake(IOException explained, Exception cause) {
+        return TypingMistakes.explain(cause, change.task(), isPostgres())
+                .map(mistake -> new IOException(explained.getMessage() + "\n" + mistake, cause))
+                .orElse(explained);
     }
 
     private IOException recordFailure(IOException failure) {

@@ -21,6 +21,8 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,6 +50,10 @@ import picocli.CommandLine.Parameters;
 public final class ChangeCommand extends FrenoCommand {
     private static final int INTERRUPTED = 130;
     private static final Duration LEAST_LAG = Duration.ofMillis(20);
+
+    /** The first word of a statement that the shell has split, because it has no quotes or curly ones. */
+    private static final Pattern FIRST_WORD =
+            Pattern.compile("(?i)(?<curlyQuote>[‘“„])?(DELETE|UPDATE|INSERT|WITH|SET)");
 
     @Mixin
     private DatabaseFlags database = new DatabaseFlags();
@@ -348,7 +354,10 @@ public final class ChangeCommand extends FrenoCommand {
         String changed = deleteFrom == null ? update : deleteFrom;
         if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
             throw new IllegalArgumentException(
-                    "use one of --delete-from, --update and a statement; --table is only for a statement");
+                    "use one of --delete-from, --update and a statement; --table is only for a statement"
+                            + (statements.isEmpty()
+                                    ? ""
+                                    : ". If a value of --where or --set has spaces, put it in quotes"));
         }
         if (where == null) {
             throw new IllegalArgumentException("--where is missing: which rows of " + changed + " are to be "
@@ -376,6 +385,13 @@ public final class ChangeCommand extends FrenoCommand {
         }
         if (file != null || readsInput) {
             return List.of(ScriptFile.read(file == null ? ScriptFile.STANDARD_INPUT : file, System.in));
+        }
+        Matcher firstWord = FIRST_WORD.matcher(statements.getFirst());
+        if (statements.size() > 1 && firstWord.matches()) {
+            throw new IllegalArgumentException((firstWord.group("curlyQuote") == null
+                            ? "the statement has no quotes, so the shell has split it into words"
+                            : "the statement is in curly quotes, so the shell has split it into words")
+                    + ". Put it in straight quotes: \"DELETE FROM … WHERE …\"");
         }
         for (String statement : statements) {
             if (statement.matches("\\S+\\.sql")) {

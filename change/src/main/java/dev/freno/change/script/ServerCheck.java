@@ -1,6 +1,7 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
@@ -79,13 +80,14 @@ final class ServerCheck {
     }
 
     private static void explainOrPrepare(Connection connection, String sql) throws SQLException {
+        String explain = Dialect.of(connection).explainPrefix() + sql;
         try (Statement statement = connection.createStatement()) {
             // The server must judge the text, not the driver's translation of its braces.
             statement.setEscapeProcessing(false);
-            statement.execute(Dialect.of(connection).explainPrefix() + sql);
+            statement.execute(explain);
         } catch (SQLException rejected) {
             if (rejected.getErrorCode() != SqlFailure.NO_EXPLAIN_IN_MYSQL) {
-                throw rejected;
+                throw ErrorLocation.attachQuotation(rejected, explain);
             }
             // The account may use a view, but not see its plan. PREPARE resolves the names without that right.
             Sql.execute(connection, "PREPARE freno_check FROM ?", sql);

@@ -3,15 +3,21 @@ package dev.freno.change.sql;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Describes where a database error occurred, such as the keys of the chunk. It is attached to the driver's exception as a suppressed
- * one, so that an application can still catch that exception by its class, and finds the keys in the stack trace.
+ * Describes where a database error occurred: the keys of the chunk, or a place in the SQL. It is attached to the driver's exception as a suppressed
+ * one, so that an application can still catch that exception by its class, and finds the location in the stack trace.
  */
 public final class ErrorLocation extends Exception {
     private static final long serialVersionUID = 1;
     private static final int LONGEST_KEY = 100;
+    private static final int LONGEST_QUOTATION = 40;
+
+    /** The line in which PostgreSQL's driver gives the number of the wrong character, beginning with 1. */
+    static final Pattern POSITION = Pattern.compile("\\n  Position: (\\d{1,9})");
 
     private ErrorLocation(String place) {
         super("The error occurred " + place, null, false, false);
@@ -34,6 +40,23 @@ public final class ErrorLocation extends Exception {
                             ? chunk + columns + " = " + first
                             : chunk + keys.size() + " values of " + columns + ", of which the first is " + first
                                     + " and the last is " + format(keys.get(keys.size() - 1))));
+        }
+        return error;
+    }
+
+    /** Attaches the part of a statement at which PostgreSQL has found an error, and returns that error. */
+    public static SQLException attachQuotation(SQLException error, String sentSql) {
+        Matcher position = POSITION.matcher(String.valueOf(error.getMessage()));
+        if (position.find()) {
+            int[] rest = sentSql.codePoints()
+                    .skip(Math.max(0, Integer.parseInt(position.group(1)) - 1))
+                    .limit(LONGEST_QUOTATION + 1)
+                    .toArray();
+            String quotation = new String(rest, 0, Math.min(rest.length, LONGEST_QUOTATION)).replaceAll("\\s+", " ");
+            error.addSuppressed(new ErrorLocation(
+                    rest.length == 0
+                            ? "at the end of the statement"
+                            : "at: " + quotation + (rest.length > LONGEST_QUOTATION ? " …" : "")));
         }
         return error;
     }

@@ -59,9 +59,13 @@ public record SqlFailure(Kind kind, SQLException cause) {
         return PassingErrors.includes(cause) ? Kind.PASSING : Kind.FINAL;
     }
 
-    /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */
+    /**
+     * Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds, and without
+     * PostgreSQL's position, which counts in the SQL that freno has sent instead of the user's.
+     */
     public String message() {
-        return String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
+        String message = String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
+        return ErrorLocation.POSITION.matcher(message).replaceFirst("");
     }
 
     /** Returns whether a statement has tried to delete or change a row that a child row refers to, or the reverse. */

@@ -61,4 +61,13 @@ class SqlFailureTest {
         assertThat(SqlFailure.of(new SQLException("Connection is closed")).kind())
                 .isEqualTo(Kind.PASSING);
     }
+
+    /** Regression: the position was 8 too high, because it counted the word EXPLAIN. */
+    @Test
+    void positionOfAnErrorIsReplacedByTheSqlAtThatPlace() {
+        SQLException error = new SQLException("ERROR: column \"idd\" does not exist\n  Position: 29", "42703");
+        ErrorLocation.attachQuotation(error, "EXPLAIN DELETE FROM t WHERE idd < 3");
+        assertThat(SqlFailure.of(error).message()).isEqualTo("ERROR: column \"idd\" does not exist");
+        assertThat(ErrorLocation.describe(error)).contains("The error occurred at: idd < 3");
+    }
 }

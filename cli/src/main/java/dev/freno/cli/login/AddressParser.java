@@ -33,10 +33,23 @@ final class AddressParser {
     private static final String NO_ADDRESS =
             "this is no address such as postgresql://job@db1/shop or \"host=db1 dbname=shop\"";
 
+    /**
+     * Matches a URL whose login has an unencoded {@code /} or {@code @}. Its last {@code @} is then in the host or in the
+     * database's name, where an error message would show a part of the password.
+     */
+    private static final Pattern UNENCODED_LOGIN = Pattern.compile(
+            "[^/]*://([^@/]*@[^@/?]*@.*" // job:p@ss@db1/shop
+                    + "|[^:@/]*:[^@/]*(@[^@/?]*)?/[^?]*@[^@?]*[/:].*" // job:12/ss@db1/shop and job:p@s/s@db1/shop
+                    + "|[^:@/\\[]*:\\d*[^\\d@/,?][^@/]*/[^@]*@.*)"); // job:pa/ss@db1
+
     private AddressParser() {}
 
     static DatabaseUrl parse(String text) {
         Matcher url = URL.matcher(text);
+        if (url.matches() && UNENCODED_LOGIN.matcher(text).matches()) {
+            throw new IllegalArgumentException("the user name or the password in the address has a character that a URL"
+                    + " reserves. Use percent-encoding there: %40 for @, %2F for /, %23 for # and %3F for ?");
+        }
         DatabaseUrl address = url.matches() ? parseUrl(url) : parseKeywords(text);
         address.requireValid();
         return address;

@@ -161,12 +161,29 @@ class DatabaseUrlTest {
                 .isEqualTo(Map.of("sslMode", TlsModes.PREFER));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "postgresql://job:a#b?c@db1/shop, a#b?c",
+        "postgresql://job:a%40b%2Fc@db1:5433/shop, a@b/c",
+        "postgresql://job:a@db1:5433/shop@old, a",
+        "postgresql://db1:5433/shop?user=job@example.com&password=a@b/c, a@b/c",
+        "postgresql://job:a@db1/shop?application_name=me@host:1, a",
+    })
+    void reservedCharactersAreAcceptedWhereTheyAreUnambiguous(String text, String password) {
+        assertThat(DatabaseUrl.parse(text).password()).isEqualTo(password);
+    }
+
     /** Messages about wrong addresses had the password in them. */
     @ParameterizedTest
     @CsvSource({
         "db1, no address such as",
         "oracle://db1/shop, is no database that freno knows",
-        "mysql://job:sec/secret@db1/shop, no address such as",
+        "mysql://job:sec/secret@db1/shop, percent-encoding",
+        "mysql://job:a#b/secret@db1, percent-encoding",
+        "mysql://job:12/secret@db1/shop, percent-encoding",
+        "postgresql://job:a#b@secret@db1/shop, percent-encoding",
+        "postgresql://job:a@secret/b@db1:5433, percent-encoding",
+        "postgresql://job@example.com:secret@db1/shop, percent-encoding",
         "mysql://job:secret, no address such as",
         "jdbc:mysql:shop?password=secret, no address such as",
         "mysql://job:%secret@db1/shop, write % as %25",

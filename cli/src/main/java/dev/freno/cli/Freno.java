@@ -188,6 +188,7 @@ public final class Freno extends FrenoCommand {
             return new CommandLine.RunLast().execute(parsed);
         });
         line.registerConverter(Boolean.TYPE, Freno::parseBoolean);
+        line.registerConverter(Long.class, Freno::parseCount);
         line.registerConverter(Duration.class, Freno::parseDuration);
         line.getSubcommands()
                 .values()
@@ -277,6 +278,15 @@ public final class Freno extends FrenoCommand {
         mistake.map(TextSanitizer::sanitizeLines).ifPresent(command.getErr()::println);
         command.getErr().flush();
         return mistake.isPresent();
+    }
+
+    /** Parses a whole number, also with the thousands separators with which freno prints numbers. */
+    private static Long parseCount(String text) {
+        try {
+            return Long.valueOf(text.matches("\\d{1,3}([,_]\\d{3})+") ? text.replaceAll("[,_]", "") : text);
+        } catch (NumberFormatException wrong) {
+            throw new TypeConversionException("'" + text + "' is no whole number such as 1500000 or 1,500,000");
+        }
     }
 
     /** Parses a duration such as 500ms, 90s, 30m, 2h or 1d. */

@@ -27,6 +27,8 @@ class ChangeCommandTest {
                 "DELETE FROM orders WHERE old | the statement has no quotes",
                 "“update orders set a=1” | the statement is in curly quotes",
                 "--delete-from orders --where id = 1 | put it in quotes",
+                "--at-most 1,500,000 --where old | say what to do",
+                "--at-most 1,5 DELETE | is no whole number such as",
                 "--max-rate 0 DELETE | must be at least 1",
                 "--freno http://127.0.0.1:1 --ignore load DELETE | --store is missing",
                 "--freno http://127.0.0.1:1 --ignore load --ignore db3 DELETE | --ignore: not with --freno",

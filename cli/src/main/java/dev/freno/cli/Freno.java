@@ -72,6 +72,10 @@ public final class Freno extends FrenoCommand {
     /** The name of {@code freno status} in version 1.0, kept as a hidden alias. */
     private static final String STORES = "stores";
 
+    /** The commands that people try in order to change rows, alone or as the first word of a statement. */
+    private static final Pattern GUESS_FOR_CHANGE =
+            Pattern.compile("(?is)(purge|delete|update|insert|archive|move|backfill|prune|cleanup)(\\s.*)?");
+
     private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(ms|[smhd])|0");
 
     /**
@@ -254,6 +258,14 @@ public final class Freno extends FrenoCommand {
             return CommandLine.ExitCode.USAGE;
         }
         PrintWriter err = line.getErr();
+        Matcher guess = GUESS_FOR_CHANGE.matcher(arguments.length == 0 ? "" : arguments[0]);
+        if (guess.matches()) {
+            err.println("There is no command '" + guess.group(1) + "'. To delete, update or move rows, use:");
+            err.println("  " + programName() + " change --database URL \"DELETE FROM … WHERE …\"");
+            err.println(programName() + " change --help has examples.");
+            err.flush();
+            return CommandLine.ExitCode.USAGE;
+        }
         err.println(TextSanitizer.sanitizeLines(String.valueOf(wrong.getMessage())));
         CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
         // A cause means that the command has understood its arguments and refused a value. A synopsis is no help then.

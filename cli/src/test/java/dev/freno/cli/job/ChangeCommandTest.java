@@ -39,6 +39,14 @@ class ChangeCommandTest {
         assertThat(CommandNode.runWithoutServer(arguments).toString()).contains(message);
     }
 
+    /** Regression: freno purge suggested forget-host. */
+    @ParameterizedTest
+    @CsvSource({"purge, orders", "delete, --dry-run", "DELETE FROM orders, --dry-run"})
+    void guessedCommandPointsToChange(String command, String argument) {
+        assertThat(CommandNode.runWithoutServer(command, argument).toString())
+                .contains("There is no command", "freno change --database");
+    }
+
     @Test
     void loginPathFlagIsRejectedWithAdviceToUseDefaultsFile() {
         assertThat(run(new String[] {"change", "--login-path=purge"}, "DELETE FROM t WHERE {chunk}"))

@@ -157,7 +157,7 @@ record ConfigValue(
     }
 
     /**
-     * Reads an integer from the configuration. The integer can also come from an environment variable.
+     * Reads an integer from the configuration. The integer can also be in quotes, or come from an environment variable.
      *
      * @param unit what the number counts, if the key also takes a duration such as {@code "2s"}; otherwise null
      */
@@ -200,7 +200,7 @@ record ConfigValue(
 
     /**
      * Extracts a number from a configuration string: a duration such as {@code "2s"}, converted to the given unit, or
-     * the value of an environment variable. Throws {@link IllegalArgumentException} for any other string.
+     * a plain number, which may come from an environment variable. Throws {@link IllegalArgumentException} for any other string.
      */
     private String extractNumber(@Nullable ChronoUnit unit, String expected) {
         String text = asString();
@@ -219,7 +219,7 @@ record ConfigValue(
                     .stripTrailingZeros()
                     .toPlainString();
         }
-        if (!hasVariable() || !NUMBER.matcher(text).matches()) {
+        if (!NUMBER.matcher(text).matches()) {
             throw typeMismatch(expected);
         }
         return text;

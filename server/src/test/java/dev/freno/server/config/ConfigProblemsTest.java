@@ -67,7 +67,7 @@ class ConfigProblemsTest {
                         "\"ListenPort\":99999999999999999999",
                         "ListenPort: 99999999999999999999 is not within 0 to 65535"),
                 Arguments.of("\"ListenPort\":80.5", "ListenPort: expected an integer, found 80.5"),
-                Arguments.of("\"ListenPort\":\"80\"", "ListenPort: expected an integer, found \"80\""),
+                Arguments.of("\"ListenPort\":\"80.5\"", "ListenPort: expected an integer, found \"80.5\""),
                 Arguments.of(
                         "\"HttpAdvertise\":\"0.0.0.0:80\"",
                         "HttpAdvertise: '0.0.0.0:80' is a wildcard address, to which other nodes cannot connect"),

@@ -201,12 +201,19 @@ class PolicyConfigTest {
                 .contains("threads-running", "RequiredClusters");
     }
 
-    /** A sample file of the original freno has this mistake. */
+    /** Regression: a number in quotes was refused, although a sample file of the original freno has one. */
+    @Test
+    void numberInQuotesIsAccepted() {
+        assertThat(fixture.problemMessages(
+                        "{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"9888\",\"RaftBind\":\"127.0.0.1\"}"))
+                .isEmpty();
+    }
+
     @Test
     void invalidDefaultRaftPortCausesNoFollowUpErrors() {
         assertThat(fixture.problemMessages(
-                        "{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"9888\",\"RaftBind\":\"127.0.0.1\"}"))
-                .containsExactly("freno.json:1: DefaultRaftPort: expected an integer, found \"9888\"");
+                        "{\"RaftDataDir\":\"/d\",\"DefaultRaftPort\":\"port\",\"RaftBind\":\"127.0.0.1\"}"))
+                .containsExactly("freno.json:1: DefaultRaftPort: expected an integer, found \"port\"");
     }
 
     @Test

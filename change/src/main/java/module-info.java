@@ -7,6 +7,7 @@ module dev.freno.change {
     requires static org.jspecify;
 
     exports dev.freno.change;
+    exports dev.freno.change.checkpoint;
     exports dev.freno.change.plan;
     exports dev.freno.change.script;
     exports dev.freno.change.sql;

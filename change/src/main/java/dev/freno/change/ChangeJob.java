@@ -601,6 +601,11 @@ public final class ChangeJob implements AutoCloseable {
         return transactions;
     }
 
+    /** Returns the name of the job's checkpoint, after the first step; empty if the job has none. */
+    public String checkpointName() {
+        return checkpointStorage().name();
+    }
+
     /** Reduces the size of the next chunk to at most this number of rows, and returns that chunk's size. */
     int limitNextChunk(int maxRows) {
         size.limitNextChunk(maxRows);

@@ -47,7 +47,7 @@ final class ChangeRehearsal {
             "org/postgresql/Driver.class");
 
     private static final Pattern NEEDED_AFTER_LOGIN =
-            Pattern.compile("(dev/freno/(cli/(change|login|terminal|watch)|change|client"
+            Pattern.compile("(dev/freno/(cli/(change|jobs|login|terminal|watch)|change|client"
                     + "|core|server/(net|sources|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
                     + "|org/postgresql(/(core|geometric|hostchooser|jdbc|util)|(?=/[A-Z])))/.*\\.class");
 

@@ -5,6 +5,7 @@ import dev.freno.cli.job.ChangeCommand;
 import dev.freno.cli.job.CheckCommand;
 import dev.freno.cli.job.RunCommand;
 import dev.freno.cli.job.WaitCommand;
+import dev.freno.cli.jobs.JobsCommand;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.migration.CompareCommand;
 import dev.freno.cli.migration.ImportRulesCommand;
@@ -108,6 +109,7 @@ public final class Freno extends FrenoCommand {
     private static Map<String, Supplier<Class<?>>> subcommandClasses() {
         Map<String, Supplier<Class<?>>> commands = new LinkedHashMap<>();
         commands.put("change", () -> ChangeCommand.class);
+        commands.put("jobs", () -> JobsCommand.class);
         commands.put("wait", () -> WaitCommand.class);
         commands.put("run", () -> RunCommand.class);
         commands.put("check", () -> CheckCommand.class);

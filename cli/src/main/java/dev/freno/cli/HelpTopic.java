@@ -6,7 +6,7 @@ import picocli.CommandLine.Help;
 
 /** The headings under which {@code freno --help} and the manual list the commands, in order. */
 enum HelpTopic {
-    JOBS("Run a job", "change wait run check"),
+    JOBS("Run a job", "change jobs wait run check"),
     LOOK("See what happens, and why", "status explain watch events recent what-if"),
     RULES(
             "Hold an app, let it write, or leave out a host",

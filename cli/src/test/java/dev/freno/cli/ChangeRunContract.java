@@ -42,7 +42,8 @@ abstract class ChangeRunContract {
     void startServer() throws SQLException {
         databases = TwinDatabases.start(kind);
         service = FakeFreno.ofThisImplementation()
-                .respondToCheck("change", databases.storeType() + "/main1", 200, 0, 1, "");
+                .respondToCheck("change", databases.storeType() + "/main1", 200, 0, 1, "")
+                .respondToCheck("held", databases.storeType() + "/main1", 429, 5, 1, "Threshold exceeded");
     }
 
     @AfterAll
@@ -61,16 +62,19 @@ abstract class ChangeRunContract {
                 "insert into items values (1, 1), (2, 4)"));
     }
 
+    final String urlOf(String account) {
+        return databases.url().replace("//job@", "//" + account + "@");
+    }
+
     final FrenoProcess startChangeCommand(Path directory, String... work) {
         return startChangeCommandAs("job", directory, work);
     }
 
     final FrenoProcess startChangeCommandAs(String account, Path directory, String... work) {
-        String url = databases.url().replace("//job@", "//" + account + "@");
         return FrenoProcess.start(
                 directory,
                 Stream.concat(
-                                Stream.of("change", "--database", url),
+                                Stream.of("change", "--database", urlOf(account)),
                                 Stream.concat(Stream.of("--freno", service.url(), "--store", "main1"), Stream.of(work)))
                         .toArray(String[]::new));
     }
@@ -241,7 +245,7 @@ abstract class ChangeRunContract {
         execute(IntStream.rangeClosed(1, 2_000)
                 .mapToObj(id -> "(" + id + ", 0)")
                 .collect(Collectors.joining(", ", "insert into items values ", "")));
-        String url = databases.url().replace("//job@", "//" + account + "@");
+        String url = urlOf(account);
         Stream<String> job =
                 Stream.of("change", "--database", url, "--json", "--quiet", "UPDATE items SET order_id = 1 WHERE true");
         try (FrenoProcess process = FrenoProcess.start(
@@ -254,7 +258,7 @@ abstract class ChangeRunContract {
     }
 
     /** Creates the account {@code clerk}, which may only read and update {@code items}. */
-    private void createOrdinaryAccount() throws SQLException {
+    final void createOrdinaryAccount() throws SQLException {
         execute("drop user if exists clerk");
         execute("create user clerk");
         execute("grant select, update on items to clerk");

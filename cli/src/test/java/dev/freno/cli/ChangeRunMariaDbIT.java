@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Also has the tests of output that does not depend on the kind of database. */
-class ChangeRunMariaDbIT extends ChangeRunContract {
+class ChangeRunMariaDbIT extends JobsCommandContract {
     ChangeRunMariaDbIT() {
         super(TwinDatabases.ServerProduct.MARIADB);
     }

@@ -3,7 +3,7 @@ package dev.freno.cli;
 import org.junit.jupiter.api.Tag;
 
 @Tag("mysql")
-class ChangeRunMySqlIT extends ChangeRunContract {
+class ChangeRunMySqlIT extends JobsCommandContract {
     ChangeRunMySqlIT() {
         super(TwinDatabases.ServerProduct.MYSQL);
     }

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ChangeRunPostgresIT extends ChangeRunContract {
+class ChangeRunPostgresIT extends JobsCommandContract {
     ChangeRunPostgresIT() {
         super(TwinDatabases.ServerProduct.POSTGRESQL);
     }

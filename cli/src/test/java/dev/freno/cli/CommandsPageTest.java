@@ -2,6 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.cli.command.CommandGroup;
 import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeCommand;
 import java.io.IOException;
@@ -34,9 +35,8 @@ class CommandsPageTest {
                 .filter(name -> !name.equals("help"))
                 .map(this::findCommand)
                 .filter(command -> !(command.getCommand() instanceof ExtraCommand))
-                .flatMap(command -> command.getSubcommands().isEmpty()
-                        ? Stream.of(command)
-                        : command.getSubcommands().values().stream())
+                .flatMap(command -> Stream.concat(Stream.of(command), command.getSubcommands().values().stream()))
+                .filter(command -> !(command.getCommand() instanceof CommandGroup))
                 .toList();
     }
 

@@ -36,6 +36,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("While a job runs", "docs/output.md", "Read the output"),
             new ManualPage("While a job runs", "docs/pace.md", "The pace of a job"),
             new ManualPage("While a job runs", "docs/resume.md", "Stop, resume, recover"),
+            new ManualPage("While a job runs", "docs/jobs.md", "See and stop a job"),
             new ManualPage("While a job runs", "docs/troubleshooting.md", "Troubleshoot a job"),
             new ManualPage("Throttle jobs", "docs/clients.md", "Your own code"),
             new ManualPage("Throttle jobs", "docs/queues.md", "Queues"),

@@ -7,6 +7,8 @@
  *
  * <p>A checkpoint is found by its name, and belongs to a job if it has the same text as the user has written; see
  * {@link dev.freno.change.checkpoint.JobText}.
+ *
+ * <p>The table also has the rows with which people see and stop a job; see {@link dev.freno.change.checkpoint.JobRegistry}.
  */
 @NullMarked
 package dev.freno.change.checkpoint;

@@ -68,6 +68,7 @@ final class CancellableSession implements InvocationHandler {
      */
     private final String marker;
 
+    private String jobComment = "";
     private ServerSession backend;
     private volatile String database = "";
     private @Nullable TransactionPurpose purpose;
@@ -157,9 +158,14 @@ final class CancellableSession implements InvocationHandler {
         failureListener = listener;
     }
 
-    /** Returns the text to send for a statement, so that its backend can be found behind a pooler. */
+    /** Sets the comment that shows the job's id in the process list. */
+    synchronized void beginStatementsWith(String comment) {
+        jobComment = comment;
+    }
+
+    /** Returns the text to send for a statement, so that people can find its job, and freno its backend behind a pooler. */
     synchronized String markStatement(String sql) {
-        return marker.isEmpty() || !backend.equals(sessionBackend) ? sql : marker + sql;
+        return (backend.equals(sessionBackend) ? marker : "") + jobComment + sql;
     }
 
     /** Must be called after {@code USE}, because the names in later statements refer to another database. */
@@ -288,8 +294,8 @@ final class CancellableSession implements InvocationHandler {
     private Object createStatement(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         String sql = null;
         if (arguments != null && arguments[0] instanceof String text) {
-            sql = markStatement(text);
-            arguments[0] = sql;
+            sql = text;
+            arguments[0] = markStatement(text);
         }
         Statement statement = (Statement) Objects.requireNonNull(invokeOn(connection, method, arguments));
         return WatchedStatement.wrap(this, statement, method.getReturnType(), sql);

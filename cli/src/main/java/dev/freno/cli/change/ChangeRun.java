@@ -34,6 +34,7 @@ public final class ChangeRun {
     private static final int FIXED_CHUNK_ROWS = Integer.getInteger("freno.test.chunkRows", 0);
 
     private final ChangeSettings change;
+    private final JobIdentity identity;
     private final long commandStartNanos;
     private final OutputSettings output;
     private final RunLog log;
@@ -79,7 +80,8 @@ public final class ChangeRun {
     public ChangeRun(ChangeSettings change, DatabaseUrl url, Duration age, boolean isDryRun, OutputSettings output) {
         this.change = change;
         this.commandStartNanos = System.nanoTime() - age.toNanos();
-        this.database = new Database(url);
+        this.identity = JobIdentity.of(change);
+        this.database = new Database(url.withSessionName(isDryRun ? "freno dry run" : identity.sessionName()));
         this.dryRunRows = isDryRun ? RowTotals.NONE : null;
         this.output = output;
         this.log = new RunLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
@@ -225,7 +227,15 @@ public final class ChangeRun {
             if (isPostgres()) {
                 monitor.reportSyncStandbyWaits(database);
             }
-            runJobs(run);
+            view.printLine("The job's id is " + identity.id() + ".");
+            StatusExchange exchange =
+                    new StatusExchange(identity, database.url().user(), run, monitor::isHeldForSwitchover);
+            try (StatusPoller status = new StatusPoller(database, run, exchange)) {
+                status.start(session);
+                if (stop.outsideMessage() == null) {
+                    runJobs(run, status);
+                }
+            }
             if (!isFinished && monitor.switchoverError() != null) {
                 throw new IOException(monitor.switchoverError());
             }
@@ -255,7 +265,7 @@ public final class ChangeRun {
      * reported only after the final summary, so that a run that is stopped or killed before then does not repeat the
      * finished jobs when it is started again.
      */
-    private void runJobs(RunContext run) throws SQLException, IOException {
+    private void runJobs(RunContext run, StatusPoller status) throws SQLException, IOException {
         JobList list;
         try {
             list = JobList.validateScript(change, run, output.command());
@@ -269,8 +279,9 @@ public final class ChangeRun {
             throw failed;
         }
         JobLeftovers leftovers = new JobLeftovers(list, run);
-        StepReporter reporter = new StepReporter(list, run, leftovers);
-        try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter)) {
+        StepReporter reporter = new StepReporter(list, run, leftovers, status);
+        try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter);
+                status) {
             try (reporter) {
                 runner.runToEnd();
             } catch (InterruptedException stopped) {
@@ -291,6 +302,7 @@ public final class ChangeRun {
             leftovers.printVacuumCommand();
             view.printFinishedSummary();
             isFinished = true;
+            status.onRunFinished();
             runner.markResultShownToUser();
         }
         runFinalStatements(list, run, leftovers);

@@ -107,7 +107,7 @@ public record ChangeSettings(
         return prefix + " " + shortHash(schema + "\n" + name + "\n" + identity);
     }
 
-    private static String shortHash(String text) {
+    static String shortHash(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest).substring(0, NAME_DIGITS);

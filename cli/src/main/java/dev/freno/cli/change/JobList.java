@@ -218,6 +218,13 @@ final class JobList {
         return new PreparedJob(currentWork, job.plan(), sessions, name);
     }
 
+    /** Returns the place of the job that was prepared last, such as "job 2 of 5"; empty if it is the only one. */
+    String describePlace() {
+        return script.jobs().size() == 1
+                ? ""
+                : "job " + startedJobs + " of " + script.jobs().size();
+    }
+
     /** Returns the settings and the statements of the job that was prepared last. */
     ChangeSettings currentWork() {
         return currentWork;

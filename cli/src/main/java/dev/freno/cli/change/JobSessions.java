@@ -110,8 +110,9 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
             connection.close();
             throw failed;
         }
-        Objects.requireNonNull(CancellableSession.fromProxiedConnection(connection))
-                .reportFailuresTo(kills::onFailure);
+        CancellableSession session = Objects.requireNonNull(CancellableSession.fromProxiedConnection(connection));
+        session.reportFailuresTo(kills::onFailure);
+        session.beginStatementsWith(database.url().sessionComment());
         return connection;
     }
 
@@ -129,7 +130,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
         boolean writes =
                 purpose == TransactionPurpose.CHANGE || purpose == TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
-        if (writes && isReconnectDue.getAndSet(false)) {
+        if (writes && takeReconnectRequest()) {
             throw new SQLTransientConnectionException("the session may be on the former primary");
         }
         Duration statementTimeout =
@@ -232,6 +233,15 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     /** Makes the next chunk fail as if its connection were lost, so that the job logs in again. Thread-safe. */
     void reconnectBeforeNextChunk() {
         isReconnectDue.set(true);
+    }
+
+    boolean isReconnectRequested() {
+        return isReconnectDue.get();
+    }
+
+    /** Returns whether {@link #reconnectBeforeNextChunk} has been called. If so, the caller must disconnect the job. */
+    boolean takeReconnectRequest() {
+        return isReconnectDue.getAndSet(false);
     }
 
     KilledSessionDetector killedSessionDetector() {

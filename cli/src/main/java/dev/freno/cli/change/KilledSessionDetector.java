@@ -78,16 +78,17 @@ final class KilledSessionDetector {
     /**
      * Reads the server's state, and examines the last loss of a session, if there was one.
      *
-     * @return whether an administrator has ended that session
+     * @return whether an administrator has ended a session of this run
      */
     boolean examineServer(Connection connection) throws SQLException {
         ServerState now = isPostgres ? readPostgres(connection) : readMySql(connection);
-        ServerState before;
-        synchronized (this) {
-            before = stateBeforeLoss;
-            stateBeforeLoss = null;
-            lastState = now;
-        }
+        return compareWithStateBeforeLoss(now);
+    }
+
+    private synchronized boolean compareWithStateBeforeLoss(ServerState now) {
+        ServerState before = stateBeforeLoss;
+        stateBeforeLoss = null;
+        lastState = now;
         boolean isKilled = before != null
                 && before.identity().equals(now.identity())
                 && !now.isReadOnly()
@@ -96,7 +97,7 @@ final class KilledSessionDetector {
         if (isKilled) {
             killed.complete(true);
         }
-        return isKilled;
+        return killed.isDone();
     }
 
     private static ServerState readPostgres(Connection connection) throws SQLException {

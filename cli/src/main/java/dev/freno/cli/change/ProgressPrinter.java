@@ -291,6 +291,21 @@ final class ProgressPrinter implements ThrottleListener {
                 .minus(sumRowTotalsOfAllJobs(JobProgress::rowsOfEarlierRuns));
     }
 
+    /** Returns the completed share of the current job, from 0 to 100; -1 if it is unknown. */
+    synchronized int percentOfCurrentJob() {
+        return jobs.isEmpty() || !jobs.getLast().canShowPercentage()
+                ? -1
+                : (int) Math.round(100 * jobs.getLast().completedFraction());
+    }
+
+    /** Returns the rows that all jobs have changed, including in earlier runs. A moved row counts once. */
+    synchronized long changedRowsOfAllRuns() {
+        return jobs.stream()
+                .map(JobProgress::rowsOfAllRuns)
+                .mapToLong(rows -> rows.isArchiveMove() ? rows.totalRows() / 2 : rows.totalRows())
+                .sum();
+    }
+
     /** Whether this run has changed a row of any table. */
     synchronized boolean hasChangedRows() {
         return rowsOfThisRun().totalRows() > 0;

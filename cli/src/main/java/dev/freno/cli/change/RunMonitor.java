@@ -45,6 +45,7 @@ final class RunMonitor implements AutoCloseable {
     private final ProgressPrinter view;
     private final StopSwitch stop;
     private volatile @Nullable String switchoverError;
+    private volatile @Nullable WatchedDatabase followed;
     private String lastCommitWait = "";
 
     RunMonitor(ProgressPrinter view, StopSwitch stop) {
@@ -122,6 +123,7 @@ final class RunMonitor implements AutoCloseable {
 
     /** Reports replicas that join, and holds, reconnects or stops the job after a switchover. */
     void followServers(WatchedDatabase database, JobSessions sessions) {
+        followed = database;
         SwitchoverGuard.Listener listener = new SwitchoverGuard.Listener() {
             @Override
             public void onDemoted(String message) {
@@ -143,8 +145,14 @@ final class RunMonitor implements AutoCloseable {
         scheduleRepeating(REVIEW_SERVERS, () -> database.reviewServers(listener));
     }
 
+    boolean isHeldForSwitchover() {
+        WatchedDatabase database = followed;
+        return database != null && database.isHeldForSwitchover();
+    }
+
     /** Returns the error message about the switchover that has stopped the run; null if none has. */
-    @Nullable String switchoverError() {
+    @Nullable
+    String switchoverError() {
         return switchoverError;
     }
 

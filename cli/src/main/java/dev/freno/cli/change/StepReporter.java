@@ -14,11 +14,13 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private final RunContext run;
     private final ProgressPrinter view;
     private final JobPacer pacer;
+    private final StatusPoller status;
     private final JobLeftovers leftovers;
     private @Nullable BackgroundRowCounter count;
     private boolean needsCount;
 
-    StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers) {
+    StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers, StatusPoller status) {
+        this.status = status;
         this.leftovers = leftovers;
         this.jobs = jobs;
         this.run = run;
@@ -33,6 +35,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         switch (step) {
             case StepResult.JobReady ready -> {
                 view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
+                status.onJobReady(job, jobs.describePlace());
                 needsCount = run.countsRows();
             }
             case StepResult.MatchingRowsFound noted -> {

@@ -20,6 +20,8 @@ final class StopSwitch {
         DEADLINE,
         /** The user pressed Ctrl-C, or the process received SIGTERM. */
         SIGNAL,
+        /** Somebody ran {@code freno jobs stop}, during this run or before it. */
+        STOP_REQUEST,
         /** An administrator ended the job's session, with {@code KILL} or {@code pg_terminate_backend}. */
         KILLED_SESSION,
         /** The job has finished, but had to leave some of the matching rows unchanged. */
@@ -33,6 +35,14 @@ final class StopSwitch {
         void run() throws SQLException, InterruptedException;
     }
 
+    /** Is called on the job's thread around each {@link BlockingAction}, during which the job's connection is idle. */
+    interface WaitListener {
+        void beforeWait();
+
+        void afterWait();
+    }
+
+    private volatile @Nullable WaitListener waitListener;
     private final CompletableFuture<StopCause> cause = new CompletableFuture<>();
     private @Nullable Thread waitingThread;
     private @Nullable String outsideMessage;
@@ -78,6 +88,25 @@ final class StopSwitch {
      * @throws InterruptedException if the stop was requested before or during the wait
      */
     void runInterruptibly(BlockingAction wait) throws SQLException, InterruptedException {
+        WaitListener listener = waitListener;
+        if (listener == null) {
+            runUntilStopped(wait);
+            return;
+        }
+        listener.beforeWait();
+        try {
+            runUntilStopped(wait);
+        } finally {
+            listener.afterWait();
+        }
+        throwIfStopRequested();
+    }
+
+    void setWaitListener(WaitListener listener) {
+        waitListener = listener;
+    }
+
+    private void runUntilStopped(BlockingAction wait) throws SQLException, InterruptedException {
         synchronized (this) {
             throwIfStopRequested();
             waitingThread = Thread.currentThread();

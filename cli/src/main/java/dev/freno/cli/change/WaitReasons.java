@@ -67,6 +67,19 @@ final class WaitReasons {
         };
     }
 
+    /** Names what a job waits for in a few words, such as "db2", for {@code freno jobs}. */
+    static String nameObstacle(Answer refusal) {
+        String host = shortHostName(refusal);
+        if (refusal.reason().equals("APP_DENIED")) {
+            return "the end of a throttle";
+        }
+        return switch (refusal.metric()) {
+            case "load", "busy" -> "fewer active sessions";
+            case "slots", "archiver" -> describeNearLimit(refusal);
+            default -> host.isEmpty() ? "permission to write" : host;
+        };
+    }
+
     static String describeRefusal(Answer refusal) {
         String host = shortHostName(refusal);
         if (host.equals("standbys")) {

@@ -261,9 +261,14 @@ final class WatchedDatabase implements AutoCloseable {
     Freno throttleClient() {
         return Freno.in(target -> node.inProcessCheckApi()
                 .answerCheck(target)
-                .thenApply(answer -> guard.isDone() && guard.join().isHolding()
+                .thenApply(answer -> isHeldForSwitchover()
                         ? HELD_FOR_SWITCHOVER
                         : new CheckService.Reply(answer.status(), answer.body())));
+    }
+
+    /** Returns whether the job's address has led to a replica since a switchover. */
+    boolean isHeldForSwitchover() {
+        return guard.isDone() && guard.join().isHolding();
     }
 
     /** Returns what the in-process node has recorded about the database's servers. */

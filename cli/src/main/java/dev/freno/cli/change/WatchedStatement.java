@@ -51,8 +51,8 @@ final class WatchedStatement implements InvocationHandler {
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         String sql = preparedSql;
         if (arguments != null && arguments[0] instanceof String text) {
-            sql = session.markStatement(text);
-            arguments[0] = sql;
+            sql = text;
+            arguments[0] = session.markStatement(text);
         }
         session.onStatementBegun(sql == null ? "" : sql);
         SQLException failure = null;

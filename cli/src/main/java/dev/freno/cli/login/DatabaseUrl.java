@@ -31,6 +31,8 @@ public record DatabaseUrl(
     /** The setting that marks an address as used only for monitoring, added by {@link #forMonitoring}. */
     static final String MONITORING = "monitoring";
 
+    private static final String SESSION_NAME = "sessionName";
+
     /** The setting that keeps all servers of an address such as {@code db1,db2} in the address of one of them. */
     private static final String LISTED_SERVERS = "listedServers";
 
@@ -139,7 +141,22 @@ public record DatabaseUrl(
 
     /** Returns the sessions' {@code application_name} on PostgreSQL, or their {@code program_name} on MySQL. */
     String applicationName() {
-        return isForMonitoring() ? "freno" : "freno change";
+        return isForMonitoring() ? "freno" : settings.getOrDefault(SESSION_NAME, "freno change");
+    }
+
+    /** Returns this address with another {@link #applicationName}. One that the user has set still takes precedence. */
+    public DatabaseUrl withSessionName(String name) {
+        return withSetting(SESSION_NAME, name);
+    }
+
+    /**
+     * Returns a comment with the name of {@link #withSessionName}, for the start of each statement. Empty if {@code
+     * application_name} has that name. MySQL's process list shows no {@code program_name}.
+     */
+    public String sessionComment() {
+        boolean isNameShown = kind == DatabaseProduct.POSTGRESQL
+                && !optionsFor(LoginOptions.Use.JOB_SESSION).containsKey("ApplicationName");
+        return isNameShown || setting(SESSION_NAME).isEmpty() ? "" : "/* " + setting(SESSION_NAME) + " */ ";
     }
 
     DatabaseUrl withSettings(Map<String, String> replacement) {
@@ -312,7 +329,8 @@ public record DatabaseUrl(
     }
 
     /** The Unix socket to try first; null for TCP. */
-    @Nullable Path socket() {
+    @Nullable
+    Path socket() {
         return transport == Transport.SOCKET || transport == Transport.SOCKET_THEN_TCP
                 ? setting("socket").isEmpty() ? null : Path.of(setting("socket"))
                 : null;

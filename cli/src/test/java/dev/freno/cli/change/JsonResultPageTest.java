@@ -45,6 +45,7 @@ class JsonResultPageTest {
         return switch (cause) {
             case DEADLINE -> "the time of `--until` or `--run-time` was reached";
             case SIGNAL -> "the process received Ctrl-C or SIGTERM";
+            case STOP_REQUEST -> "somebody ran `freno jobs stop`, during this run or before it";
             case KILLED_SESSION -> "an administrator ended the job's session in the database";
             case KEPT_ROWS -> "the job reached its end, but `KeptRows` is above 0";
             case ERROR -> "freno refused the job, or the job failed";

@@ -1,0 +1,219 @@
+package dev.freno.cli.change;
+
+import dev.freno.change.checkpoint.JobRegistry;
+import dev.freno.change.checkpoint.JobStatus;
+import dev.freno.change.checkpoint.JobStatus.State;
+import dev.freno.change.checkpoint.StopRequest;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.client.Answer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's side of {@code freno jobs}: reads the stop request for the run from {@code freno_jobs}, and writes the run's status
+ * there. A {@link StatusPoller} decides when, and on which connection.
+ *
+ * <p>One thread at a time may use a connection through this class. Any thread may call {@link #onJobReady}.
+ */
+final class StatusExchange {
+    /** The status is written this often, as a sign of life. */
+    private static final long WRITE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** A wait is reported once it has lasted this long. */
+    private static final Duration REPORTED_HOLD = Duration.ofSeconds(1);
+
+    private final JobIdentity job;
+    private final String account;
+    private final String host = JobIdentity.localHostName();
+    private final RunContext run;
+    private final BooleanSupplier isHeldForSwitchover;
+
+    private volatile @Nullable JobRegistry registry;
+    private final AtomicInteger plannedJobs = new AtomicInteger();
+    private int plannedJobsAtTableSearch = -1;
+    private volatile String checkpoint = "";
+    private volatile String placeInScript = "";
+    private boolean mayWrite = true;
+    private boolean hasPolled;
+    private @Nullable JobStatus written;
+    private long writtenNanos;
+    private long stateBeganNanos;
+    private String stoppedBy = "";
+
+    /** @param isHeldForSwitchover whether the server has become a replica, on which a write would be an errant transaction */
+    StatusExchange(JobIdentity job, String account, RunContext run, BooleanSupplier isHeldForSwitchover) {
+        this.job = job;
+        this.account = account;
+        this.run = run;
+        this.isHeldForSwitchover = isHeldForSwitchover;
+    }
+
+    /**
+     * Records that a job has been planned, which may have created {@code freno_jobs}.
+     *
+     * @param place such as "job 2 of 5"; empty if the command has one job
+     */
+    void onJobReady(String checkpointName, String place) {
+        checkpoint = checkpointName;
+        placeInScript = place;
+        plannedJobs.incrementAndGet();
+    }
+
+    boolean hasTable() {
+        return registry != null;
+    }
+
+    boolean isJobWaiting() {
+        return run.view().lastRefusalIfThrottledLong(REPORTED_HOLD) != null;
+    }
+
+    /** Stops the run if a stop request is in force. */
+    void readStopRequest(Connection connection) throws SQLException {
+        StopRequest request = JobRegistry.inTransaction(connection, open -> {
+            int jobs = plannedJobs.get();
+            if (registry == null && plannedJobsAtTableSearch != jobs) {
+                registry = JobRegistry.findOfSession(open);
+                plannedJobsAtTableSearch = jobs;
+            }
+            JobRegistry table = registry;
+            if (table == null) {
+                // A job without the table is stopped by ending its session, which only a query reveals.
+                Sql.execute(open, "SELECT 1");
+                return null;
+            }
+            return readUnlessDenied(table, open);
+        });
+        if (request != null && stoppedBy.isEmpty()) {
+            stoppedBy = request.by().isBlank() ? "somebody" : request.by();
+            run.stop().requestStopFromOutside(StopSwitch.StopCause.STOP_REQUEST, explainStop(request));
+        }
+    }
+
+    private @Nullable StopRequest readUnlessDenied(JobRegistry table, Connection connection) throws SQLException {
+        try {
+            StopRequest request = table.readStopRequest(connection, job.id());
+            hasPolled = true;
+            return request;
+        } catch (SQLException failed) {
+            if (hasPolled || SqlFailure.of(failed).kind() != SqlFailure.Kind.FINAL) {
+                throw failed;
+            }
+            // MySQL shows a table to an account that has any privilege on it.
+            registry = null;
+            connection.rollback();
+            return null;
+        }
+    }
+
+    private String explainStop(StopRequest request) {
+        Instant now = Instant.now();
+        Instant end = request.end(now);
+        return stoppedBy + " stopped this job at "
+                + DisplayFormat.localTime(now.minus(request.age()).toEpochMilli()) + ". It does not start again"
+                + (end == null ? "" : " before " + DisplayFormat.localTime(end.toEpochMilli()))
+                + ", unless somebody runs: " + FrenoCommand.programName() + " jobs allow " + job.id();
+    }
+
+    /** Writes the status of the running job if its state has changed, or if the last one is some seconds old. */
+    void writeStatusIfDue(Connection connection) throws SQLException {
+        Answer refusal = run.view().lastRefusalIfThrottledLong(REPORTED_HOLD);
+        State state = refusal == null ? State.RUNNING : State.WAITING;
+        JobStatus before = written;
+        long nowNanos = System.nanoTime();
+        if (before == null || before.state() != state) {
+            stateBeganNanos = nowNanos;
+        }
+        JobStatus status = buildStatus(
+                state,
+                refusal == null ? placeInScript : "for " + WaitReasons.nameObstacle(refusal),
+                Duration.ofNanos(nowNanos - stateBeganNanos));
+        boolean isDue = before == null
+                || before.state() != state
+                || !before.checkpoint().equals(status.checkpoint())
+                || nowNanos - writtenNanos >= WRITE_INTERVAL_NANOS;
+        // A run that a stop request has refused must not replace the status of the run that was stopped.
+        if (!isDue || run.stop().stopCause() != null) {
+            return;
+        }
+        try {
+            write(connection, status);
+        } catch (SQLException failed) {
+            if (connection.isClosed()) {
+                throw failed;
+            }
+            // An account that may only read the table still obeys stop requests. Any other write is repeated soon.
+            mayWrite = written != null || SqlFailure.of(failed).kind() != SqlFailure.Kind.FINAL;
+        }
+    }
+
+    /** Returns whether {@link #writeEnd} has anything to do. */
+    boolean needsLastStatus() {
+        return written != null && mayWrite && !isHeldForSwitchover.getAsBoolean();
+    }
+
+    /** Writes why the run has ended early, or removes the status of a finished run. */
+    void writeEnd(Connection connection, boolean isFinished) throws SQLException {
+        JobRegistry table = registry;
+        if (table == null || (isFinished && removeStatus(table, connection))) {
+            return;
+        }
+        String cause =
+                switch (run.stop().stopCause()) {
+                    case DEADLINE -> "by its time limit";
+                    case SIGNAL -> "by a signal";
+                    case STOP_REQUEST -> "by " + stoppedBy;
+                    case KILLED_SESSION -> "by a kill of its session";
+                    case KEPT_ROWS, ERROR -> "";
+                    case null -> "";
+                };
+        State state = isFinished ? State.FINISHED : cause.isEmpty() ? State.FAILED : State.STOPPED;
+        write(connection, buildStatus(state, cause, Duration.ZERO));
+    }
+
+    /** Returns false if the account may not delete. */
+    private boolean removeStatus(JobRegistry table, Connection connection) throws SQLException {
+        try {
+            return JobRegistry.inTransaction(connection, open -> {
+                table.removeFinishedJob(open, job.id());
+                return true;
+            });
+        } catch (SQLException failed) {
+            if (SqlFailure.of(failed).kind() != SqlFailure.Kind.FINAL) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    private JobStatus buildStatus(State state, String detail, Duration timeInState) {
+        return new JobStatus(
+                state,
+                detail,
+                timeInState.toSeconds(),
+                run.view().percentOfCurrentJob(),
+                run.view().changedRowsOfAllRuns(),
+                account,
+                host,
+                checkpoint);
+    }
+
+    private void write(Connection connection, JobStatus status) throws SQLException {
+        JobRegistry table = registry;
+        if (table == null || !mayWrite || isHeldForSwitchover.getAsBoolean()) {
+            return;
+        }
+        written = JobRegistry.inTransaction(connection, open -> {
+            table.writeStatus(open, job.id(), status, job.statement());
+            return status;
+        });
+        writtenNanos = System.nanoTime();
+    }
+}

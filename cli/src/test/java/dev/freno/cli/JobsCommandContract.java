@@ -1,0 +1,132 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.Eventually;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code freno jobs} on each kind of database. Extends the other contract to share its server. */
+abstract class JobsCommandContract extends ChangeRunContract {
+    private static final String INCREMENT = "UPDATE orders SET total = total + 1 WHERE id > 0";
+
+    /** The id of {@link #INCREMENT}, which must be the same in all releases. */
+    private static final String ID = "fb7d0f";
+
+    private static final String HELD = "--app=held";
+
+    JobsCommandContract(TwinDatabases.ServerProduct kind) {
+        super(kind);
+    }
+
+    /** Runs {@code freno jobs} in this process, and returns its output. */
+    private String runJobsCommand(String account, int expectedStatus, String... arguments) {
+        String[] line = Stream.concat(Stream.of("jobs", "--database", urlOf(account)), Stream.of(arguments))
+                .toArray(String[]::new);
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int status = Freno.commandLine(line).setOut(writer).setErr(writer).execute(line);
+        assertThat(status).as(output.toString()).isEqualTo(expectedStatus);
+        return output.toString();
+    }
+
+    private String awaitListing(String text) {
+        Eventually.eventually(
+                "freno jobs lists " + text,
+                NodeFixture.SOON,
+                () -> runJobsCommand("job", 0).contains(text));
+        return runJobsCommand("job", 0);
+    }
+
+    @Test
+    void waitingJobIsListedAndStoppedAndDoesNotStartUntilItIsAllowed(@TempDir Path directory) throws SQLException {
+        createOrdinaryAccount();
+        try (FrenoProcess job = startChangeCommand(directory, HELD, "--json", INCREMENT)) {
+            assertThat(awaitListing("waits for")).contains(ID, "job on ", INCREMENT);
+            execute("grant select, insert, update on freno_jobs to clerk");
+            execute("revoke insert, update on freno_jobs from clerk");
+            assertThat(runJobsCommand("clerk", 0, "--json")).contains("{\"Id\":\"" + ID + "\",\"State\":\"waiting\"");
+            assertThat(runJobsCommand("clerk", 1, "stop", ID)).contains("needs SELECT, INSERT and UPDATE");
+
+            assertThat(runJobsCommand("job", 0, "stop", ID)).contains("has stopped", "jobs allow " + ID);
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.err()).contains("id is " + ID).containsPattern("error: job on \\S+ stopped this job");
+            assertThat(job.out()).contains("\"StoppedBy\":\"stop-request\"");
+        }
+        assertThat(runJobsCommand("job", 0)).containsPattern("stopped at .* by job on .*; may not start before");
+        try (FrenoProcess retry = startChangeCommand(directory, INCREMENT)) {
+            assertThat(retry.awaitExit()).as(retry.logs()).isEqualTo(1);
+            assertThat(retry.err()).contains("jobs allow " + ID);
+        }
+        assertThat(queryLong("select sum(total) from orders")).isEqualTo(100);
+
+        assertThat(runJobsCommand("job", 0, "allow", ID)).contains("may start again");
+        try (FrenoProcess allowed = startChangeCommand(directory, INCREMENT)) {
+            assertThat(allowed.awaitExit()).as(allowed.logs()).isZero();
+        }
+        assertThat(queryLong("select sum(total) from orders")).isEqualTo(104);
+        assertThat(runJobsCommand("job", 0)).startsWith("No job is running");
+        assertThat(runJobsCommand("job", 1, "stop", "000000")).contains("sees no job 000000");
+    }
+
+    @Test
+    void documentedSqlStopsAJobDuringItsKeySearch(@TempDir Path directory) throws SQLException, IOException {
+        String page = Files.readString(FrenoProcess.PROJECT.resolve("docs/jobs.md"));
+        String sql = page.replaceFirst("(?s).*```sql\n(.*?)```.*", "$1");
+        try (FrenoProcess job =
+                startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
+            awaitSleepingKeySearch();
+            String id = job.out().replaceFirst("(?s).*id is (\\w+).*", "$1");
+            for (String statement : sql.replace("7f3a12", id).strip().split(";", 0)) {
+                execute(statement);
+            }
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.err()).contains("alice stopped this job");
+        }
+        awaitSleepingStatement(false);
+        assertThat(runJobsCommand("job", 0)).contains("by alice");
+    }
+
+    @Test
+    void waitingJobWithoutTheTableIsListedAndStoppedThroughItsSession(@TempDir Path directory) throws SQLException {
+        createOrdinaryAccount();
+        try (FrenoProcess job =
+                startChangeCommandAs("clerk", directory, HELD, "UPDATE items SET order_id = 0 WHERE id > 0")) {
+            Eventually.eventually("the start", NodeFixture.SOON, () -> job.out().contains("No checkpoint is saved"));
+            String id = job.out().replaceFirst("(?s).*id is (\\w+).*", "$1");
+            assertThat(awaitListing(id)).contains("clerk");
+            assertThat(runJobsCommand("job", 0, "stop", id)).contains("sessions of the job " + id + " were ended");
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.err()).contains("an administrator has ended the job's session");
+        }
+    }
+
+    @Test
+    void deadJobsAndJobsOfOtherReleasesAreListedWithoutControlCharacters(@TempDir Path directory) throws SQLException {
+        try (FrenoProcess job = startChangeCommand(directory, HELD, INCREMENT)) {
+            awaitListing("waits for");
+            job.kill();
+        }
+        for (String row : List.of(
+                "'freno change 0123456789ab', '-- format 2\nDELETE FROM old\u001b[2J', '7', 'state=RUNNING', FALSE",
+                "'freno job abcdef', 'DELETE FROM later', 'format=2&state=RUNNING', '', TRUE")) {
+            execute("insert into freno_jobs (name, work, done_to, ends_at, finished, about, chunks, seen, changed)"
+                    + " values (" + row + ", 1000, 1, 250, 1200)");
+        }
+        execute("update freno_jobs set updated_at = updated_at - interval '1' minute");
+        assertThat(awaitListing("died at"))
+                .containsPattern("- +last chunk at [-\\d: ]+ 25 % +1,200 +- +DELETE FROM old\\?\\[2J")
+                .containsPattern("abcdef +unknown to this release");
+        assertThat(runJobsCommand("job", 0, "stop", ID, "--for=0")).contains("is not running");
+        assertThat(runJobsCommand("job", 0, "--json"))
+                .containsPattern("\"StopRequestedBy\":\"job on .*\"StopEnds\":null");
+    }
+}

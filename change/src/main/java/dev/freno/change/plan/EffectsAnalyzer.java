@@ -72,7 +72,7 @@ final class EffectsAnalyzer {
         // the
         // key has a second column, such as a version.
         if (chunkedTable.key().size() == 1) {
-            writes.ignoreColumnsOfHiddenTriggers();
+            writes.ignoreColumnsOfUnknownTriggers();
         }
         for (ChunkedStatement statement : statements) {
             addStatement(statement);

@@ -43,7 +43,7 @@ final class WriteFinder {
     private final List<Cause> causesOfUnreadableChanges = new ArrayList<>();
 
     private boolean ignoresTriggers;
-    private boolean ignoresColumnsOfHiddenTriggers;
+    private boolean ignoresColumnsOfUnknownTriggers;
 
     private final Set<Routine> firedTriggers = new LinkedHashSet<>();
 
@@ -77,9 +77,9 @@ final class WriteFinder {
         ignoresTriggers = true;
     }
 
-    /** Assumes that a {@code BEFORE} trigger without a readable source sets no column that matters to the job. */
-    void ignoreColumnsOfHiddenTriggers() {
-        ignoresColumnsOfHiddenTriggers = true;
+    /** Assumes that a {@code BEFORE} trigger with {@code EXECUTE} or without a readable source sets no column that matters to the job. */
+    void ignoreColumnsOfUnknownTriggers() {
+        ignoresColumnsOfUnknownTriggers = true;
     }
 
     private List<Routine> findTriggers(TableId table, TriggerEvent event) throws SQLException {
@@ -231,14 +231,14 @@ final class WriteFinder {
             TableId table, Set<String> assigned, Set<String> kept, List<Routine> triggers) throws SQLException {
         Set<String> changed = new TreeSet<>(assigned);
         for (Routine trigger : triggers) {
-            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER
-                    && (trigger.source() != null || !ignoresColumnsOfHiddenTriggers)) {
+            if (trigger.kind() == Routine.Kind.BEFORE_ROW_TRIGGER) {
                 SqlCode body = SqlCode.ofSource(syntax, trigger.source());
                 Set<String> columns = body == null ? null : body.assignedColumnsOfRow();
-                if (columns == null) {
+                if (columns != null) {
+                    changed.addAll(columns);
+                } else if (!ignoresColumnsOfUnknownTriggers || SqlCode.ofBody(syntax, trigger.source()) != null) {
                     return null;
                 }
-                changed.addAll(columns);
             }
         }
         List<ColumnDefinition> columns = new ArrayList<>(catalog.columns(table));

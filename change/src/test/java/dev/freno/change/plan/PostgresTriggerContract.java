@@ -94,6 +94,19 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertThat(countRows("old_orders")).isEqualTo(60);
     }
 
+    /** Regression: the trigger of a temporal table returns a computed row, so it seemed to change the key. */
+    @Test
+    void updateWithAJoinRunsBesideAnUnknownTriggerThatReturnsAComputedRow() throws SQLException {
+        execute("CREATE TABLE totals AS SELECT id, id * 2 AS total FROM orders");
+        createTrigger(
+                "BEFORE UPDATE ON orders FOR EACH ROW",
+                "EXECUTE 'SELECT 1'; RETURN jsonb_populate_record(NEW, jsonb_build_object('note', 'changed'))");
+
+        assertSameAsPlain(
+                "UPDATE orders o SET total = t.total FROM totals t WHERE t.id = o.id",
+                "SELECT * FROM orders ORDER BY id");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

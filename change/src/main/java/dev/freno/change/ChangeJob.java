@@ -416,6 +416,7 @@ public final class ChangeJob implements AutoCloseable {
                 nextDetector,
                 size,
                 slowChunks,
+                notices,
                 startsAgain ? null : earlierCheckpoint);
         chunks = started;
         planned = next;
@@ -567,6 +568,11 @@ public final class ChangeJob implements AutoCloseable {
                                 matching,
                                 checkpointStorage().store(),
                                 list));
+    }
+
+    /** Describes the locked rows that this job has left for later, or the lock that it waits for; empty if there is neither. */
+    String describeLockedRows() {
+        return chunks == null ? "" : chunks.describeLockedRows();
     }
 
     /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */

@@ -23,7 +23,8 @@ public final class ChangeRunner implements AutoCloseable {
         boolean hasNext();
 
         /** Prepares the next job, or returns null if the next statement is no job and has been executed. */
-        @Nullable ChangeJob startNext() throws SQLException, InterruptedException;
+        @Nullable
+        ChangeJob startNext() throws SQLException, InterruptedException;
 
         /** Removes what only a resumed run would need, on a connection in auto-commit mode. */
         default void finish(Connection connection) throws SQLException {}
@@ -157,6 +158,11 @@ public final class ChangeRunner implements AutoCloseable {
     /** Returns the number of rows that matched at the start of the last job, but that it had to leave unchanged. */
     public long keptRows() {
         return keptRows;
+    }
+
+    /** Describes the locked rows that a stopped job has not changed, or the lock that it has waited for; usually empty. */
+    public String describeLockedRows() {
+        return job == null ? "" : job.describeLockedRows();
     }
 
     /** Returns the last job's {@link ChangeJob#sqlToChangeSkippedRows}. */

@@ -5,13 +5,13 @@ import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointStore;
 import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.checkpoint.PostponedRows;
 import dev.freno.change.checkpoint.TableSample;
 import dev.freno.change.chunk.ChunkSize;
 import dev.freno.change.chunk.ChunkStrategy;
 import dev.freno.change.chunk.ChunkWriter;
 import dev.freno.change.chunk.Chunker;
 import dev.freno.change.chunk.KeyListChunker;
-import dev.freno.change.chunk.LargeValues;
 import dev.freno.change.chunk.MatchingKeys;
 import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.plan.ChangePlan;
@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ final class ChunkExecutor {
     private final TransactionRunner transactions;
     private final CheckpointStore store;
     private final Chunker chunker;
-    private final LargeValues largeValues;
+    private final LockedRows lockedRows;
     private final ChunkTransaction writer;
     private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
@@ -61,7 +62,7 @@ final class ChunkExecutor {
             TransactionRunner transactions,
             CheckpointStore store,
             Chunker chunker,
-            LargeValues largeValues,
+            LockedRows lockedRows,
             ChunkTransaction writer,
             @Nullable TableReloadDetector detector,
             ChunkSize size,
@@ -73,7 +74,7 @@ final class ChunkExecutor {
         this.transactions = transactions;
         this.store = store;
         this.chunker = chunker;
-        this.largeValues = largeValues;
+        this.lockedRows = lockedRows;
         this.writer = writer;
         this.detector = store.isDurable() ? detector : null;
         this.size = size;
@@ -97,6 +98,7 @@ final class ChunkExecutor {
             @Nullable TableReloadDetector detector,
             ChunkSize size,
             SlowChunks slowChunks,
+            Consumer<String> notices,
             @Nullable Checkpoint earlierCheckpoint)
             throws SQLException {
         ChangePlan plan = planned.plan();
@@ -127,6 +129,8 @@ final class ChunkExecutor {
                 planned,
                 strategy.chunkSql(),
                 strategy.writer(list != null, storage.refusalIfStillMatching()));
+        LockedRows lockedRows =
+                new LockedRows(transactions, plan, strategy.chunkSql(), chunker, strategy.largeValues(), notices);
         long networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         if (earlierCheckpoint != null && earlierCheckpoint.position().finished()) {
@@ -134,7 +138,7 @@ final class ChunkExecutor {
                     transactions,
                     store,
                     chunker,
-                    strategy.largeValues(),
+                    lockedRows,
                     writer,
                     null,
                     size,
@@ -144,9 +148,16 @@ final class ChunkExecutor {
                     parts,
                     earlierCheckpoint);
         }
+        PostponedRows postponed = earlierCheckpoint == null ? PostponedRows.NONE : earlierCheckpoint.postponed();
+        if (list == null && plan.canRestartFromFirstRow()) {
+            // A nightly purge must delete the rows that have aged since, even if one row stays locked for days.
+            postponed = new PostponedRows(postponed.keys(), false);
+        }
         JobPosition position = earlierCheckpoint == null
                 ? chunker.startPosition()
-                : chunker.resumePosition(earlierCheckpoint.position());
+                : postponed.areLastRows()
+                        ? earlierCheckpoint.position()
+                        : chunker.resumePosition(earlierCheckpoint.position());
         TableSample sample = earlierCheckpoint == null ? TableSample.NONE : earlierCheckpoint.sample();
         if (detector != null && earlierCheckpoint == null) {
             List<String> listed = parts;
@@ -160,6 +171,7 @@ final class ChunkExecutor {
                         position,
                         list,
                         sample,
+                        postponed,
                         plan.canRestartFromFirstRow(),
                         0)
                 .withProgress(position, list, sample);
@@ -167,7 +179,7 @@ final class ChunkExecutor {
                 transactions,
                 store,
                 chunker,
-                strategy.largeValues(),
+                lockedRows,
                 writer,
                 detector,
                 size,
@@ -235,27 +247,31 @@ final class ChunkExecutor {
 
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
     void executeNextChunk() throws SQLException {
+        LockedRows.Attempt attempt = null;
         try {
-            changeNextChunk();
+            attempt = lockedRows.nextAttempt(checkpoint, size.rowsPerChunk());
+            changeChunk(attempt);
         } catch (SQLException failed) {
+            lockedRows.onFailure(failed, checkpoint, attempt);
             throw slowChunks.onFailure(failed, size, plan);
         }
+        lockedRows.onCommitted(attempt);
         slowChunks.onSuccess(size, plan);
     }
 
-    private void changeNextChunk() throws SQLException {
+    private void changeChunk(LockedRows.Attempt attempt) throws SQLException {
         Checkpoint before = checkpoint;
-        Chunker.Chunk chunk = largeValues.nextChunk(chunker, before.position(), size.rowsPerChunk());
+        Chunker.Chunk chunk = attempt.chunk();
         ChunkRows candidates = chunk.rows();
         long searchStartNanos = System.nanoTime();
         ChunkRows rows = candidates == null || before.list() != null ? candidates : writer.narrow(candidates);
         long searchNanos = System.nanoTime() - searchStartNanos;
         if (rows == null) {
-            JobPosition position =
-                    candidates == null ? chunk.after() : chunk.after().addChunkRowCounts(0, List.of(), 0);
-            Checkpoint next = before.withProgress(position, before.list(), before.sample());
+            boolean hasExaminedRows = candidates != null || attempt.origin() == LockedRows.Origin.PROBED;
+            JobPosition position = hasExaminedRows ? chunk.after().addChunkRowCounts(0, List.of(), 0) : chunk.after();
+            Checkpoint next = before.withProgress(position, before.list(), before.sample(), attempt.postponed());
             checkpoint = transactions.runAndCommit(false, connection -> saveCheckpoint(connection, next));
-            if (candidates != null) {
+            if (hasExaminedRows && attempt.hasFullSize()) {
                 size.adaptToLastChunk(Duration.ofNanos(searchNanos - networkNanos), 0);
             }
             return;
@@ -283,7 +299,8 @@ final class ChunkExecutor {
                     : sampler.addChangedRowsToSample(connection, before.sample(), sampled);
             KeyListMetadata nextList =
                     list == null ? null : list.updateAfterChunk(result.checksum(), !doubtful.isEmpty());
-            Checkpoint next = saveCheckpoint(connection, before.withProgress(position, nextList, sample));
+            PostponedRows postponed = result.isComplete() ? attempt.postponed() : before.postponed();
+            Checkpoint next = saveCheckpoint(connection, before.withProgress(position, nextList, sample, postponed));
             if (list != null && !doubtful.isEmpty()) {
                 store.writeKeyListPart(
                         connection, list.skippedRowsListName(), list.keptParts(), RowKey.encodeOneKeyPerLine(doubtful));
@@ -296,7 +313,9 @@ final class ChunkExecutor {
                 .mapToLong(TableRowCount::rows)
                 .max()
                 .orElse(0);
-        size.adaptToLastChunk(Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
+        if (attempt.hasFullSize()) {
+            size.adaptToLastChunk(Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
+        }
     }
 
     private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}
@@ -309,7 +328,19 @@ final class ChunkExecutor {
     /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
     @Nullable
     Long matchingRowCount() {
-        return checkpoint.position().finished() ? null : chunker.matchingRowCount();
+        PostponedRows postponed = checkpoint.postponed();
+        if (postponed.areLastRows()) {
+            return (long) postponed.keys().size();
+        }
+        Long rows = checkpoint.position().finished() ? null : chunker.matchingRowCount();
+        // The search of a delete without a key list has found the postponed rows again.
+        return rows == null || (checkpoint.list() == null && plan.isDelete())
+                ? rows
+                : Long.valueOf(rows + postponed.keys().size());
+    }
+
+    String describeLockedRows() {
+        return lockedRows.describeAtStop(checkpoint);
     }
 
     String chunkingStrategyMessage() {
@@ -318,7 +349,16 @@ final class ChunkExecutor {
 
     @Nullable
     ChunkRows remainingRows() {
-        return chunker.remainingRows(checkpoint.position());
+        ChunkRows ahead = chunker.remainingRows(checkpoint.position());
+        if (ahead == null || checkpoint.postponed().isEmpty()) {
+            return ahead;
+        }
+        ChunkRows postponed = new ChunkRows.ByKeys(checkpoint.postponed().keys());
+        return new ChunkRows.ByCondition(
+                alias -> Sql.Condition.anyOf(List.of(
+                        plan.key().of(alias).chunkCondition(ahead),
+                        plan.key().of(alias).chunkCondition(postponed))),
+                0);
     }
 
     /** Returns the key up to which all rows are processed, formatted for progress messages; empty if there is none. */

@@ -47,8 +47,11 @@ public final class MatchingRowCounter {
      */
     static @Nullable MatchingRowCounter start(
             JobConnectionFactory sessions, ChangePlan plan, @Nullable ChunkRows remainingRows) throws SQLException {
-        Function<String, Condition> remaining = alias ->
-                remainingRows == null ? Condition.TRUE : plan.key().of(alias).chunkCondition(remainingRows);
+        Function<String, Condition> remaining = remainingRows instanceof ChunkRows.ByCondition selected
+                ? selected.condition()
+                : alias -> remainingRows == null
+                        ? Condition.TRUE
+                        : plan.key().of(alias).chunkCondition(remainingRows);
         ChangeWithWhereClause matching = plan.matching();
         List<Parameter> parameters = new ArrayList<>();
         String query;

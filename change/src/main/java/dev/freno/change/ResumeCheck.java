@@ -93,7 +93,9 @@ final class ResumeCheck {
     private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {
         Checkpoint checkpoint = saved.checkpoint();
         String at = checkpoint.position().doneTo();
-        String rest = at == null || checkpoint.list() != null
+        String rest = at == null
+                        || checkpoint.list() != null
+                        || !checkpoint.postponed().isEmpty()
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
                         + ") is above (" + RowKey.decode(at) + ")";
@@ -150,6 +152,7 @@ final class ResumeCheck {
         KeyListMetadata list = checkpoint.list();
         if (list != null
                 && plan.isDelete()
+                && !checkpoint.postponed().areLastRows()
                 && detector.areUpcomingKeysMissing(
                         connection,
                         checkpoint.sample(),

@@ -325,6 +325,24 @@ abstract class ChangeRunContract {
         }
     }
 
+    /** Regression: a purge stopped at a locked row until its time was up, and then exited with 0 in silence. */
+    @Test
+    void quietPurgeReportsTheLockedRowThatItHasLeft(@TempDir Path directory) throws SQLException {
+        try (Connection holder = databases.connect("job")) {
+            TwinDatabases.execute(holder, List.of("begin", "select 1 from orders where id = 1 for update"));
+            String output = "";
+            for (int seconds = 3; queryLong("select count(*) from orders") > 1; seconds *= 2) {
+                assertThat(seconds).as(output).isLessThan(60);
+                try (FrenoProcess job = startChangeCommand(
+                        directory, "--quiet", "--run-time", seconds + "s", "DELETE FROM orders WHERE total > 0")) {
+                    assertThat(job.awaitExit()).as(job.logs()).isZero();
+                    output = job.out();
+                }
+            }
+            assertThat(output).contains("The job has not changed 1 locked row of orders yet.");
+        }
+    }
+
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
     void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {

@@ -30,5 +30,7 @@ enum JobDisturbance {
     /** As with a nightly purge, the tables are refilled after the job, and the same command must process them again. */
     NEXT_NIGHT,
     /** The command is refused, and the user runs the replacement command that the error message suggests. */
-    ADVICE
+    ADVICE,
+    /** Another session keeps rows locked over many steps, also while the job is stopped, killed or started twice. */
+    LOCK_ROWS
 }

@@ -85,17 +85,22 @@ final class JobTestCaseGenerator {
             """;
 
     private final SeededRandom dice;
+
+    /** Draws from this source leave the rest of a seed's job unchanged, on which the tests with fixed seeds rely. */
+    private final SeededRandom extraDice;
+
     private final TestSchema schema;
 
-    private JobTestCaseGenerator(SeededRandom dice, TestSchema schema) {
-        this.dice = dice;
+    private JobTestCaseGenerator(long seed, TestSchema schema) {
+        this.dice = new SeededRandom(seed);
+        this.extraDice = new SeededRandom(-seed).split();
         this.schema = schema;
     }
 
     static JobTestCase generate(DatabaseProduct server, long seed) {
         TestSchema schema =
                 TestSchema.generate(server, new SeededRandom(Math.floorDiv(seed, SEEDS_PER_SCHEMA)).split());
-        return new JobTestCaseGenerator(new SeededRandom(seed), schema).generate();
+        return new JobTestCaseGenerator(seed, schema).generate();
     }
 
     private JobTestCase generate() {
@@ -220,12 +225,12 @@ final class JobTestCaseGenerator {
             int oneIn =
                     switch (event) {
                         case WRITE, CHANGE_KEY -> 2;
-                        case STOP, LOSE_CONNECTION -> 3;
+                        case STOP, LOSE_CONNECTION, LOCK_ROWS -> 3;
                         case KILL, SECOND_RUN -> 5;
                         case ALTER_TABLE, EARLIER_JOB -> 7;
                         case CHANGE_ROLE, RELOAD, NEXT_NIGHT, ADVICE -> 10;
                     };
-            if (dice.chanceOneIn(oneIn)) {
+            if ((event == JobDisturbance.LOCK_ROWS ? extraDice : dice).chanceOneIn(oneIn)) {
                 events.add(event);
             }
         }

@@ -32,6 +32,7 @@ final class JobTestCaseRunner implements TestCaseRun {
     private final SeededRandom dice;
     private final RowGenerator rows;
     private final ConcurrentWriteGenerator others;
+    private final LongRowLocks locks;
     private final List<String> story = new ArrayList<>();
     private final Set<JobDisturbance> played = EnumSet.noneOf(JobDisturbance.class);
 
@@ -86,6 +87,7 @@ final class JobTestCaseRunner implements TestCaseRun {
         this.dice = new SeededRandom(~seed);
         this.rows = new RowGenerator(dice.split(), job);
         this.others = new ConcurrentWriteGenerator(dice.split(), rows, job.condition());
+        this.locks = new LongRowLocks(server, new SeededRandom(seed).split(), story);
         server.jobDatabase().reset(job.schema());
         server.controlDatabase().reset(job.schema());
         this.check = fillTables(server, job, rows);
@@ -158,6 +160,9 @@ final class JobTestCaseRunner implements TestCaseRun {
         if (job.reads() == JobTestCase.WhereClauseKind.AN_INDEX && job.schema().isPostgres()) {
             settings.add("set enable_seqscan = off"); // Make PostgreSQL use the index, as it would for a large table.
         }
+        if (job.events().contains(JobDisturbance.LOCK_ROWS)) {
+            settings.add(LongRowLocks.shortLockTimeoutSql(job.schema().isPostgres()));
+        }
         return settings;
     }
 
@@ -206,6 +211,7 @@ final class JobTestCaseRunner implements TestCaseRun {
                 injectDisturbances(events, run);
             }
         }
+        locks.close();
         checkFinalState();
     }
 
@@ -263,10 +269,16 @@ final class JobTestCaseRunner implements TestCaseRun {
     }
 
     private void injectDisturbances(Set<JobDisturbance> events, SimulatedJobProcess run) throws SQLException {
-        if (events.contains(JobDisturbance.WRITE) && dice.chanceOneIn(2)) {
+        if (events.contains(JobDisturbance.LOCK_ROWS)) {
+            locks.advance();
+        }
+        if (locks.areHeld()) {
+            played.add(JobDisturbance.LOCK_ROWS);
+        }
+        if (events.contains(JobDisturbance.WRITE) && !locks.areHeld() && dice.chanceOneIn(2)) {
             writeFromOtherSession(JobDisturbance.WRITE);
         }
-        if (events.contains(JobDisturbance.CHANGE_KEY) && dice.chanceOneIn(3)) {
+        if (events.contains(JobDisturbance.CHANGE_KEY) && !locks.areHeld() && dice.chanceOneIn(3)) {
             writeFromOtherSession(JobDisturbance.CHANGE_KEY);
         }
         List<JobDisturbance> possible = events.stream()
@@ -301,7 +313,8 @@ final class JobTestCaseRunner implements TestCaseRun {
                 }
             }
             case RELOAD -> truncateAndReload(run);
-            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE -> throw new IllegalStateException(event.name());
+            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE, LOCK_ROWS ->
+                throw new IllegalStateException(event.name());
         }
         played.add(event);
     }
@@ -312,17 +325,19 @@ final class JobTestCaseRunner implements TestCaseRun {
      */
     private boolean canInjectDisturbance(JobDisturbance event, SimulatedJobProcess run) {
         return switch (event) {
-            case LOSE_CONNECTION, KILL, ALTER_TABLE -> true;
+            case LOSE_CONNECTION, KILL -> true;
+            case ALTER_TABLE -> !locks.areHeld();
             case STOP, SECOND_RUN -> run.engine.isSafeToRerun();
             case CHANGE_ROLE -> run.engine.isSafeToRerun() && job.account() != TestAccount.GUEST;
             // Reload the table only while rows remain to be changed. After the last chunk, the same command would
             // correctly report that the job is done.
             case RELOAD ->
                 run.engine.isSafeToRerun()
+                        && !locks.areHeld()
                         && running.size() == 1
                         && waiting.isEmpty()
                         && !check.findMissedOrderRows(run.tenant).isEmpty();
-            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE -> false;
+            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE, LOCK_ROWS -> false;
         };
     }
 
@@ -531,6 +546,7 @@ final class JobTestCaseRunner implements TestCaseRun {
 
     @Override
     public void close() throws SQLException {
+        locks.close();
         for (SimulatedJobProcess run : started) {
             closeJobProcess(run);
         }

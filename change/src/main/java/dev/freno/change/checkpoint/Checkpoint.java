@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param runId a random id, which is generated anew whenever the job starts from the beginning
  * @param keyColumns the key columns that the position refers to; empty if release 1.2 or older wrote the checkpoint
  * @param list the job's key list; null if the job has none
+ * @param postponed the rows before the position that were locked, and to which the job must return
  * @param canStartOver whether the job could safely restart at the first row, so that an old checkpoint can be removed
  * @param reportedMicros when the state became {@code REPORTED}, by the server's clock; otherwise 0
  */
@@ -22,6 +23,7 @@ public record Checkpoint(
         JobPosition position,
         @Nullable KeyListMetadata list,
         TableSample sample,
+        PostponedRows postponed,
         boolean canStartOver,
         long reportedMicros) {
 
@@ -42,13 +44,33 @@ public record Checkpoint(
     /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
     public Checkpoint withProgress(
             JobPosition otherPosition, @Nullable KeyListMetadata otherList, TableSample otherSample) {
+        return withProgress(otherPosition, otherList, otherSample, postponed);
+    }
+
+    /** Also replaces the postponed rows. As long as there are any, the returned position is not finished. */
+    public Checkpoint withProgress(
+            JobPosition otherPosition,
+            @Nullable KeyListMetadata otherList,
+            TableSample otherSample,
+            PostponedRows otherPostponed) {
+        boolean isChunkerAtEnd = otherPosition.finished() || otherPostponed.areLastRows();
+        boolean isFinished = isChunkerAtEnd && otherPostponed.isEmpty();
         State next = State.RUNNING;
-        if (otherPosition.finished()) {
+        if (isFinished) {
             next = State.FINISHED;
         } else if (otherList != null && !otherList.isFullyWritten()) {
             next = State.LISTING;
         }
-        return new Checkpoint(next, runId, keyColumns, otherPosition, otherList, otherSample, canStartOver, 0);
+        return new Checkpoint(
+                next,
+                runId,
+                keyColumns,
+                otherPosition.withFinished(isFinished),
+                otherList,
+                otherSample,
+                new PostponedRows(otherPostponed.keys(), isChunkerAtEnd && !isFinished),
+                canStartOver,
+                0);
     }
 
     /** Returns a copy of this checkpoint with different per-table row counts. */
@@ -63,10 +85,10 @@ public record Checkpoint(
                 tables,
                 position.kept(),
                 position.finished());
-        return new Checkpoint(state, runId, keyColumns, counted, list, sample, canStartOver, reportedMicros);
+        return new Checkpoint(state, runId, keyColumns, counted, list, sample, postponed, canStartOver, reportedMicros);
     }
 
     Checkpoint withState(State other, long micros) {
-        return new Checkpoint(other, runId, keyColumns, position, list, sample, canStartOver, micros);
+        return new Checkpoint(other, runId, keyColumns, position, list, sample, postponed, canStartOver, micros);
     }
 }

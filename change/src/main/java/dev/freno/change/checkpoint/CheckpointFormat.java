@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,10 @@ final class CheckpointFormat {
                                 ? List.of(row.key(), row.before(), row.after())
                                 : List.of(row.key(), row.before(), row.after(), row.rest()))
                         .toList()));
+        if (!checkpoint.postponed().isEmpty()) {
+            values.put("postponed", encodeKeys(checkpoint.postponed().keys()));
+            values.put("only_postponed", checkpoint.postponed().areLastRows());
+        }
         KeyListMetadata list = checkpoint.list();
         if (list != null) {
             BigInteger checksum = list.checksum();
@@ -132,6 +137,7 @@ final class CheckpointFormat {
                         row, row.doneTo(), values.getOrDefault("end", ""), tables, parseLongField(values, "kept")),
                 list,
                 new TableSample(values.getOrDefault("identity", ""), sample),
+                decodePostponedRows(values),
                 Boolean.parseBoolean(values.get("can_start_over")),
                 parseLongField(values, "reported"));
     }
@@ -159,6 +165,7 @@ final class CheckpointFormat {
                 decodePosition(row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
                 list,
                 new TableSample(parts.length > 2 ? parts[2] : "", List.of()),
+                PostponedRows.NONE,
                 false,
                 reported);
     }
@@ -167,6 +174,25 @@ final class CheckpointFormat {
             Row row, @Nullable String at, String end, List<TableRowCount> tables, long kept) {
         return new JobPosition(
                 at, end, row.about(), row.chunks(), row.seen(), row.changed(), tables, kept, row.finished());
+    }
+
+    private static String encodeKeys(List<RowKey> keys) {
+        return keys.stream().map(RowKey::encode).collect(Collectors.joining(" "));
+    }
+
+    /** Returns how many characters the keys of postponed rows take in the column {@code ends_at}. */
+    static int encodedLength(List<RowKey> keys) {
+        return URLEncoder.encode(encodeKeys(keys), StandardCharsets.UTF_8).length();
+    }
+
+    /** An empty value is one key, the empty string. */
+    private static PostponedRows decodePostponedRows(Map<String, String> values) {
+        String keys = values.get("postponed");
+        return keys == null
+                ? PostponedRows.NONE
+                : new PostponedRows(
+                        Stream.of(keys.split(" ", -1)).map(RowKey::decode).toList(),
+                        Boolean.parseBoolean(values.get("only_postponed")));
     }
 
     private static long parseLongField(Map<String, String> values, String name) {

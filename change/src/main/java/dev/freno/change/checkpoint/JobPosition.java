@@ -52,7 +52,11 @@ public record JobPosition(
     }
 
     public JobPosition asFinished() {
-        return new JobPosition(doneTo, end, estimatedRows, chunks, seen, changed, tables, kept, true);
+        return withFinished(true);
+    }
+
+    JobPosition withFinished(boolean isFinished) {
+        return new JobPosition(doneTo, end, estimatedRows, chunks, seen, changed, tables, kept, isFinished);
     }
 
     /** Returns this position with the row counts of one more chunk added. */

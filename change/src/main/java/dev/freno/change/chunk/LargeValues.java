@@ -115,9 +115,20 @@ public final class LargeValues {
 
     /** Returns the chunker's next chunk, with fewer than the wanted rows if those hold too many bytes. */
     public Chunker.Chunk nextChunk(Chunker chunker, JobPosition before, int wantedRows) throws SQLException {
+        return nextChunk(rows -> chunker.nextChunk(before, rows), wantedRows);
+    }
+
+    /** Builds a chunk of a given size. */
+    @FunctionalInterface
+    public interface ChunkSource {
+        Chunker.Chunk chunkOf(int rows) throws SQLException;
+    }
+
+    /** Returns a chunk of the source, with fewer than the wanted rows if those hold too many bytes. */
+    public Chunker.Chunk nextChunk(ChunkSource source, int wantedRows) throws SQLException {
         int rows = wantedRows;
         while (true) {
-            Chunker.Chunk chunk = chunker.nextChunk(before, rows);
+            Chunker.Chunk chunk = source.chunkOf(rows);
             ChunkRows candidates = chunk.rows();
             long bytes = rowBytes.isEmpty() || candidates == null || rows == 1 ? 0 : measure(candidates);
             if (bytes <= MAX_CHUNK_BYTES) {

@@ -72,6 +72,10 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Index
         return isUnique && parts.stream().noneMatch(IndexedColumn::isNullable);
     }
 
+    public List<String> columnNames() {
+        return parts.stream().map(part -> part.column().name()).toList();
+    }
+
     /** Whether the index guarantees that no two rows have the same non-null values in these quoted columns. */
     public boolean guaranteesUniquenessOf(List<String> columns) {
         return isUnique

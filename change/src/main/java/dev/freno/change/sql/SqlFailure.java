@@ -27,10 +27,13 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
     public static final String SERIALIZATION_FAILURE = "40001";
 
-    /** The SQLSTATEs of a serialization failure, a deadlock and a lock timeout. */
-    private static final Set<String> BUSY = Set.of(SERIALIZATION_FAILURE, "40P01", "55P03");
+    private static final String LOCK_TIMEOUT = "55P03";
+    private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
 
-    private static final Set<Integer> BUSY_IN_MYSQL = Set.of(1020, 1205, 1213);
+    /** The SQLSTATEs of a serialization failure, a deadlock and a lock timeout. */
+    private static final Set<String> BUSY = Set.of(SERIALIZATION_FAILURE, "40P01", LOCK_TIMEOUT);
+
+    private static final Set<Integer> BUSY_IN_MYSQL = Set.of(1020, LOCK_TIMEOUT_IN_MYSQL, 1213);
 
     /**
      * The SQLSTATEs of a statement that was cancelled or timed out: 57014 on PostgreSQL, 70100 on MySQL and MariaDB.
@@ -66,6 +69,11 @@ public record SqlFailure(Kind kind, SQLException cause) {
     public String message() {
         String message = String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
         return ErrorLocation.POSITION.matcher(message).replaceFirst("");
+    }
+
+    /** Returns whether a statement has waited in vain for a lock, as opposed to a deadlock or a serialization failure. */
+    public boolean isLockTimeout() {
+        return LOCK_TIMEOUT.equals(cause.getSQLState()) || cause.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL;
     }
 
     /** Returns whether a statement has tried to delete or change a row that a child row refers to, or the reverse. */

@@ -53,6 +53,10 @@ public final class ChangeRun {
 
     private boolean isFinished;
     private long keptRows;
+
+    /** Whether the run was stopped before it could change a locked row, which even {@code --quiet} must report. */
+    private boolean isHeldUpByLocks;
+
     private @Nullable String error;
 
     /** The rows that a dry run has changed and rolled back; null in a real run. */
@@ -129,7 +133,7 @@ public final class ChangeRun {
         if (!isFinished && stoppedFromOutside != null) {
             throw recordFailure(new IOException(stoppedFromOutside));
         }
-        if (!isFinished && stop.stopCause() == StopSwitch.StopCause.SIGNAL) {
+        if (!isFinished && (isHeldUpByLocks || stop.stopCause() == StopSwitch.StopCause.SIGNAL)) {
             log.printBufferedLines();
         }
         return isFinished;
@@ -285,9 +289,11 @@ public final class ChangeRun {
             try (reporter) {
                 runner.runToEnd();
             } catch (InterruptedException stopped) {
+                reportLockedRows(runner);
                 view.printStoppedSummary(describeEffectOfRerun(runner.restartBehavior(), "The"));
                 return;
             } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
+                reportLockedRows(runner);
                 if (printSummaryAfterFailure(failed, runner.restartBehavior())) {
                     return;
                 }
@@ -319,6 +325,14 @@ public final class ChangeRun {
             list.runSideStatements(false);
         } catch (InterruptedException stopped) {
             view.printLine("Stopped after the last job. The statements that follow it have not all run.");
+        }
+    }
+
+    private void reportLockedRows(ChangeRunner runner) {
+        String lockedRows = runner.describeLockedRows();
+        if (!lockedRows.isEmpty()) {
+            view.printLine(lockedRows);
+            isHeldUpByLocks = true;
         }
     }
 

@@ -58,6 +58,48 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         return connection;
     }
 
+    /** Regression: the purge followed the random key, and so wrote each page of the table about twenty times. */
+    @Test
+    void purgeWithARandomKeyDeletesTheOldestRowsFirstAlsoAfterARunAlongTheKey() throws SQLException {
+        executeSql(
+                "CREATE TABLE requests (id uuid PRIMARY KEY, day date)",
+                "INSERT INTO requests SELECT md5(n::text)::uuid, date '2020-01-01' + n / 10 FROM numbers ORDER BY n",
+                "ANALYZE requests");
+        ChangeTask purge = new ChangeTask.Delete("requests", "day < date '2020-01-01' + 90", null);
+        try (ChangeJob withoutIndex = createJob(purge)) {
+            assertThat(runOneChunk(withoutIndex).lastKey()).isNotEmpty();
+        }
+        executeSql("CREATE INDEX ON requests (day)");
+
+        ChangeJob resumed = createJob(purge);
+        runOneChunk(resumed);
+        runOneChunk(resumed);
+        assertThat(countRows("requests WHERE day < date '2020-01-01' + 10")).isZero();
+
+        assertThat(runToEnd(resumed).changed()).isEqualTo(899);
+        assertThat(countRows("requests")).isEqualTo(101);
+    }
+
+    /** Regression: along the index of its condition, the move numbered the rows in another order than it had asked for. */
+    @Test
+    void moveWithOrderByFollowsTheKey() throws SQLException {
+        executeSql(
+                "CREATE TABLE requests (id uuid PRIMARY KEY, age int)",
+                "CREATE TABLE old_requests (place serial, id uuid)",
+                "INSERT INTO requests SELECT md5(n::text)::uuid, n FROM generate_series(1, 5000) n",
+                "CREATE INDEX ON requests (age)",
+                "ANALYZE requests");
+
+        runToEnd(createJob(new ChangeTask.Statements(
+                "requests",
+                List.of(
+                        "INSERT INTO old_requests (id) SELECT id FROM requests WHERE age <= 250 AND {chunk} ORDER BY id",
+                        "DELETE FROM requests WHERE age <= 250 AND {chunk}"))));
+
+        assertThat(countRows("old_requests a JOIN old_requests b ON a.place + 1 = b.place AND a.id < b.id"))
+                .isEqualTo(249);
+    }
+
     /**
      * Regression: after a purge by the superuser had created freno_jobs, backups and jobs of the application's role
      * failed with "permission denied".

@@ -4,6 +4,7 @@ import dev.freno.change.cost.ChunkSql;
 import dev.freno.change.keyless.KeylessStrategy;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.plan.ChunkOrder;
 import dev.freno.change.plan.ConditionAnalysis;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.Catalog;
@@ -13,6 +14,7 @@ import dev.freno.change.sql.IndexAccessPlan;
 import dev.freno.change.sql.IndexCursor;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.sql.PostgreSqlRowOrder;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TableKey.Column;
@@ -33,6 +35,9 @@ public final class ChunkStrategy {
      * matches, a table scan is cheaper than the index's random reads.
      */
     private static final int TABLE_ROWS_PER_MATCH = 4;
+
+    /** A search reads at most about this many index entries for each match, since it cannot pause within a page of keys. */
+    private static final int MAX_TABLE_ROWS_PER_MATCH = 20;
 
     private final TransactionRunner transactions;
     private final Connection connection;
@@ -135,18 +140,45 @@ public final class ChunkStrategy {
             // first. So read the keys in descending order.
             return createIndexChunker(matching, List.of(), true, pageSize, 0);
         }
-        IndexAccessPlan access = dialect.explainIndexAccess(
-                connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
+        boolean mayLeaveKeyOrder = matching.deletesRows() && !ChunkOrder.hasSortedInsert(plan);
+        IndexAccessPlan access = explainIndexAccess(matching);
         long tableRows = key.estimatedRows(connection);
         if (access == null || access.estimatedRows() > tableRows / TABLE_ROWS_PER_MATCH) {
-            return keysetChunker;
+            Chunker inStorageOrder = mayLeaveKeyOrder ? followIndexIfKeyIsRandom(matching, pageSize, tableRows) : null;
+            return inStorageOrder == null ? keysetChunker : inStorageOrder;
         }
         long rows = access.estimatedRows();
-        List<Column> indexColumns = matching.deletesRows() ? indexColumns(access) : List.of();
+        List<Column> indexColumns = mayLeaveKeyOrder ? indexColumns(access) : List.of();
         // Keys are read in pages. If the pages are sorted by the table's key instead of the index, the query for each
         // page rereads all matching index entries. Use the index only if that costs less than one table scan.
         boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
         return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
+    }
+
+    private @Nullable IndexAccessPlan explainIndexAccess(ChangeWithWhereClause matching) throws SQLException {
+        return dialect.explainIndexAccess(
+                connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
+    }
+
+    /**
+     * Returns a chunker for a large delete along the index of its condition, if {@link PostgreSqlRowOrder} prefers that.
+     * Not if a trigger can keep rows, because each pass over the index would fire the trigger for those rows again.
+     */
+    private @Nullable Chunker followIndexIfKeyIsRandom(ChangeWithWhereClause matching, int pageSize, long tableRows)
+            throws SQLException {
+        if (!(dialect instanceof PostgreSqlDialect) || dialect.maySkipRowsOnDelete(connection, key.table())) {
+            return null;
+        }
+        // The planner would scan the table for so many rows, but not for one sorted page of them.
+        Sql.execute(connection, "SET LOCAL enable_seqscan = off");
+        IndexAccessPlan access = explainIndexAccess(matching);
+        if (access == null || access.estimatedRows() < tableRows / MAX_TABLE_ROWS_PER_MATCH) {
+            return null;
+        }
+        List<Column> columns = indexColumns(access);
+        return new PostgreSqlRowOrder(connection, access.table()).prefersIndex(columns, key.columns())
+                ? createIndexChunker(matching, columns, false, pageSize, access.estimatedRows())
+                : null;
     }
 
     private List<Column> indexColumns(IndexAccessPlan access) throws SQLException {

@@ -47,6 +47,13 @@ public final class ChunkOrder {
         return "";
     }
 
+    /** Whether a copy or move has {@code ORDER BY}, which the chunks can only follow in the order of the key. */
+    public static boolean hasSortedInsert(ChangePlan plan) {
+        return plan.job().changes().stream()
+                .flatMap(statement -> statement.tree().descendants(SqlStatement.Insert.class).stream())
+                .anyMatch(insert -> insert.source().orderBy() != null);
+    }
+
     private String findReason(SqlStatement statement) throws SQLException {
         if (statement instanceof SqlStatement.Insert insert) {
             return findReasonOfInsert(insert);
@@ -100,7 +107,8 @@ public final class ChunkOrder {
         for (Table target : update.changedTables()) {
             for (Index index :
                     Index.readAll(connection, dialect, resolve(target).name())) {
-                if (index.isUnique() && Names.normalize(index.columnNames()).stream().anyMatch(columns::contains)) {
+                if (index.isUnique()
+                        && Names.normalize(index.columnNames()).stream().anyMatch(columns::contains)) {
                     return "the order of the rows decides whether a new value collides in the unique index "
                             + index.name();
                 }

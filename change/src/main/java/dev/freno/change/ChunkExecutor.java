@@ -126,7 +126,7 @@ final class ChunkExecutor {
                 : new KeyListChunker(transactions, store, list, listedRows, strategy.groupBoundaries());
         ChunkTransaction writer = new ChunkTransaction(
                 transactions,
-                planned,
+                planned.withPlan(strategy.chunkPlan()),
                 strategy.chunkSql(),
                 strategy.writer(list != null, storage.refusalIfStillMatching()));
         LockedRows lockedRows =
@@ -314,7 +314,8 @@ final class ChunkExecutor {
                 .max()
                 .orElse(0);
         if (attempt.hasFullSize()) {
-            size.adaptToLastChunk(Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
+            size.adaptToLastChunk(
+                    Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
         }
     }
 

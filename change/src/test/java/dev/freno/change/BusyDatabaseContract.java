@@ -22,6 +22,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
                 EveryFormContract,
                 ChildRowsContract,
                 LargeValuesContract,
+                ListedKeysContract,
                 LockedRowsContract,
                 OpenTransactionContract,
                 MigrationContract,

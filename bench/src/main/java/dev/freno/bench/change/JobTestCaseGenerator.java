@@ -7,6 +7,8 @@ import dev.freno.bench.change.TestSchema.SpecialFeature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Generates a test case from a seed. The {@code ~} and {@code ?} in the SQL templates are replaced by random numbers.
@@ -112,6 +114,9 @@ final class JobTestCaseGenerator {
                 && dice.chanceOneIn(3);
         String condition =
                 hasLongKeys ? dice.pickTemplateAndFillInNumbers(LARGE_CONDITIONS) : pickWhereClause(reads, action);
+        if ((reads == WhereClauseKind.THE_ROW || reads == WhereClauseKind.AN_INDEX) && extraDice.chanceOneIn(4)) {
+            condition = "(" + condition + ") and " + buildLongKeyList();
+        }
         if (schema.items() == ForeignKey.RESTRICT && (action == JobAction.DELETE || action == JobAction.MOVE)) {
             condition = "(" + condition + ") and " + ChangeArgumentsGenerator.NO_ITEMS;
         }
@@ -128,6 +133,15 @@ final class JobTestCaseGenerator {
                 hasLongKeys ? 1_200 : reads == WhereClauseKind.AN_INDEX ? 120 : dice.nextIntBetween(20, 50),
                 hasLongKeys ? 200 : dice.nextIntBetween(3, 8),
                 hasLongKeys);
+    }
+
+    /** Lists three quarters of the values in a column that belongs to the key of most schemas. */
+    private String buildLongKeyList() {
+        String column = schema.key() == TestSchema.PrimaryKeyKind.ONLY_UNIQUE ? "n" : "id";
+        return IntStream.range(0, RowGenerator.KEYS)
+                .filter(value -> value % 4 != 0)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(",", column + " in (", ")"));
     }
 
     private JobAction pickJobAction() {

@@ -18,7 +18,7 @@ final class RowGenerator {
     private static final int DAYS = 900;
 
     /** The modulus with which the keys are shuffled: a prime that is larger than the row count of any test table. */
-    private static final int KEYS = 2_003;
+    static final int KEYS = 2_003;
 
     /**
      * A number of child rows that is too large for {@code --children-first} to delete with their parent row in one

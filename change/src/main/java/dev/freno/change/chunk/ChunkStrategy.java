@@ -7,6 +7,7 @@ import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.ChunkOrder;
 import dev.freno.change.plan.ConditionAnalysis;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.plan.ListedKeys;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Index;
@@ -43,6 +44,10 @@ public final class ChunkStrategy {
     private final Connection connection;
     private final Dialect dialect;
     private final ChangePlan plan;
+
+    /** The plan for chunks of keys that a search has found in a long list; null if the condition has no such list. */
+    private final @Nullable ChangePlan planWithoutList;
+
     private final TableKey key;
     private final ChunkSql sql;
 
@@ -51,9 +56,15 @@ public final class ChunkStrategy {
         this.connection = transactions.connection();
         this.dialect = transactions.dialect();
         this.plan = plan;
+        this.planWithoutList = ListedKeys.planWithoutList(plan);
         this.key = plan.key();
         this.sql = transactions.runReadOnly(
-                TransactionPurpose.SEARCH, open -> new ChunkSql(open, transactions.dialect(), plan));
+                TransactionPurpose.SEARCH, open -> new ChunkSql(open, transactions.dialect(), chunkPlan()));
+    }
+
+    /** Returns the plan with which to change the chunks of this strategy's chunker, or of a key list. */
+    public ChangePlan chunkPlan() {
+        return planWithoutList == null ? plan : planWithoutList;
     }
 
     /** Returns null unless the job's condition groups rows, and its key list is therefore sorted by groups. */
@@ -65,7 +76,7 @@ public final class ChunkStrategy {
     }
 
     public LargeValues largeValues() throws SQLException {
-        return new LargeValues(transactions, plan, sql);
+        return new LargeValues(transactions, chunkPlan(), sql);
     }
 
     public ChunkSql chunkSql() {
@@ -140,6 +151,9 @@ public final class ChunkStrategy {
             // first. So read the keys in descending order.
             return createIndexChunker(matching, List.of(), true, pageSize, 0);
         }
+        if (planWithoutList != null) {
+            return createIndexChunker(matching, List.of(), false, pageSize, 0);
+        }
         boolean mayLeaveKeyOrder = matching.deletesRows() && !ChunkOrder.hasSortedInsert(plan);
         IndexAccessPlan access = explainIndexAccess(matching);
         long tableRows = key.estimatedRows(connection);
@@ -209,10 +223,11 @@ public final class ChunkStrategy {
      */
     public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
         return transactions.runReadOnly(
-                TransactionPurpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
+                TransactionPurpose.CHANGE, open -> chooseWriter(chunkPlan(), hasKeyList, refusalIfStillMatching));
     }
 
-    private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+    private ChunkWriter chooseWriter(ChangePlan plan, boolean hasKeyList, String refusalIfStillMatching)
+            throws SQLException {
         if (!key.isUnique()) {
             return KeylessStrategy.of(transactions, plan).writer();
         }

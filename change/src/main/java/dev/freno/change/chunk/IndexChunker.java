@@ -165,7 +165,7 @@ public final class IndexChunker implements Chunker {
      * happens if new rows match as fast as rows are deleted, or if a trigger prevents the deletion.
      */
     private boolean needsAnotherIndexScan() {
-        return matching.deletesRows() && !isFirstPage && rowsInPass < rowsInPassBefore;
+        return matching.deletesRows() && !cursor.isInKeyOrder() && !isFirstPage && rowsInPass < rowsInPassBefore;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.freno.change.chunk;
 import dev.freno.change.checkpoint.TableSample;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.plan.ListedKeys;
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +89,7 @@ public final class TableReloadDetector {
 
     public TableReloadDetector(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         this.dialect = dialect;
-        this.plan = plan;
+        this.plan = Objects.requireNonNullElse(ListedKeys.planWithoutList(plan), plan);
         List<String> columns = plan.columnsToDetectProcessedRows(
                 dialect.writableColumns(connection, plan.key().table()));
         // For a delete, or if the account may not read the updated columns, hash only the key. The sample then shows

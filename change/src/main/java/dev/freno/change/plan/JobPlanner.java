@@ -12,7 +12,9 @@ import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +172,44 @@ final class JobPlanner {
         SqlTemplate change = syntax.of(job.requireChange().withWhere(where));
         Job.Copy copy = job.copy();
         return copy == null ? List.of(change) : List.of(syntax.of(copy.withWhere(where)), change);
+    }
+
+    /** Returns the plan of a delete, update or move with a part of its condition; see {@link ListedKeys}. */
+    static ChangePlan replaceCondition(ChangePlan plan, String condition, String where) {
+        ChangeWithWhereClause all = Objects.requireNonNull(plan.matching());
+        ChangeWithWhereClause rows = new ChangeWithWhereClause(
+                all.from(),
+                all.alias(),
+                condition,
+                where,
+                all.statementsWithoutCondition(),
+                all.assignedColumns(),
+                all.analysis(),
+                all.hasChildren());
+        JobKind kind;
+        if (plan.kind() instanceof JobKind.Move move) {
+            kind = new JobKind.Move(rows, move.foreignKeys());
+        } else if (plan.kind() instanceof JobKind.ChildrenFirstDelete family) {
+            kind = new JobKind.ChildrenFirstDelete(rows, family.childTables());
+        } else {
+            kind = rows.deletesRows() ? new JobKind.Delete(rows) : new JobKind.Update(rows);
+        }
+        List<SqlTemplate> statements = new ArrayList<>();
+        for (SqlTemplate statement : all.statementsWithoutCondition()) {
+            int chunk = statement.chunkPlaceholderIndexes().get(0);
+            statements.add(statement.of(statement.replaceTokens(chunk, chunk, "(" + where + ") AND")));
+        }
+        return new ChangePlan(
+                plan.job(),
+                plan.key(),
+                statements,
+                plan.tables(),
+                kind,
+                plan.copying(),
+                plan.repeatSafety(),
+                plan.readsOtherRows(),
+                plan.triggers(),
+                plan.planWithKeyList());
     }
 
     private boolean deletesParents(ChangePlan plan) throws SQLException {

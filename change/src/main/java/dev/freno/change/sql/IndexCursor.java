@@ -30,6 +30,7 @@ public final class IndexCursor {
     private final TableKey key;
     private final String from;
     private final boolean isDescending;
+    private final boolean isInKeyOrder;
 
     /** The sort columns: the index's columns, followed by the table's key columns, which make the order unique. */
     private final List<Column> order = new ArrayList<>();
@@ -55,12 +56,18 @@ public final class IndexCursor {
         this.key = key.of(alias);
         this.from = from;
         this.isDescending = isDescending;
+        this.isInKeyOrder = indexColumns.isEmpty() && !isDescending;
         indexColumns.forEach(column -> order.add(column.withAlias(alias)));
         for (Column column : this.key.columns()) {
             if (order.stream().noneMatch(other -> other.name().equals(column.name()))) {
                 order.add(column);
             }
         }
+    }
+
+    /** Whether the pages follow the table's key upwards, so that no update can move a row to an earlier page. */
+    public boolean isInKeyOrder() {
+        return isInKeyOrder;
     }
 
     /**

@@ -66,6 +66,9 @@ class ArchitectureTest {
 
     private static final String FEATURES = ROOT + ".features";
 
+    /** Imports nothing of the server, and so is the one part of {@code stores} that host discovery may use. */
+    private static final String TOPOLOGY = ROOT + ".stores.topology";
+
     static final List<String> AREAS = MAY_IMPORT.keySet().stream().sorted().toList();
 
     /** Each subpackage of {@code http}, and the subpackages that it may import. {@code http} itself may import all. */
@@ -118,9 +121,9 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(ROOT + "." + area + "..")
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        Stream.concat(Stream.of(ROOT), Stream.of(forbidden)).toArray(String[]::new))
+                .dependOnClassesThat(resideInAnyPackage(Stream.concat(Stream.of(ROOT), Stream.of(forbidden))
+                                .toArray(String[]::new))
+                        .and(not(resideInAPackage(area.equals("sources") ? TOPOLOGY : "none"))))
                 .allowEmptyShould(true)
                 .check(SERVER);
     }
@@ -228,13 +231,12 @@ class ArchitectureTest {
     /** The roles of servers follow from values alone, so no thread, clock, connection or configuration is needed. */
     @Test
     void topologyPackageDependsOnlyOnCoreAndBasicJavaPackages() {
-        String topology = ROOT + ".stores.topology";
         noClasses()
                 .that()
-                .resideInAPackage(topology)
+                .resideInAPackage(TOPOLOGY)
                 .should()
                 .dependOnClassesThat(not(resideInAnyPackage(
-                        topology,
+                        TOPOLOGY,
                         "dev.freno.core..",
                         "java.lang",
                         "java.lang.annotation",
@@ -266,6 +268,7 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(alwaysTrue(), resideInAPackage(FEATURES + ".."))
+                .ignoreDependency(resideInAPackage(ROOT + ".sources.."), resideInAPackage(TOPOLOGY))
                 .check(SERVER);
     }
 

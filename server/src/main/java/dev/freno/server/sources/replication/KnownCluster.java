@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
 import java.util.ArrayList;
@@ -100,7 +102,7 @@ record KnownCluster(
 
     private boolean hasSuperseded(KnownServer server) {
         return !hasAddress(server.address())
-                && server.identity().isSameServerAs(superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
+                && ServerMatcher.isSameServer(server.identity(), superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
     }
 
     private KnownServer addUnreachedReplicasTo(KnownServer source) {

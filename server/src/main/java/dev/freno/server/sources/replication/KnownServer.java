@@ -1,6 +1,8 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.Set;
 
 /**
@@ -32,7 +34,7 @@ record KnownServer(
 
     /** Returns whether another entry has this server's address or identity. */
     boolean overlaps(KnownServer other) {
-        return other.hasAddress(address) || other.identity.isSameServerAs(identity);
+        return other.hasAddress(address) || ServerMatcher.isSameServer(other.identity, identity);
     }
 
     KnownServer withAddresses(InstanceKey latest, Set<InstanceKey> latestAliases) {

@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,7 +95,7 @@ final class KnownServers {
                         all().stream(),
                         setAside.stream()
                                 .filter(aside -> !anyMatch(server -> server.hasAddress(aside.address())
-                                        || server.identity().isSameServerAs(aside.identity()))))
+                                        || ServerMatcher.isSameServer(server.identity(), aside.identity()))))
                 .toList();
     }
 
@@ -173,7 +175,7 @@ final class KnownServers {
         for (InstanceKey address : addresses) {
             ServerPoller.Report report = poller.reportOf(address);
             if (report != null
-                    && report.identity().isSameServerAs(Objects.requireNonNull(superseded.remove(address)))) {
+                    && ServerMatcher.isSameServer(report.identity(), Objects.requireNonNull(superseded.remove(address)))) {
                 returned.add(address);
             }
         }
@@ -202,7 +204,7 @@ final class KnownServers {
                 // A server that refuses the login is running, and may well be the known one.
                 ? (failure != null && failure.kind().isLoginRefused()) || isSourceOfAnsweringSeed(address)
                 : Stream.concat(all().stream().map(KnownServer::identity), forgotten.values().stream())
-                        .anyMatch(report.identity()::continuesHistoryOf);
+                        .anyMatch(known -> ServerMatcher.isSameCluster(known, report.identity()));
     }
 
     private boolean isSourceOfAnsweringSeed(InstanceKey address) {
@@ -237,10 +239,10 @@ final class KnownServers {
     void recordServerAt(InstanceKey address, ServerIdentity identity, boolean isReplica) {
         forgotten.remove(address);
         all().stream()
-                .filter(server -> server.hasAddress(address) && !identity.isSameServerAs(server.identity()))
+                .filter(server -> server.hasAddress(address) && !ServerMatcher.isSameServer(identity, server.identity()))
                 .forEach(server -> takeAddressFrom(server, address, identity));
         KnownServer same = servers.values().stream()
-                .filter(server -> identity.isSameServerAs(server.identity()))
+                .filter(server -> ServerMatcher.isSameServer(identity, server.identity()))
                 .findFirst()
                 .orElse(null);
         if (same == null) {
@@ -331,6 +333,6 @@ final class KnownServers {
 
     private boolean leadsTo(InstanceKey address, KnownServer server) {
         ServerPoller.Report report = poller.reportOf(address);
-        return report != null && report.identity().isSameServerAs(server.identity());
+        return report != null && ServerMatcher.isSameServer(report.identity(), server.identity());
     }
 }

@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
@@ -141,7 +143,7 @@ record MySqlReplicaFinder(
     private boolean isKnown(ListedReplica row) {
         return round.servers()
                 .anyMatch(server ->
-                        row.isServer(server.identity()) && !server.identity().isSameServerAs(report.identity()));
+                        row.isServer(server.identity()) && !ServerMatcher.isSameServer(server.identity(), report.identity()));
     }
 
     private List<ListedReplica> findUnknownRows() {

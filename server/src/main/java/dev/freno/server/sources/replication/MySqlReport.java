@@ -1,6 +1,8 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ record MySqlReport(
     record Channel(
             InstanceKey source, String serverId, String uuid, boolean isConnected, String user, String dumpCommand) {
         boolean leadsTo(ServerIdentity server) {
-            return server.hasIds(serverId, uuid);
+            return ServerMatcher.hasIds(server, serverId, uuid);
         }
     }
 
@@ -52,7 +54,7 @@ record MySqlReport(
      */
     record ListedReplica(String serverId, String uuid, String host, int port) {
         boolean isServer(ServerIdentity server) {
-            return server.hasIds(serverId, uuid);
+            return ServerMatcher.hasIds(server, serverId, uuid);
         }
     }
 

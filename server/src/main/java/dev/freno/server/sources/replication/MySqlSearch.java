@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
@@ -112,7 +114,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         KnownServers servers = round.servers();
         MySqlReport report = poller.reportOf(seed);
         ServerIdentity retired = servers.forgotten().get(seed);
-        if (report != null && (retired == null || !retired.isSameServerAs(report.identity()))) {
+        if (report != null && (retired == null || !ServerMatcher.isSameServer(retired, report.identity()))) {
             recordIfAnswering(seed);
         } else if (retired == null && !servers.hasAddress(seed)) {
             servers.put(KnownServer.neverReached(seed, false));
@@ -158,7 +160,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             poller.poll(List.of(address));
             MySqlReport source = poller.reportOf(address);
             if (source != null && (channel.leadsTo(source.identity()) || !channel.isConnected())) {
-                boolean isKnown = servers.anyMatch(server -> source.identity().isSameServerAs(server.identity()));
+                boolean isKnown = servers.anyMatch(server -> ServerMatcher.isSameServer(source.identity(), server.identity()));
                 if (isKnown || findPrimaryApartFrom(replicaAddress) == null) {
                     recordIfAnswering(address);
                 }

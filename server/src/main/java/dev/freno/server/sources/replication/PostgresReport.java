@@ -3,6 +3,7 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -148,7 +149,8 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
             if (report != null
                     && !report.isStandby()
                     && clusters.contains(report.identity().serverId())
-                    && reportsAt(primaries).noneMatch(other -> other.identity().isSameServerAs(report.identity()))) {
+                    && reportsAt(primaries)
+                            .noneMatch(other -> ServerMatcher.isSameServer(other.identity(), report.identity()))) {
                 primaries.add(address);
             }
         }

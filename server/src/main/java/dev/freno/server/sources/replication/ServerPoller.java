@@ -1,5 +1,6 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;

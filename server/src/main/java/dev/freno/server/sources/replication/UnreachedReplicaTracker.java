@@ -1,5 +1,6 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
@@ -89,7 +90,7 @@ record UnreachedReplicaTracker(
 
     private boolean isKnownOrIgnored(Row row) {
         return round.isServerIdIgnored(row.serverId())
-                || round.servers().anyMatch(server -> server.identity().hasIds(row.serverId(), row.uuid()));
+                || round.servers().anyMatch(server -> ServerMatcher.hasIds(server.identity(), row.serverId(), row.uuid()));
     }
 
     /** Returns a problem for each replica that has disconnected before freno could log in to it. */

@@ -155,7 +155,7 @@ public record ServerStatus(
 
     /** Returns whether both statuses come from one server, which can have several addresses. */
     public boolean isFromSameServerAs(ServerStatus other) {
-        return !id.isEmpty() && serverIdentity().equals(other.serverIdentity());
+        return ServerMatcher.isSameServer(this, other);
     }
 
     /** Returns whether an id is a {@code server_uuid} of MySQL, rather than a {@code server_id} of MariaDB. */
@@ -186,21 +186,9 @@ public record ServerStatus(
                 id, machine, sources, null, false, null, refusal, timeline, null, view, ReportedReplicas.NONE);
     }
 
-    /**
-     * Returns whether this server belongs to a different replicated database than the server that had its address
-     * before. A rebuilt replica has a new server id but the same replication source, and so belongs to the same
-     * database.
-     */
+    /** Returns whether this server belongs to another cluster than the server that had its address before. */
     public boolean isFromUnrelatedDatabase(ServerStatus before) {
-        if (id.isEmpty() || before.id.isEmpty() || id.equals(before.id)) {
-            return false;
-        }
-        return (timeline != null && before.timeline != null)
-                ? !timeline.cluster.equals(before.timeline.cluster)
-                : sources.stream()
-                        .noneMatch(channel -> before.sources.stream()
-                                .anyMatch(earlier -> earlier.address.equals(channel.address)
-                                        || (!earlier.id.isEmpty() && earlier.id.equals(channel.id))));
+        return ServerMatcher.isOtherCluster(before, this);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.freno.server.sources.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
 import java.util.List;

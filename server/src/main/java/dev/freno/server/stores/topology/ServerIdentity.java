@@ -1,0 +1,34 @@
+package dev.freno.server.stores.topology;
+
+import java.util.Set;
+
+/**
+ * What a database server reports about itself, whatever address leads to it. {@link ServerMatcher} compares two of
+ * these.
+ *
+ * @param serverId the {@code server_id}; on PostgreSQL, the system identifier
+ * @param uuid MySQL's {@code server_uuid}; otherwise empty
+ * @param location the server's own host name, port and data directory; on PostgreSQL, the time of its start
+ * @param origins what the servers of one cluster share: the UUIDs in MySQL's GTID set, or PostgreSQL's system
+ *     identifier. MariaDB has no such id, so these are its location, and each {@code server_id} in its GTID history
+ *     together with the data directory
+ * @param progress a number that a server does not lose: the highest sequence number in MariaDB's GTIDs, rounded down to
+ *     a power of two so that it seldom changes, or PostgreSQL's timeline; 0 on MySQL
+ */
+public record ServerIdentity(String serverId, String uuid, String location, Set<String> origins, long progress) {
+    /** The identity of a server that freno has never logged in to. */
+    public static final ServerIdentity UNKNOWN = ofIds("", "");
+
+    public ServerIdentity {
+        origins = Set.copyOf(origins);
+    }
+
+    /** Returns the identity that a row of {@code SHOW REPLICAS} or a replication channel shows. */
+    public static ServerIdentity ofIds(String serverId, String uuid) {
+        return new ServerIdentity(serverId, uuid, "", Set.of(), 0);
+    }
+
+    public boolean isKnown() {
+        return !serverId.isEmpty();
+    }
+}

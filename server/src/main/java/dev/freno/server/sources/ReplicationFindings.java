@@ -7,7 +7,10 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     cannot be read or names an ignored source; otherwise null
  * @param forgotten the servers that an operator has retired. One that a replication channel still names counts as
  *     skipped
+ * @param serversByHost the server that has last answered discovery at each host. A probe that is connected to another
+ *     server must not be trusted
  * @param standbys the names of the PostgreSQL standbys, which the store's probes update and discovery saves
  */
 public record ReplicationFindings(
@@ -28,6 +33,7 @@ public record ReplicationFindings(
         List<Problem> problems,
         @Nullable InstanceKey assumedPrimary,
         Set<InstanceKey> forgotten,
+        Map<InstanceKey, ServerIdentity> serversByHost,
         AtomicReference<KnownStandbys> standbys) {
     /** The name with which a store's {@code IgnoreHosts} accepts that the other nodes of a Galera cluster are unwatched. */
     public static final InstanceKey GALERA_NODES = new InstanceKey("galera-nodes", InstanceKey.NO_PORT);
@@ -36,6 +42,16 @@ public record ReplicationFindings(
         replicas = List.copyOf(replicas);
         problems = List.copyOf(problems);
         forgotten = Set.copyOf(forgotten);
+        serversByHost = Map.copyOf(serversByHost);
+    }
+
+    /** Returns the hosts that lead to another server than in the earlier findings. */
+    public List<InstanceKey> findMovedHosts(ReplicationFindings earlier) {
+        return serversByHost.entrySet().stream()
+                .filter(host -> !ServerMatcher.isSameServer(
+                        host.getValue(), earlier.serversByHost.getOrDefault(host.getKey(), host.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /**

@@ -148,7 +148,8 @@ final class ProbedServers {
     }
 
     /** Returns the replication situation, such as a failover; null if no metric depends on the servers' roles. */
-    @Nullable TopologyDiagnosis diagnoseTopology() {
+    @Nullable
+    TopologyDiagnosis diagnoseTopology() {
         return needsTopology && !probedServers.isEmpty() ? topology.diagnose(clusterServers()) : null;
     }
 
@@ -178,7 +179,8 @@ final class ProbedServers {
     }
 
     /** Returns the server that a probe loop belongs to; null if the server has left the store. */
-    @Nullable ProbedServer findByProbeLoop(ProbeLoop loop) {
+    @Nullable
+    ProbedServer findByProbeLoop(ProbeLoop loop) {
         ProbedServer existing = probedServers.get(loop.server());
         return existing != null && existing.loop == loop ? existing : null;
     }
@@ -381,6 +383,14 @@ final class ProbedServers {
     /** Reconnects at once to all disconnected servers, including those that refused the login. */
     void retryRefusedLogins() {
         probedServers.values().forEach(server -> server.loop.retryNow());
+    }
+
+    /** Replaces the connection to a host, which host discovery has found to lead to another server now. */
+    void reconnect(InstanceKey host) {
+        ProbedServer server = probedServers.get(host);
+        if (server != null) {
+            server.loop.reconnect();
+        }
     }
 
     // The methods below record the results of probes.

@@ -8,6 +8,7 @@ import dev.freno.server.sources.ReplicationFindings.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The inputs of one round of discovery: the store's settings, the operators' rules, and the known servers. */
@@ -20,7 +21,20 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
             List<InstanceKey> hosts,
             List<InstanceKey> replicas,
             List<Problem> problems,
-            @Nullable InstanceKey assumedPrimary) {}
+            @Nullable InstanceKey assumedPrimary) {
+        /** Returns this result with one more problem, unless it has one of the same host already. */
+        Result withProblem(@Nullable Problem added) {
+            return added == null
+                            || problems.stream()
+                                    .anyMatch(problem -> problem.host().equals(added.host()))
+                    ? this
+                    : new Result(
+                            hosts,
+                            replicas,
+                            Stream.concat(problems.stream(), Stream.of(added)).toList(),
+                            assumedPrimary);
+        }
+    }
 
     List<InstanceKey> seeds() {
         return settings.seeds();
@@ -71,7 +85,8 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
      * Returns the problem of a server that may be the primary and gives no report; null while that is harmless. Without
      * this, a primary that only the store's probes can reach would count as one without replicas.
      */
-    @Nullable Problem findUnansweredListing(InstanceKey server, ServerPoller.@Nullable PollFailure failure) {
+    @Nullable
+    Problem findUnansweredListing(InstanceKey server, ServerPoller.@Nullable PollFailure failure) {
         boolean isHarmless = failure == null
                 || (failure.hasEverAnswered() && now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos());
         return failure == null || isHarmless
@@ -83,6 +98,26 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
                         "",
                         true,
                         null);
+    }
+
+    /**
+     * Returns the problem of a seed that has answered before and keeps refusing the login; otherwise null. The seed may
+     * lead to a new cluster that lacks freno's account, while the store's connections stay with the former cluster.
+     */
+    @Nullable
+    Problem findRefusingSeed(InstanceKey seed, ServerPoller.@Nullable PollFailure failure) {
+        return failure == null
+                        || !failure.hasEverAnswered()
+                        || !failure.kind().isLoginRefused()
+                        || now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos()
+                ? null
+                : new Problem(
+                        seed,
+                        failure.kind(),
+                        seed + " refuses new connections (" + failure.detail() + "), so freno cannot tell whether"
+                                + " that address still leads to the same cluster. Let the account log in again",
+                        "",
+                        true);
     }
 
     private HostDiscoverySettings.Replication.Store store() {

@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import java.util.HashMap;
+import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
@@ -55,6 +57,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     /** The result of the last round for other nodes, whose requests must not wait for the lock; null before it. */
     private volatile @Nullable KnownCluster published;
 
+    /** The server that has last answered at each host. */
+    private final Map<InstanceKey, ServerIdentity> serversByHost = new HashMap<>();
+
     private Set<InstanceKey> lastHosts = Set.of();
     private boolean isClosed;
 
@@ -103,6 +108,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         boolean isMySql = store.key().type().equals("mysql");
         ServerPoller<?> poller = isMySql ? mySql : postgres;
         poller.startRound();
+        if (!isOfJob()) {
+            poller.renewOldConnections(settings.seeds());
+        }
         KnownServers servers = new KnownServers(before, settings.seeds(), !login.isPrimaryConfigured(), poller);
         DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
@@ -119,6 +127,10 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         } else {
             result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run(hasOtherSeeds);
         }
+        for (InstanceKey seed : settings.seeds()) {
+            result = result.withProblem(isOfJob() ? null : round.findRefusingSeed(seed, poller.failureOf(seed)));
+        }
+        recordServersAt(result.hosts(), servers, poller);
         // Until a new seed has answered, it is open whether it belongs to the known cluster.
         boolean hasAnsweringSeed = settings.seeds().stream().anyMatch(seed -> poller.reportOf(seed) != null);
         KnownCluster latest = new KnownCluster(
@@ -131,6 +143,24 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         cluster = latest;
         published = latest;
         return toDiscoveredHosts(result, latest.forgotten().keySet(), file.write(latest));
+    }
+
+    /** The connection of {@code freno change} stays with one server, so its store must not follow a seed that moves. */
+    private boolean isOfJob() {
+        return settings.isFromFlags() && login.isPrimaryConfigured();
+    }
+
+    private void recordServersAt(List<InstanceKey> hosts, KnownServers servers, ServerPoller<?> poller) {
+        serversByHost.keySet().retainAll(Set.copyOf(hosts));
+        for (InstanceKey host : hosts) {
+            ServerPoller.Report report = poller.reportOf(host);
+            KnownServer known = servers.at(host);
+            if (report != null) {
+                serversByHost.put(host, report.identity());
+            } else if (known != null && known.identity().isKnown()) {
+                serversByHost.putIfAbsent(host, known.identity());
+            }
+        }
     }
 
     /** Returns the known servers in the format of their file, for other nodes; null before the first round has ended. */
@@ -210,7 +240,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Duration.ZERO,
                 warning,
                 new ReplicationFindings(
-                        result.replicas(), result.problems(), result.assumedPrimary(), forgotten, standbys));
+                        result.replicas(), result.problems(), result.assumedPrimary(), forgotten, serversByHost, standbys));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
@@ -8,6 +7,7 @@ import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.AbortedLoginBackoff;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable {
     /** The time limit for a login, and for each query. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * For how long a connection is kept if its address may move to another server. With the pause between two rounds and
+     * one {@link #TIMEOUT}, freno notices a move within ten seconds.
+     */
+    private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(6);
 
     private static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(15);
     private static final int MAX_PARALLEL_POLLS = 32;
@@ -79,6 +86,21 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         polledInRound.clear();
     }
 
+    /**
+     * Makes the next poll of these addresses, and of all replication sources, log in anew if the connection is old. A
+     * Kubernetes Service or a TCP proxy can lead to another server while the open connections stay with the former one.
+     */
+    void renewOldConnections(Collection<InstanceKey> seeds) {
+        long nowNanos = moments.now().nanos();
+        Stream<InstanceKey> sources = sessions.values().stream()
+                .flatMap(session -> Stream.ofNullable(session.report))
+                .flatMap(report -> report.sources().stream());
+        Stream.concat(seeds.stream(), sources)
+                .flatMap(address -> Stream.ofNullable(sessions.get(address)))
+                .filter(session -> nowNanos - session.connectedNanos >= MAX_CONNECTION_AGE.toNanos())
+                .forEach(session -> session.isRenewalDue = true);
+    }
+
     /** Ends the long pauses after aborted logins. Unlike the other methods, this one may be called from any thread. */
     void retryAbortedLogins() {
         sessions.values().forEach(session -> session.abortedLogins.cancelPause());
@@ -116,13 +138,15 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     }
 
     /** Returns this round's report from an address; null if the address gave none, or was not polled. */
-    @Nullable R reportOf(InstanceKey address) {
+    @Nullable
+    R reportOf(InstanceKey address) {
         Session session = polledInRound.get(address);
         return session == null ? null : session.report;
     }
 
     /** Returns why an address gave no report in this round; null if it gave one, or was not polled. */
-    @Nullable PollFailure failureOf(InstanceKey address) {
+    @Nullable
+    PollFailure failureOf(InstanceKey address) {
         Session session = polledInRound.get(address);
         return session == null ? null : session.failure;
     }
@@ -141,6 +165,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private @Nullable R report;
         private @Nullable PollFailure failure;
         private boolean hasEverAnswered;
+        private boolean isRenewalDue;
+        private long connectedNanos;
         private long attemptStartNanos;
         private long attemptEndNanos;
 
@@ -162,6 +188,9 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
             }
             // A kept connection may have broken in a restart of the server, so a second attempt follows at once.
             boolean hadConnection = connection != null;
+            if (mayLogIn && isRenewalDue) {
+                disconnect();
+            }
             if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
                 readReport();
             }
@@ -175,6 +204,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                     nextLogin.postpone(moments.now().nanos());
                     open = login.openConnection(address, TIMEOUT, moments);
                     connection = open;
+                    connectedNanos = moments.now().nanos();
+                    isRenewalDue = false;
                     abortedLogins.recordSuccess();
                 }
                 R latest = reader.read(open);

@@ -50,6 +50,7 @@ public final class ProbeLoop implements Runnable {
     private final AtomicLong wakeAtNanos = new AtomicLong(NEVER);
     private volatile boolean isOpen = true;
     private volatile boolean isRetryRequested;
+    private volatile boolean isReconnectRequested;
     private volatile boolean isHighPriority;
     private volatile @Nullable Thread thread;
 
@@ -167,7 +168,7 @@ public final class ProbeLoop implements Runnable {
             DatabaseSession connected = session;
             if (connected == null) {
                 connected = connect(beganNanos);
-            } else if (hasDnsAddressChanged(connected)) {
+            } else if (isReconnectRequested || hasDnsAddressChanged(connected)) {
                 disconnect();
                 return AT_ONCE;
             }
@@ -211,6 +212,7 @@ public final class ProbeLoop implements Runnable {
 
     private DatabaseSession connect(long beganNanos) throws ServerException {
         hasCompletedRound = false;
+        isReconnectRequested = false;
         long loginWaitNanos = loginTimeoutsSinceNanos == NEVER
                 ? 0
                 : Math.min(beganNanos - loginTimeoutsSinceNanos, MAX_LOGIN_WAIT_NANOS);
@@ -327,6 +329,12 @@ public final class ProbeLoop implements Runnable {
     public void retryNow() {
         isRetryRequested = true;
         LockSupport.unpark(thread);
+    }
+
+    /** Replaces the connection, because the address leads to another server now. Thread-safe. */
+    public void reconnect() {
+        isReconnectRequested = true;
+        retryNow();
     }
 
     public boolean isOpen() {

@@ -72,6 +72,25 @@ class ServerPollerTest {
         assertThat(runRounds(70, 1)).containsExactly(0);
     }
 
+    /** freno stayed with the former cluster after a Service had moved, because its connection stayed open. */
+    @Test
+    void onlyTheConnectionToASeedIsRenewed() {
+        ScriptedMySqlServer.Answer oneRow =
+                new ScriptedMySqlServer.Answer.Rows(List.of("id", "value"), List.of(List.of("1", "")));
+        try (ScriptedMySqlServer seed = ScriptedMySqlServer.of("8.4.0", _ -> oneRow);
+                ScriptedMySqlServer other = ScriptedMySqlServer.of("8.4.0", _ -> oneRow)) {
+            for (int second = 0; second < 20; second++) {
+                poller.startRound();
+                poller.renewOldConnections(List.of(seed.key()));
+                poller.poll(List.of(seed.key(), other.key()));
+                assertThat(poller.reportOf(seed.key())).isNotNull();
+                nowNanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            }
+            assertThat(seed.connectionCount()).isEqualTo(4);
+            assertThat(other.connectionCount()).isOne();
+        }
+    }
+
     @Test
     void serverThatIsDownIsTriedInEachRound() {
         AtomicInteger attempts = new AtomicInteger();

@@ -1,9 +1,9 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
-import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +36,10 @@ record KnownCluster(
         forgotten = Map.copyOf(forgotten);
         superseded = Map.copyOf(superseded);
         appliedCommands = Set.copyOf(appliedCommands);
+    }
+
+    ServerMatcher matcher() {
+        return new ServerMatcher(servers.stream().map(KnownServer::identity).toList());
     }
 
     boolean hasAddress(InstanceKey address) {
@@ -91,18 +95,19 @@ record KnownCluster(
     }
 
     /**
-     * Returns whether another member has a server's {@code server_id} at an address that this node has not superseded.
+     * Returns whether another member has a server, or its replacement, at an address that this node has not superseded.
      * After a replica has moved and moved back, two nodes can each have superseded the address that the other one uses.
      */
     private boolean acceptsNewAddress(KnownServer own, KnownCluster member) {
+        ServerMatcher matcher = matcher();
         return member.servers.stream()
-                .anyMatch(other ->
-                        other.identity().serverId().equals(own.identity().serverId()) && !hasSuperseded(other));
+                .anyMatch(other -> matcher.replaces(own.identity(), other.identity()) && !hasSuperseded(other));
     }
 
     private boolean hasSuperseded(KnownServer server) {
         return !hasAddress(server.address())
-                && ServerMatcher.isSameServer(server.identity(), superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
+                && ServerMatcher.isSameServer(
+                        server.identity(), superseded.getOrDefault(server.address(), ServerIdentity.UNKNOWN));
     }
 
     private KnownServer addUnreachedReplicasTo(KnownServer source) {

@@ -1,12 +1,12 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.net.AtomicFiles;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * instance for each store, which outlasts reloads. Thread-safe.
  */
 public final class KnownClusterFile {
+    /** Raise this only for a change that earlier releases must not read. They ignore fields that they do not know. */
     static final int VERSION = 1;
 
     /** The prefix of the fields for the standbys of the previous cluster. */
@@ -180,8 +181,11 @@ public final class KnownClusterFile {
                 json.openObject()
                         .put("ServerId", row.serverId())
                         .put("Uuid", row.uuid())
-                        .put("ConfirmAtMillis", row.confirmAtMillis())
-                        .closeObject();
+                        .put("ConfirmAtMillis", row.confirmAtMillis());
+                if (!row.location().isEmpty()) {
+                    json.put("Location", row.location());
+                }
+                json.closeObject();
             }
             json.closeArray().closeObject();
         }
@@ -259,7 +263,10 @@ public final class KnownClusterFile {
                 server.mapObjectArray(
                         "UnreachedReplicas",
                         row -> new UnreachedReplicas.Row(
-                                row.getString("ServerId"), row.getString("Uuid"), row.getLong("ConfirmAtMillis", 0))));
+                                row.getString("ServerId"),
+                                row.getString("Uuid"),
+                                row.getLong("ConfirmAtMillis", 0),
+                                row.getString("Location"))));
     }
 
     private static KnownStandbys toStandbys(JsonFields json, String prefix, @Nullable KnownStandbys ofPreviousCluster) {

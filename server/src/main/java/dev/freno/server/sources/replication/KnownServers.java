@@ -1,8 +1,8 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.server.stores.topology.ServerMatcher;
-import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
  * server after a switchover.
  *
- * <p>A server leaves only by {@code forget-host}, or by being rebuilt at its address. One that seems to have
+ * <p>An address belongs to the server that has last answered there. A server leaves only by {@code forget-host}, or by being rebuilt at its address. One that seems to have
  * moved, or to belong to a former cluster, is only superseded: its address is still polled. Not thread-safe.
  */
 final class KnownServers {
@@ -32,14 +32,29 @@ final class KnownServers {
     private final List<InstanceKey> seeds;
     private final boolean prefersOtherAddresses;
     private final ServerPoller<?> poller;
+    private final List<KnownServer> serversBefore;
+    private final ServerMatcher matcher;
+    private final Set<ServerIdentity> formerIdentities;
     private final Map<InstanceKey, KnownServer> servers = new LinkedHashMap<>();
     private final List<KnownServer> setAside = new ArrayList<>();
     private final List<UnreachedReplicas.Row> unassignedRows = new ArrayList<>();
     private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
     private final Map<InstanceKey, ServerIdentity> superseded = new LinkedHashMap<>();
 
-    /** @param prefersOtherAddresses false to keep a server at its seed, as if {@code Primary} names that address */
-    KnownServers(KnownCluster before, List<InstanceKey> seeds, boolean prefersOtherAddresses, ServerPoller<?> poller) {
+    /**
+     * @param formerIdentities the earlier identities of known servers, which this round updates. A source lists a
+     *     replica under its former ids until the source notices that the old connection is dead
+     * @param prefersOtherAddresses false to keep a server at its seed, as if {@code Primary} names that address
+     */
+    KnownServers(
+            KnownCluster before,
+            Set<ServerIdentity> formerIdentities,
+            List<InstanceKey> seeds,
+            boolean prefersOtherAddresses,
+            ServerPoller<?> poller) {
+        this.serversBefore = before.servers();
+        this.matcher = before.matcher();
+        this.formerIdentities = formerIdentities;
         this.prefersOtherAddresses = prefersOtherAddresses;
         this.seeds = seeds;
         this.poller = poller;
@@ -64,7 +79,16 @@ final class KnownServers {
         return superseded;
     }
 
-    @Nullable KnownServer at(InstanceKey address) {
+    Set<ServerIdentity> formerIdentities() {
+        return formerIdentities;
+    }
+
+    void recordFormerIdentity(ServerIdentity identity) {
+        formerIdentities.add(identity);
+    }
+
+    @Nullable
+    KnownServer at(InstanceKey address) {
         return servers.get(address);
     }
 
@@ -175,7 +199,8 @@ final class KnownServers {
         for (InstanceKey address : addresses) {
             ServerPoller.Report report = poller.reportOf(address);
             if (report != null
-                    && ServerMatcher.isSameServer(report.identity(), Objects.requireNonNull(superseded.remove(address)))) {
+                    && ServerMatcher.isRestartOf(
+                            Objects.requireNonNull(superseded.remove(address)), report.identity())) {
                 returned.add(address);
             }
         }
@@ -218,7 +243,8 @@ final class KnownServers {
      * Returns the server to which the only address of a known replica leads instead, if the store has that server at
      * another address; otherwise null. The replica has not been replaced then, so it must stay known.
      */
-    @Nullable InstanceKey findServerThatHides(InstanceKey address) {
+    @Nullable
+    InstanceKey findServerThatHides(InstanceKey address) {
         KnownServer replica = servers.get(address);
         if (replica == null
                 || !replica.isReplica()
@@ -235,23 +261,76 @@ final class KnownServers {
                 .orElse(null);
     }
 
+    /**
+     * Returns whether the server that answers at a known address belongs to the store. In a pool of addresses, it can be
+     * a server of another cluster, even with the same {@code server_id}.
+     */
+    boolean isMemberAt(InstanceKey address, ServerPoller.Report report) {
+        KnownServer before = servers.get(address);
+        Stream<ServerIdentity> expected = Stream.concat(
+                serversBefore.stream().map(KnownServer::identity),
+                all().stream().map(KnownServer::identity));
+        return seeds.contains(address)
+                || (before != null && !before.identity().isKnown())
+                || expected.anyMatch(known -> ServerMatcher.isRestartOf(known, report.identity()))
+                || serversBefore.stream()
+                        .flatMap(server -> server.unreached().rows().stream())
+                        .anyMatch(row -> ServerMatcher.hasSameLocation(row.identity(), report.identity()))
+                || report.sources().stream().anyMatch(this::hasAddress);
+    }
+
+    /** Records that an address leads to a server that does not belong to the store. */
+    void recordStrangerAt(InstanceKey address) {
+        all().stream()
+                .filter(server -> server.hasAddress(address))
+                .forEach(server -> takeAddressFrom(server, address, null));
+    }
+
+    /**
+     * Takes an alias from its server if a source or a replica reports other ids for that address, and a new connection
+     * does not reach the server there. A pod's former address can go to any other pod.
+     */
+    void releaseAliasIfReassigned(InstanceKey address, Predicate<ServerIdentity> hasReportedIds) {
+        for (KnownServer server : all()) {
+            if (server.aliases().contains(address)
+                    && !seeds.contains(address)
+                    && !hasReportedIds.test(server.identity())) {
+                poller.pollSparingly(List.of(address));
+                if (!leadsTo(address, server)) {
+                    takeAddressFrom(server, address, null);
+                }
+            }
+        }
+    }
+
     /** Records that an address leads to a server of the store. */
     void recordServerAt(InstanceKey address, ServerIdentity identity, boolean isReplica) {
         forgotten.remove(address);
         all().stream()
-                .filter(server -> server.hasAddress(address) && !ServerMatcher.isSameServer(identity, server.identity()))
+                .filter(server ->
+                        server.hasAddress(address) && !ServerMatcher.isSameServer(identity, server.identity()))
                 .forEach(server -> takeAddressFrom(server, address, identity));
         KnownServer same = servers.values().stream()
                 .filter(server -> ServerMatcher.isSameServer(identity, server.identity()))
                 .findFirst()
                 .orElse(null);
         if (same == null) {
-            all().stream().filter(server -> hasMovedAway(server, identity)).forEach(this::supersede);
+            for (KnownServer server : all()) {
+                if (hasMovedAway(server, identity)) {
+                    supersede(server);
+                    recordFormerIdentity(server.identity());
+                }
+            }
             put(new KnownServer(address, Set.of(), identity, isReplica, UnreachedReplicas.NONE));
             return;
         }
         InstanceKey chosen = isBetterAddress(address, same) ? address : same.address();
         Set<InstanceKey> aliases = new HashSet<>(same.aliases());
+        if (!same.hasAddress(address)) {
+            // Otherwise a pod that freno reaches by a stable name would collect one more alias with each restart.
+            poller.pollSparingly(aliases);
+            aliases.removeIf(alias -> !seeds.contains(alias) && !leadsTo(alias, same));
+        }
         aliases.add(address);
         if (seeds.contains(same.address())) {
             aliases.add(same.address());
@@ -289,8 +368,10 @@ final class KnownServers {
     /**
      * Handles a server one of whose addresses now leads elsewhere, as after a switchover or when two pods restart. If
      * that was its last address, the server is remembered by its ids, unless the successor is the same one rebuilt.
+     *
+     * @param successor the server of the store that has the address now; null if there is none
      */
-    private void takeAddressFrom(KnownServer server, InstanceKey address, ServerIdentity successor) {
+    private void takeAddressFrom(KnownServer server, InstanceKey address, @Nullable ServerIdentity successor) {
         Set<InstanceKey> aliases = new HashSet<>(server.aliases());
         aliases.remove(address);
         if (!server.address().equals(address)) {
@@ -308,20 +389,22 @@ final class KnownServers {
         }
         ServerIdentity displaced = server.identity();
         unassignedRows.addAll(server.unreached().confirmedRows());
-        boolean isRebuilt = displaced.location().equals(successor.location())
-                || displaced.serverId().equals(successor.serverId());
-        if (displaced.isKnown() && !isRebuilt) {
-            unassignedRows.add(new UnreachedReplicas.Row(displaced.serverId(), displaced.uuid(), 0));
+        if (!displaced.isKnown()) {
+            return;
+        }
+        if (successor != null && ServerMatcher.replacesAtSameAddress(displaced, successor)) {
+            recordFormerIdentity(displaced);
+        } else {
+            String location = matcher.hasOwnLocation(displaced) ? displaced.location() : "";
+            unassignedRows.add(new UnreachedReplicas.Row(displaced.serverId(), displaced.uuid(), 0, location));
         }
     }
 
-    /** Returns whether an unreachable server is the one that has just appeared at a new address, like a restarted pod. */
+    /** Returns whether a server has left its address and has just appeared at another one, like a restarted pod. */
     private boolean hasMovedAway(KnownServer server, ServerIdentity appeared) {
-        ServerIdentity old = server.identity();
-        return poller.reportOf(server.address()) == null
+        return !leadsTo(server.address(), server)
                 && !seeds.contains(server.address())
-                && old.serverId().equals(appeared.serverId())
-                && (old.uuid().equals(appeared.uuid()) || old.location().equals(appeared.location()));
+                && matcher.replaces(server.identity(), appeared);
     }
 
     private boolean isBetterAddress(InstanceKey address, KnownServer server) {

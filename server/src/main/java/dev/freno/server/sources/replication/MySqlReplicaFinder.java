@@ -41,6 +41,7 @@ record MySqlReplicaFinder(
             // take turns in the list.
             if (!row.host().isEmpty() || !isAnsweringAtOwnAddress(row)) {
                 candidates.addAll(possibleAddresses(row));
+                possibleAddresses(row).forEach(address -> round.servers().releaseAliasIfReassigned(address, row::isServer));
             }
         }
         for (DumpThread thread : findSurplusThreads()) {
@@ -141,7 +142,7 @@ record MySqlReplicaFinder(
     }
 
     private boolean isKnown(ListedReplica row) {
-        return round.servers()
+        return round.servers().formerIdentities().stream().anyMatch(row::isServer) || round.servers()
                 .anyMatch(server ->
                         row.isServer(server.identity()) && !ServerMatcher.isSameServer(server.identity(), report.identity()));
     }

@@ -1,6 +1,5 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.QueryResult;
@@ -10,6 +9,7 @@ import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.ClusterMembership;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.math.BigInteger;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,7 +37,8 @@ final class MySqlReportReader {
 
     private static final String MYSQL_SERVER =
             SERVER + "@@server_uuid as uuid, left(@@global.gtid_executed, 4096) as gtids";
-    private static final String MARIADB_SERVER = SERVER + "@@global.gtid_current_pos as gtids";
+    private static final String MARIADB_SERVER =
+            SERVER + "concat(@@global.gtid_current_pos, ',', left(@@global.gtid_binlog_state, 4096)) as gtids";
 
     private static final String DUMP_THREADS =
             "select id, user, host, command from information_schema.processlist where command like 'Binlog Dump%'";
@@ -47,7 +48,7 @@ final class MySqlReportReader {
             + " ('wsrep_cluster_size', 'Slaves_connected', 'Slave_running')";
 
     private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-    private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-\\d+-(\\d+)");
+    private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-(\\d+)-(\\d+)");
 
     private final SqlConnection connection;
     private final ServerVersion version;
@@ -97,6 +98,12 @@ final class MySqlReportReader {
         if (version.mariaDb()) {
             // The data directory of a server may be moved to another disk.
             origins.add(server.get("id") + "@" + server.get("hostname") + ":" + server.get("port"));
+            // Some container images draw a new server_id at each start. The earlier ids remain in the GTID history.
+            origins.add(location);
+            MARIADB_GTID
+                    .matcher(server.get("gtids"))
+                    .results()
+                    .forEach(gtid -> origins.add(gtid.group(1) + ":" + server.get("datadir")));
         }
         UUID.matcher(server.get("gtids")).results().forEach(uuid -> origins.add(uuid.group()));
         long progress = !version.mariaDb()
@@ -104,7 +111,7 @@ final class MySqlReportReader {
                 : MARIADB_GTID
                         .matcher(server.get("gtids"))
                         .results()
-                        .mapToLong(gtid -> new BigInteger(gtid.group(1))
+                        .mapToLong(gtid -> new BigInteger(gtid.group(2))
                                 .min(BigInteger.valueOf(Long.MAX_VALUE))
                                 .longValue())
                         .max()

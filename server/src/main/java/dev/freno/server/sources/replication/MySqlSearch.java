@@ -1,11 +1,11 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
-import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +33,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         }
         KnownServers servers = round.servers();
         servers.setAsideIf(this::isIgnored);
-        servers.addresses().forEach(this::recordIfAnswering);
+        servers.addresses().forEach(this::recordAnswerAtKnownAddress);
         servers.findReturnedServers(round::isIgnored).forEach(this::recordIfAnswering);
         round.seeds().forEach(this::addSeed);
         if (servers.addresses().isEmpty()) {
@@ -70,6 +70,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         List<MySqlReport> reports = round.servers().addresses().stream()
                 .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
                 .toList();
+        round.servers().formerIdentities().removeIf(former -> !isListed(former, reports));
         boolean hasAllReports = reports.size() == round.servers().addresses().size();
         round.servers().forgotten().entrySet().removeIf(retired -> {
             ServerIdentity identity = retired.getValue();
@@ -79,11 +80,16 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                             .flatMap(report -> report.readableChannels().stream())
                             .anyMatch(
                                     channel -> channel.source().equals(retired.getKey()) || channel.leadsTo(identity));
-            boolean isListed = reports.stream()
-                    .flatMap(report -> report.listedReplicas().stream())
-                    .anyMatch(row -> row.isServer(identity));
-            return !mayBeSource && !isListed && !round.seeds().contains(retired.getKey());
+            return !mayBeSource
+                    && !isListed(identity, reports)
+                    && !round.seeds().contains(retired.getKey());
         });
+    }
+
+    private static boolean isListed(ServerIdentity server, List<MySqlReport> reports) {
+        return reports.stream()
+                .flatMap(report -> report.listedReplicas().stream())
+                .anyMatch(row -> row.isServer(server));
     }
 
     private @Nullable InstanceKey findUnvisited(Set<InstanceKey> visited) {
@@ -99,6 +105,15 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         return !round.seeds().contains(server.address())
                 && (round.isIgnored(server.address())
                         || round.isServerIdIgnored(server.identity().serverId()));
+    }
+
+    private void recordAnswerAtKnownAddress(InstanceKey address) {
+        MySqlReport report = poller.reportOf(address);
+        if (report == null || round.servers().isMemberAt(address, report)) {
+            recordIfAnswering(address);
+        } else {
+            round.servers().recordStrangerAt(address);
+        }
     }
 
     private void recordIfAnswering(InstanceKey address) {
@@ -147,6 +162,9 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         List<Channel> channels = replica.readableChannels().stream()
                 .filter(channel -> followsSources && !round.isIgnored(channel.source()))
                 .toList();
+        channels.stream()
+                .filter(Channel::isConnected)
+                .forEach(channel -> servers.releaseAliasIfReassigned(channel.source(), channel::leadsTo));
         // A replica of the store may also collect from other clusters, whose servers do not belong to the store.
         boolean hasKnownSource = channels.stream()
                 .anyMatch(channel -> channel.isConnected() ? isSourceKnown(channel) : isAddressKnown(channel));
@@ -160,7 +178,8 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             poller.poll(List.of(address));
             MySqlReport source = poller.reportOf(address);
             if (source != null && (channel.leadsTo(source.identity()) || !channel.isConnected())) {
-                boolean isKnown = servers.anyMatch(server -> ServerMatcher.isSameServer(source.identity(), server.identity()));
+                boolean isKnown =
+                        servers.anyMatch(server -> ServerMatcher.isSameServer(source.identity(), server.identity()));
                 if (isKnown || findPrimaryApartFrom(replicaAddress) == null) {
                     recordIfAnswering(address);
                 }
@@ -254,11 +273,28 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             } else if (report == null && !server.identity().isKnown()) {
                 problems.add(describeRefusedLogin(address));
             }
+            if (report == null) {
+                problems.addAll(describeReplicasWithoutAddress(server));
+            }
         }
         if (followsSources) {
             problems.addAll(new SecondPrimaryFinder(round, poller).findProblems());
         }
         return problems;
+    }
+
+    /** The store's probes can find a server running again before discovery does, so these problems must not wait. */
+    private List<Problem> describeReplicasWithoutAddress(KnownServer unreachable) {
+        return unreachable.unreached().confirmedRows().stream()
+                .filter(row -> !round.isServerIdIgnored(row.serverId()))
+                .map(row -> new Problem(
+                        unreachable.address(),
+                        ProbeFailureKind.NO_DATA,
+                        unreachable.address() + " does not answer, and freno knows no address of the server with"
+                                + " server_id " + row.serverId() + ". Start these servers",
+                        "",
+                        false))
+                .toList();
     }
 
     /** Returns whether freno knows an address only from a replication channel that has been changed since. */

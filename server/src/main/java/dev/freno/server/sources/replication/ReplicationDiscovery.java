@@ -1,7 +1,5 @@
 package dev.freno.server.sources.replication;
 
-import java.util.HashMap;
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
@@ -17,8 +15,10 @@ import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +56,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
 
     /** The result of the last round for other nodes, whose requests must not wait for the lock; null before it. */
     private volatile @Nullable KnownCluster published;
+
+    private final Set<ServerIdentity> formerIdentities = new HashSet<>();
 
     /** The server that has last answered at each host. */
     private final Map<InstanceKey, ServerIdentity> serversByHost = new HashMap<>();
@@ -111,7 +113,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         if (!isOfJob()) {
             poller.renewOldConnections(settings.seeds());
         }
-        KnownServers servers = new KnownServers(before, settings.seeds(), !login.isPrimaryConfigured(), poller);
+        KnownServers servers =
+                new KnownServers(before, formerIdentities, settings.seeds(), !login.isPrimaryConfigured(), poller);
         DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
         boolean hasOtherSeeds = !before.seeds().equals(settings.seeds());
@@ -240,7 +243,12 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Duration.ZERO,
                 warning,
                 new ReplicationFindings(
-                        result.replicas(), result.problems(), result.assumedPrimary(), forgotten, serversByHost, standbys));
+                        result.replicas(),
+                        result.problems(),
+                        result.assumedPrimary(),
+                        forgotten,
+                        serversByHost,
+                        standbys));
     }
 
     @Override

@@ -37,9 +37,11 @@ record UnreachedReplicaTracker(
         }
         List<Row> rows = new ArrayList<>();
         for (Row row : server.unreached().rows()) {
-            if (unexplained.stream().anyMatch(row::matches)) {
+            if (!row.location().isEmpty() && isKnownOrIgnored(row)) {
+                round.servers().recordFormerIdentity(row.identity());
+            } else if (unexplained.stream().anyMatch(row::matches)) {
                 boolean isDue = round.now().epochMillis() >= row.confirmAtMillis();
-                rows.add(isDue && !arePrograms ? new Row(row.serverId(), row.uuid(), 0) : row);
+                rows.add(isDue && !arePrograms && !row.isConfirmed() ? new Row(row.serverId(), row.uuid(), 0) : row);
             } else if (row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row)) {
                 rows.add(row);
             }
@@ -90,17 +92,17 @@ record UnreachedReplicaTracker(
 
     private boolean isKnownOrIgnored(Row row) {
         return round.isServerIdIgnored(row.serverId())
-                || round.servers().anyMatch(server -> ServerMatcher.hasIds(server.identity(), row.serverId(), row.uuid()));
+                || round.servers().anyMatch(server -> row.isServer(server.identity()));
     }
 
     /** Returns a problem for each replica that has disconnected before freno could log in to it. */
     List<Problem> findProblems() {
         KnownServer server = round.servers().at(source);
-        if (server == null || report.replicas() == null) {
+        if (server == null) {
             return List.of();
         }
         List<Problem> problems = new ArrayList<>();
-        if (server.unreached().leastCount() > 0) {
+        if (server.unreached().leastCount() > 0 && report.replicas() != null) {
             problems.add(describe("a replica of " + source + " has disconnected while '"
                     + report.grants().user() + "' lacked the privilege to list replicas"));
         }

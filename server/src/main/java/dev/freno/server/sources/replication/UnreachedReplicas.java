@@ -1,6 +1,9 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -18,8 +21,23 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
     /**
      * @param confirmAtMillis from when on the row counts as a replica rather than a program, if it is still listed then;
      *     0 if it counts as a replica already
+     * @param location the location of a server that has lost its address, by which freno recognises it if it returns with
+     *     other ids; otherwise empty
      */
-    record Row(String serverId, String uuid, long confirmAtMillis) {
+    record Row(String serverId, String uuid, long confirmAtMillis, String location) {
+        Row(String serverId, String uuid, long confirmAtMillis) {
+            this(serverId, uuid, confirmAtMillis, "");
+        }
+
+        ServerIdentity identity() {
+            return new ServerIdentity(serverId, uuid, location, Set.of(), 0);
+        }
+
+        /** Returns whether this row stands for a server, under its present or its earlier ids. */
+        boolean isServer(ServerIdentity server) {
+            return ServerMatcher.hasIds(server, serverId, uuid) || ServerMatcher.hasSameLocation(identity(), server);
+        }
+
         boolean isConfirmed() {
             return confirmAtMillis == 0;
         }

@@ -52,6 +52,14 @@ public final class ServerMatcher {
                 && one.machine().equals(other.machine());
     }
 
+    /** Returns whether a probe has reached another MySQL or MariaDB server than the one that discovery has found. */
+    public static boolean isOtherServer(ServerIdentity discovered, ServerStatus probed) {
+        boolean hasId = probed.id().equals(discovered.uuid()) || probed.id().equals(discovered.serverId());
+        return probed.timeline() == null
+                && !probed.id().isEmpty()
+                && !(hasId && discovered.location().startsWith(probed.machine()));
+    }
+
     /** Returns whether a replication channel or a row of {@code SHOW REPLICAS} with these ids means a server. */
     public static boolean hasIds(ServerIdentity server, String serverId, String uuid) {
         boolean lacksUuid = server.uuid().isEmpty() || uuid.isEmpty();
@@ -63,7 +71,9 @@ public final class ServerMatcher {
 
     /** Returns whether a server has the data of an earlier one, rather than those of a new cluster. */
     public static boolean isSameCluster(ServerIdentity earlier, ServerIdentity later) {
-        return !Collections.disjoint(earlier.origins(), later.origins()) && later.progress() >= earlier.progress() / 2;
+        boolean sharesOrigin = !Collections.disjoint(earlier.origins(), later.origins())
+                || later.origins().contains(earlier.location());
+        return sharesOrigin && later.progress() >= earlier.progress() / 2;
     }
 
     /**

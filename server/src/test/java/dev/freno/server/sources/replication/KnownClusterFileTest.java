@@ -3,11 +3,13 @@ package dev.freno.server.sources.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,6 +58,33 @@ class KnownClusterFileTest {
         Files.delete(file);
         assertThat(new KnownClusterFile(directory, STORE).write(CLUSTER)).isNull();
         assertThat(Files.readString(file)).isEqualToIgnoringWhitespace(VERSION_1);
+    }
+
+    /** A node of 1.4.0 imports this text from its group, so the text may only gain fields. */
+    @Test
+    void locationOfAServerWithoutAnAddressIsAnOptionalFieldOfVersion1() throws IOException {
+        String withLocation = VERSION_1.replace("\"ConfirmAtMillis\":0", "\"ConfirmAtMillis\":0,\"Location\":\"db4\"");
+        KnownCluster cluster = KnownClusterFile.decode(withLocation.getBytes(StandardCharsets.UTF_8));
+        assertThat(cluster.servers().getFirst().unreached().rows())
+                .containsExactly(new UnreachedReplicas.Row("4", "u4", 0, "db4"));
+        assertThat(new String(KnownClusterFile.encode(cluster), StandardCharsets.UTF_8))
+                .isEqualToIgnoringWhitespace(withLocation);
+    }
+
+    /** Release 1.4.0 saved no location and no GTID history among the origins of a MariaDB server. */
+    @Test
+    void serverThatRelease140SavedIsRecognisedAfterARestartWithANewServerId() throws IOException {
+        String saved = """
+                {"Version":1,"Seeds":["db1:3306"],"Servers":[{"Address":"db1:3306","ServerId":"417","Uuid":"",
+                 "Location":"db1:3306:/data/","Origins":["417:/data/","417@db1:3306"],"Progress":4}]}
+                """;
+        ServerIdentity known = KnownClusterFile.decode(saved.getBytes(StandardCharsets.UTF_8))
+                .servers()
+                .getFirst()
+                .identity();
+        Set<String> origins = Set.of("108:/data/", "108@db1:3306", "db1:3306:/data/", "417:/data/");
+        assertThat(ServerMatcher.isRestartOf(known, new ServerIdentity("108", "", "db1:3306:/data/", origins, 4)))
+                .isTrue();
     }
 
     @Test

@@ -2,9 +2,9 @@ package dev.freno.server.sources.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.stores.topology.ServerIdentity;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +51,26 @@ class KnownClusterTest {
                 KnownStandbys.NONE);
         assertThat(outdated.withServersOf(current)).isEqualTo(current);
         assertThat(current.withServersOf(outdated)).isEqualTo(current);
+    }
+
+    /** A node of 1.4.0 keeps a replica under its old and its new server_id. */
+    @Test
+    void oldEntryOfAReplicaWithANewServerIdIsNotImportedAgain() {
+        KnownServer restarted = new KnownServer(
+                new InstanceKey("db9", 3306),
+                Set.of(),
+                new ServerIdentity("233", "u2", "db2", Set.of("u1"), 0),
+                true,
+                UnreachedReplicas.NONE);
+        KnownCluster current = new KnownCluster(
+                SEEDS,
+                List.of(PRIMARY, restarted),
+                Map.of(),
+                Map.of(REPLICA.address(), REPLICA.identity()),
+                Set.of(),
+                KnownStandbys.NONE);
+        assertThat(current.withServersOf(knowing(PRIMARY, REPLICA, restarted))).isEqualTo(current);
+        assertThat(knowing(PRIMARY, REPLICA).withServersOf(current)).isEqualTo(current);
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.freno.server.config.HttpMetricSettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.HostHttpChecks;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -233,10 +234,10 @@ final class MetricHostSelector {
             return HostStatus.COUNTED;
         }
         // Prometheus labels a server's series with another port, such as the exporter's, so match the series to a
-        // listed server by host name alone.
+        // listed server by host name alone. A rule for a name that several standbys share applies to each of them.
         InstanceKey server = metric.probeTarget() == ProbeTarget.ELSEWHERE
                 ? soleServerByHostName.getOrDefault(lowerCaseHostName(host), host)
-                : host;
+                : StandbyNames.sharedNameOf(host);
         if (config.ignoresHost(host) || config.ignoresHost(server)) {
             return HostStatus.IGNORED;
         }

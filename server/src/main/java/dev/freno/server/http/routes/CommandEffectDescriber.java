@@ -13,6 +13,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.ConfigKeys;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
 import java.util.Collection;
@@ -70,7 +71,8 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
     }
 
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
-    @Nullable String findLikelyMistake() {
+    @Nullable
+    String findLikelyMistake() {
         return switch (command) {
             case RuleCommand.AppCommand it when it.alert() != null -> null;
             case RuleCommand.UnthrottleApp it ->
@@ -235,6 +237,7 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
         return Stream.concat(
                         report.hosts().stream().flatMap(List::stream).map(HostReading::host),
                         report.replicationSources().stream())
+                .flatMap(host -> Stream.of(host, StandbyNames.sharedNameOf(host)))
                 .toList();
     }
 

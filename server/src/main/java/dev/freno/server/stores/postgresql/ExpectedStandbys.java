@@ -2,6 +2,7 @@ package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.StandbyNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -43,12 +44,9 @@ final class ExpectedStandbys {
         UNNAMED_STANDBY
     }
 
-    /**
-     * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
-     * {@code standby.db.no2}.
-     */
-    static InstanceKey numberedName(InstanceKey name, long number) {
-        return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
+    /** Returns whether freno expects several standbys of this name. */
+    boolean isNameShared(InstanceKey name) {
+        return connectedNanos.containsKey(StandbyNames.numbered(name, 2));
     }
 
     void inheritStateFrom(ExpectedStandbys before) {
@@ -93,12 +91,12 @@ final class ExpectedStandbys {
      */
     void recordPromotion(String primaryTimeline, FormerStandby primary) {
         long last = 1;
-        while (connectedNanos.containsKey(numberedName(primary.probableName(), last + 1))) {
+        while (connectedNanos.containsKey(StandbyNames.numbered(primary.probableName(), last + 1))) {
             last++;
         }
         // Servers often share a cluster_name, so a matching name alone does not show that the primary was that standby.
         boolean isIdentified = primary.role() != FormerRole.NO_STANDBY
-                && connectedNanos.remove(numberedName(primary.probableName(), last)) != null;
+                && connectedNanos.remove(StandbyNames.numbered(primary.probableName(), last)) != null;
         if (isIdentified || primary.role() != FormerRole.UNNAMED_STANDBY) {
             finishPromotion(primaryTimeline);
         } else {

@@ -6,6 +6,7 @@ import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreKind;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ public final class PostgresStoreKind implements StoreKind {
      * @param address the standby's client address; null for a Unix socket
      */
     public static String standbyHostName(String application, @Nullable String address) {
-        return StandbyLagReader.standbyName(application, address).host();
+        return StandbyNames.of(application, address).host();
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerRole;
 import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerStandby;
 import dev.freno.server.stores.postgresql.WalSenderTracker.WalSender;
@@ -19,14 +20,12 @@ import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -120,12 +119,6 @@ final class StandbyLagReader {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** Matches an {@code application_name} that is valid as a part of a host name. */
-    private static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_])?");
-
-    /** Matches the default {@code application_name} of a standby, which does not identify it. */
-    private static final Pattern DEFAULT_NAME = Pattern.compile("walreceiver|");
-
     private final TimeSource moments;
     private PrimaryPositionHistory clock = new PrimaryPositionHistory();
     private WalFlushTracker commits = new WalFlushTracker();
@@ -215,21 +208,38 @@ final class StandbyLagReader {
         }
         List<WalSender> live = senders.findLiveSenders(
                 standbys.rows().stream().map(StandbyLagReader::parseSender).toList(), askedNanos);
-        Map<InstanceKey, StandbyOrSlotReading> lags = new HashMap<>();
-        for (@Nullable Object[] standby : standbys.rows()) {
-            if (!isReplacedSender(standby, live, askedNanos)) {
-                long replayed = effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written);
-                // If several standbys have the same name, the worst lag counts.
-                lags.merge(
-                        standbyName(standby[0], standby[1]),
-                        new StandbyOrSlotReading(computeLag(walPosition(replayed), askedNanos), false),
-                        (one, other) -> lagSeconds(one.reading()) > lagSeconds(other.reading()) ? one : other);
-            }
-        }
         @Nullable Object[] primary = position.rows().getFirst();
-        FormerStandby formerStandby = new FormerStandby(standbyName(primary[3], primary[4]), formerRole);
-        lags.putAll(findMissingStandbys(live, formerStandby, askedNanos, disconnectPolicy));
+        FormerStandby formerStandby = new FormerStandby(StandbyNames.of(primary[3], primary[4]), formerRole);
+        Map<InstanceKey, StandbyOrSlotReading> lags =
+                findMissingStandbys(live, formerStandby, askedNanos, disconnectPolicy);
+        List<@Nullable Object[]> counted = standbys.rows().stream()
+                .filter(standby -> !isReplacedSender(standby, live, askedNanos))
+                .toList();
+        for (@Nullable Object[] standby : counted) {
+            long replayed = effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written);
+            // A standby can have two WAL senders until the dead one times out. The worse lag counts.
+            lags.merge(
+                    findNameInChecks(standby, counted),
+                    new StandbyOrSlotReading(computeLag(walPosition(replayed), askedNanos), false),
+                    (one, other) -> lagSeconds(one.reading()) > lagSeconds(other.reading()) ? one : other);
+        }
         return lags;
+    }
+
+    /** Returns a name for a row that no other standby has, so that {@code skip-host} leaves out only this standby. */
+    private InstanceKey findNameInChecks(@Nullable Object[] standby, List<@Nullable Object[]> all) {
+        WalSender sender = parseSender(standby);
+        if (!expected.isNameShared(sender.name())) {
+            return sender.name();
+        }
+        long sendersAtAddress = all.stream()
+                .map(StandbyLagReader::parseSender)
+                .filter(other ->
+                        other.name().equals(sender.name()) && other.address().equals(sender.address()))
+                .count();
+        return sendersAtAddress == 1
+                ? StandbyNames.withAddress(sender.name(), standby[1])
+                : StandbyNames.withProcess(sender.name(), sender.pid());
     }
 
     /** Records the primary's WAL position, and returns its flush LSN. */
@@ -255,7 +265,7 @@ final class StandbyLagReader {
 
     private static WalSender parseSender(@Nullable Object[] standby) {
         return new WalSender(
-                standbyName(standby[0], standby[1]),
+                StandbyNames.of(standby[0], standby[1]),
                 String.valueOf(standby[1]),
                 String.valueOf(standby[5]),
                 String.valueOf(standby[6]),
@@ -290,10 +300,8 @@ final class StandbyLagReader {
         if (disconnectPolicy == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
             expected.forgetStandbysLastSeenBefore(askedNanos - DISCONNECT_RETENTION.toNanos());
         }
-        Set<InstanceKey> connected = new HashSet<>();
-        Map<InstanceKey, Long> counts = new HashMap<>();
-        live.forEach(sender -> connected.add(
-                ExpectedStandbys.numberedName(sender.name(), counts.merge(sender.name(), 1L, Long::sum))));
+        Set<InstanceKey> connected =
+                StandbyNames.numberAll(live.stream().map(WalSender::name).toList());
         Map<InstanceKey, StandbyOrSlotReading> missing = new HashMap<>();
         expected.findMissing(connected, systemIdAndTimeline, askedNanos)
                 .forEach((name, lastNanos) ->
@@ -312,19 +320,6 @@ final class StandbyLagReader {
             saved.compareAndSet(known, expected.toKnownStandbys());
         }
         return missing;
-    }
-
-    /**
-     * Names a standby by its {@code application_name}, which defaults to {@code cluster_name}. If that is generic, like
-     * Debian's {@code 17/main}, the client address is used.
-     */
-    static InstanceKey standbyName(@Nullable Object application, @Nullable Object address) {
-        String applicationName = String.valueOf(application);
-        String name = DEFAULT_NAME.matcher(applicationName).matches()
-                        || !VALID_NAME.matcher(applicationName).matches()
-                ? (address == null ? "local" : String.valueOf(address).replace(':', '-'))
-                : applicationName;
-        return new InstanceKey("standby." + name.replaceFirst("-+$", ""), InstanceKey.NO_PORT);
     }
 
     private static double lagSeconds(MetricReading lag) {

@@ -8,6 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerRole;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import java.time.Duration;
@@ -157,9 +158,22 @@ class StandbyLagReaderTest {
     /** The standby that remained hid the loss of the other one. */
     @Test
     void lossOfOneOfTwoStandbysWithTheSameNameIsDetected() {
-        assertThat(readSenders(0, "7 a", "8 a")).containsOnlyKeys(standby("db"));
+        assertThat(readSenders(0, "7 a", "8 a")).containsOnlyKeys(standby("db.pid.7"), standby("db.pid.8"));
         assertThat(readSenders(1, "8 a").get(standby("db.no2")).reading()).isInstanceOf(Failure.class);
-        assertThat(readSenders(2, "8 b", "9 a")).containsOnlyKeys(standby("db"));
+        assertThat(readSenders(2, "8 b", "9 a")).containsOnlyKeys(standby("db.pid.8"), standby("db.pid.9"));
+    }
+
+    /** Both standbys had one name in checks, so a skip of the one that lagged also hid the other. */
+    @Test
+    void standbysWithTheSameNameAreNamedAfterTheirAddresses() {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        rows.add(new Object[] {"db", "10.0.0.2", "10", "f", "10", "7", "a", "t"});
+        rows.add(new Object[] {"db", "2001:db8::3", "5", "f", "10", "8", "a", "t"});
+        Map<InstanceKey, StandbyOrSlotReading> lags = standbys.computeLags(
+                primary("1", 10, 10, "1:1:"), formerRole, new QueryResult(List.of(), rows, 2), START, lost);
+        assertThat(lagOf(lags, "db.at.10.0.0.2")).isZero();
+        assertThat(lagOf(lags, "db.at.2001-db8--3")).isInfinite();
+        assertThat(lags.keySet()).extracting(StandbyNames::sharedNameOf).containsExactly(standby("db"), standby("db"));
     }
 
     @Test

@@ -260,20 +260,26 @@ public record ReplicationRoles(
 
     /**
      * Returns the address of each server id, preferring listed addresses. An id that several listed servers share is
-     * left out, because unrelated servers often have the same {@code server_id}.
+     * left out, because unrelated servers often have the same {@code server_id}. A member of a replication group that is
+     * listed by its own address and by that of MySQL Router is one server.
      */
     private static Map<String, InstanceKey> addressesByServerId(
             Map<InstanceKey, ServerStatus> states, Set<InstanceKey> listed) {
         Map<String, InstanceKey> byId = new HashMap<>();
         Set<String> ambiguous = new HashSet<>(Set.of(""));
         states.forEach((server, state) -> {
-            if (listed.contains(server) && byId.putIfAbsent(state.id(), server) != null) {
+            InstanceKey first = listed.contains(server) ? byId.putIfAbsent(state.id(), server) : null;
+            if (first != null && !isSameGroupMember(state, Objects.requireNonNull(states.get(first)))) {
                 ambiguous.add(state.id());
             }
         });
         states.keySet().stream().sorted().forEach(server -> byId.putIfAbsent(serverIdOf(states.get(server)), server));
         byId.keySet().removeAll(ambiguous);
         return byId;
+    }
+
+    private static boolean isSameGroupMember(ServerStatus one, ServerStatus other) {
+        return one.view() != null && ServerStatus.isUuid(one.id()) && ServerMatcher.isSameServer(one, other);
     }
 
     private static Set<InstanceKey> resolveReplicationSources(

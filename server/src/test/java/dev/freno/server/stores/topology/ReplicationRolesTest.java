@@ -46,6 +46,21 @@ class ReplicationRolesTest {
         return ReplicationRoles.compute(states, listed, Set.of(readOnly), Map.of(), null, Map.of());
     }
 
+    /** With MySQL Router and all members listed, each secondary was said to be in another cluster than the router. */
+    @Test
+    void primaryOfAGroupAtTwoListedAddressesIsOneServer() {
+        InstanceKey router = R3;
+        replicateFrom(P);
+        replicateFrom(R1, P);
+        replicateFrom(R2, P);
+        states.replaceAll((_, state) -> state.withClusterView(new ServerStatus.ClusterView(3)));
+        states.put(router, states.get(P));
+        assertThat(roles().shareUpstreamPrimary(R1, router)).isTrue();
+        assertThat(roles().shareUpstreamPrimary(P, router)).isTrue();
+        assertThat(roles().isPrimaryWithoutLag(router)).isTrue();
+        assertThat(roles().primariesOf().get(R1)).containsExactly(P);
+    }
+
     @Test
     void listedPrimaryHasNoLag() {
         replicateFrom(P);

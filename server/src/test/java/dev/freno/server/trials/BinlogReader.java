@@ -25,8 +25,12 @@ final class BinlogReader implements AutoCloseable {
 
     /** @param uuid the {@code server_uuid} with which a MySQL replica would register; empty for none */
     BinlogReader(DatabaseServer source, int serverId, int port, String uuid) throws SQLException {
-        connection =
-                source.connect(new DatabaseAccount("copier", ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
+        this(source, serverId, port, uuid, "copier");
+    }
+
+    /** @param account the replicas have the account {@code copier} */
+    BinlogReader(DatabaseServer source, int serverId, int port, String uuid, String account) throws SQLException {
+        connection = source.connect(new DatabaseAccount(account, ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
         try (Statement statement = connection.createStatement()) {
             statement.execute("set @master_binlog_checksum = @@global.binlog_checksum, @mariadb_slave_capability = 4,"
                     + " @master_heartbeat_period = 100000000");

@@ -44,6 +44,25 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
         }
     }
 
+    /** gh-ost reads a replica's binary log, and may register with a UUID. It held jobs after it had left. */
+    @Test
+    void programThatHasReadAReplicasBinaryLogIsNotRemembered() throws SQLException {
+        int port = FreePorts.allocate();
+        second.execute(
+                "set sql_log_bin = 0",
+                "create user if not exists cdc identified by '" + ReplicaSet.PASSWORD + "'",
+                "grant replication slave on *.* to cdc");
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            try (var _ = new BinlogReader(second, 78, port, UUID.randomUUID().toString(), "cdc")) {
+                node.awaitRefusal("server_id 78");
+                // The first round may have seen the row before the session.
+                node.restartAndExpectRefusal("server_id 78");
+            }
+            node.awaitAllowed();
+        }
+    }
+
     /** Regression: {@code SHOW REPLICAS} lists only one replica per server_id, so the other replica was not probed. */
     @Test
     void replicasWithTheSameServerIdRefuseChecksUntilTheIdsDiffer() {

@@ -1,13 +1,13 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerIdentity;
-import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +41,8 @@ record MySqlReplicaFinder(
             // take turns in the list.
             if (!row.host().isEmpty() || !isAnsweringAtOwnAddress(row)) {
                 candidates.addAll(possibleAddresses(row));
-                possibleAddresses(row).forEach(address -> round.servers().releaseAliasIfReassigned(address, row::isServer));
+                possibleAddresses(row)
+                        .forEach(address -> round.servers().releaseAliasIfReassigned(address, row::isServer));
             }
         }
         for (DumpThread thread : findSurplusThreads()) {
@@ -89,12 +90,13 @@ record MySqlReplicaFinder(
 
     /**
      * Returns whether the known replicas explain all sessions that use their accounts, so that any other row is a program.
-     * Returns false while the accounts of the replicas or of the sessions are unknown.
+     * The replicas of all sources count, because the server that a program reads often has no replica of its own. Returns
+     * false while the accounts of the replicas or of the sessions are unknown.
      */
     private boolean areUnknownRowsPrograms() {
         Set<String> accounts = round.servers().addresses().stream()
                 .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
-                .flatMap(this::channelsToSource)
+                .flatMap(replica -> replica.readableChannels().stream())
                 .map(Channel::user)
                 .collect(Collectors.toSet());
         return !accounts.isEmpty()
@@ -142,9 +144,10 @@ record MySqlReplicaFinder(
     }
 
     private boolean isKnown(ListedReplica row) {
-        return round.servers().formerIdentities().stream().anyMatch(row::isServer) || round.servers()
-                .anyMatch(server ->
-                        row.isServer(server.identity()) && !ServerMatcher.isSameServer(server.identity(), report.identity()));
+        return round.servers().formerIdentities().stream().anyMatch(row::isServer)
+                || round.servers()
+                        .anyMatch(server -> row.isServer(server.identity())
+                                && !ServerMatcher.isSameServer(server.identity(), report.identity()));
     }
 
     private List<ListedReplica> findUnknownRows() {

@@ -1,6 +1,5 @@
 package dev.freno.server.sources.replication;
 
-import dev.freno.server.stores.topology.ServerMatcher;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
@@ -41,19 +40,32 @@ record UnreachedReplicaTracker(
                 round.servers().recordFormerIdentity(row.identity());
             } else if (unexplained.stream().anyMatch(row::matches)) {
                 boolean isDue = round.now().epochMillis() >= row.confirmAtMillis();
-                rows.add(isDue && !arePrograms && !row.isConfirmed() ? new Row(row.serverId(), row.uuid(), 0) : row);
+                if (!isProvenProgram(row, arePrograms)) {
+                    rows.add(
+                            isDue && !arePrograms && !row.isConfirmed() ? new Row(row.serverId(), row.uuid(), 0) : row);
+                }
             } else if (row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row)) {
                 rows.add(row);
             }
         }
         for (ListedReplica listed : unexplained) {
             if (!arePrograms && rows.size() < MAX_ROWS && rows.stream().noneMatch(row -> row.matches(listed))) {
-                // A MySQL replica always registers with its server_uuid, and most programs register without one.
+                // A MySQL replica always registers with its server_uuid, so a row without one may still be a program.
                 long confirmAtMillis = listed.uuid().isEmpty() ? round.now().epochMillis() + MAX_VISIT.toMillis() : 0;
                 rows.add(new Row(listed.serverId(), listed.uuid(), confirmAtMillis));
             }
         }
         round.servers().put(server.withUnreached(new UnreachedReplicas(updateLeastCount(server), rows)));
+    }
+
+    /**
+     * A program is listed a moment before its session begins to read the binary log, so it may have been remembered
+     * before its account was visible.
+     */
+    private boolean isProvenProgram(Row row, boolean arePrograms) {
+        return arePrograms
+                && row.location().isEmpty()
+                && report.dumpAccounts().size() >= report.listedReplicas().size();
     }
 
     private int updateLeastCount(KnownServer server) {

@@ -19,7 +19,7 @@ final class MariaDbDialect implements SimulatedDialect {
 
     @Override
     public String serverId(SimulatedServer server) {
-        return server.name.substring(2);
+        return server.serverId;
     }
 
     @Override

@@ -29,7 +29,7 @@ final class SimulatedCluster {
     final SimulationScheduler scheduler;
     final EventLog events;
     final List<SimulatedServer> servers = new ArrayList<>();
-    final Map<InstanceKey, SimulatedServer> addresses = new HashMap<>();
+    final Map<InstanceKey, SimulatedServer> addresses;
 
     /** Whether replicas connect to the primary through a DNS name ({@link #SERVICE}) instead of its own host name. */
     final boolean usesServiceAddress;
@@ -66,7 +66,8 @@ final class SimulatedCluster {
      * The server that stays down for maintenance, excluded by {@code skip-host}, after all other incidents are
      * repaired; null if there is none.
      */
-    @Nullable SimulatedServer underMaintenance;
+    @Nullable
+    SimulatedServer underMaintenance;
 
     /** Whether all simulated incidents have been repaired. */
     boolean isRepaired = true;
@@ -94,6 +95,7 @@ final class SimulatedCluster {
         this.scheduler = scheduler;
         this.events = events;
         this.random = random;
+        addresses = new HashMap<>();
         hasMisleadingIncidents = randomInt(4) == 0;
         usesServiceAddress = randomInt(4) == 0;
         hasMasterMasterPair = dialect.allowsWritesOnReplicas() && !usesServiceAddress && randomInt(4) == 0;
@@ -120,6 +122,37 @@ final class SimulatedCluster {
             addSecondCluster();
         }
         // Even an idle primary has at least one transaction: the one that created its tables.
+        writeOnPrimary();
+        runStep();
+    }
+
+    /**
+     * Creates a cluster of the given servers, whose first one is the primary of a busy application.
+     *
+     * @param addresses the addresses of these servers, and of those of other clusters in the same network
+     */
+    SimulatedCluster(
+            SimulatedDialect dialect,
+            SimulationScheduler scheduler,
+            EventLog events,
+            RandomGenerator random,
+            Map<InstanceKey, SimulatedServer> addresses,
+            List<SimulatedServer> members) {
+        this.dialect = dialect;
+        this.scheduler = scheduler;
+        this.events = events;
+        this.random = random;
+        this.addresses = addresses;
+        hasMisleadingIncidents = false;
+        usesServiceAddress = false;
+        hasMasterMasterPair = false;
+        isPassiveWritable = false;
+        usualWorkload = WriteWorkload.BUSY;
+        workload = usualWorkload;
+        servers.addAll(members);
+        logEvent(dialect + " in containers, with the servers " + servers);
+        primary = servers.getFirst();
+        primary.isReadOnly = false;
         writeOnPrimary();
         runStep();
     }
@@ -258,7 +291,8 @@ final class SimulatedCluster {
     }
 
     /** Returns the server of the master-master pair that is not the primary; null if there is no such pair. */
-    @Nullable SimulatedServer passiveCoPrimary() {
+    @Nullable
+    SimulatedServer passiveCoPrimary() {
         return hasMasterMasterPair ? servers.get(primary == servers.getFirst() ? 1 : 0) : null;
     }
 

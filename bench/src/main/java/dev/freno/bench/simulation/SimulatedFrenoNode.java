@@ -17,7 +17,6 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
@@ -59,7 +58,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
     private static final String NAME = "main";
 
     private final SimulatedCluster world;
-    private final SimulatedHostDiscovery discovery;
+    private final SimulatedInventory discovery;
     private final StoreSettings settings;
     private final RandomGenerator random;
     private final HttpFetcher fetcher;
@@ -108,13 +107,15 @@ final class SimulatedFrenoNode implements AutoCloseable {
         final RunningStores running;
 
         /** Completes when the probe results arrive that a pending check is waiting for; null if no check is pending. */
-        @Nullable CompletableFuture<Void> awaitedReadings;
+        @Nullable
+        CompletableFuture<Void> awaitedReadings;
 
         /**
          * The store's state at the simulation's last refused check, kept to avoid repeating the check while the state
          * is unchanged; null if the last check was not refused.
          */
-        @Nullable StoreState refusedState;
+        @Nullable
+        StoreState refusedState;
 
         boolean wasLeading;
 
@@ -130,7 +131,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
                     stores,
                     settings.dormancy(),
                     inventory,
-                    source -> discovery,
+                    source -> discovery.startDiscovery(source, () -> rules, moments),
                     group,
                     new RunningStore.SharedServices(
                             new SimulatedProbeThreads(moments),
@@ -159,7 +160,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
      */
     SimulatedFrenoNode(
             SimulatedCluster world,
-            SimulatedHostDiscovery discovery,
+            SimulatedInventory discovery,
             StoreSettings settings,
             RandomGenerator random,
             HttpFetcher fetcher) {
@@ -185,7 +186,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
                 new SimulatedNetwork(
                         world, random, settings.lag(), settings.probe().deadline()),
                 settings.probe(),
-                new HostDiscoverySettings.StaticList(List.of()),
+                discovery.settings(),
                 List.of(),
                 null);
     }
@@ -273,7 +274,8 @@ final class SimulatedFrenoNode implements AutoCloseable {
      * Sends a check like {@link #check}. To save time, returns null instead if the previous check was refused and the
      * store's state is unchanged, because that check would be refused again.
      */
-    @Nullable CheckVerdict checkUnlessRefusalIsCached() {
+    @Nullable
+    CheckVerdict checkUnlessRefusalIsCached() {
         LiveStore served = process.stores.findStore(key);
         StoreState state = served == null ? null : served.state();
         if (state != null && state.equals(process.refusedState) && isLeading == process.wasLeading) {
@@ -286,7 +288,8 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     /** Returns freno's answer to a check at this instant; null while the check waits for newer readings. */
-    @Nullable CheckVerdict check() {
+    @Nullable
+    CheckVerdict check() {
         if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
             process.awaitedReadings = process.checker.awaitNewReadings(request).toCompletableFuture();
         }

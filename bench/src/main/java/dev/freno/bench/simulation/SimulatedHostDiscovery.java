@@ -1,6 +1,9 @@
 package dev.freno.bench.simulation;
 
+import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.sources.DiscoveredHosts;
 import dev.freno.server.sources.HostDiscoverySource;
@@ -8,15 +11,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated proxy, such as HAProxy, from which freno discovers the store's hosts. It can omit a healthy host, answer
  * late, or fail.
  */
-final class SimulatedHostDiscovery implements HostDiscoverySource {
+final class SimulatedHostDiscovery implements HostDiscoverySource, SimulatedInventory {
     static final long NEVER = Long.MAX_VALUE;
 
     /**
@@ -66,6 +71,17 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
         }
     }
 
+    @Override
+    public HostDiscoverySettings settings() {
+        return new HostDiscoverySettings.StaticList(List.of());
+    }
+
+    @Override
+    public HostDiscoverySource startDiscovery(
+            HostDiscoverySettings settings, Supplier<Rules> rules, TimeSource moments) {
+        return this;
+    }
+
     void omitHost(SimulatedServer server, boolean onPurpose) {
         omitted.put(server, onPurpose);
     }
@@ -93,7 +109,8 @@ final class SimulatedHostDiscovery implements HostDiscoverySource {
     }
 
     /** Records a restart of freno, which then no longer remembers the hosts that the proxy currently omits. */
-    void onNodeRestart() {
+    @Override
+    public void onNodeRestart() {
         nodeRestarts++;
         hasNodeFetched = false;
     }

@@ -6,7 +6,9 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.TimeLimitedDatabaseSocket;
+import dev.freno.server.sources.replication.DiscoveryLogin;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
@@ -15,6 +17,7 @@ import dev.freno.server.stores.topology.WritePosition;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadline how long an answer may take
  */
 record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMethod lag, Duration deadline)
-        implements ServerSettings {
+        implements ServerSettings, DiscoveryLogin {
     private static final long MICRO = 1_000;
     private static final ReadingExplanation SHUTDOWN = ReadingExplanation.of("Server shutdown in progress");
 
@@ -43,6 +46,25 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
     @Override
     public DatabaseConnector newConnector(Duration limit, TimeSource moments) {
         return this::connect;
+    }
+
+    @Override
+    public SqlConnection openConnection(InstanceKey address, Duration timeout, TimeSource moments)
+            throws LoginException {
+        SimulatedServer server = world.addresses.get(address);
+        if (server == null || !server.isReachable()) {
+            throw new LoginException(ProbeFailureKind.CONNECT, "connection refused", ReconnectPolicy.SOON);
+        }
+        try {
+            return SimulatedSqlSession.open(world, server, moments);
+        } catch (SQLException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    @Override
+    public boolean isPrimaryConfigured() {
+        return false;
     }
 
     private DatabaseSession connect(InstanceKey address) throws ServerException {
@@ -160,7 +182,8 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
 
         private <T> @Nullable T runProbe(Supplier<@Nullable T> query) throws ServerException {
             @SuppressWarnings("unchecked")
-            @Nullable T[] answer = (T[]) new Object[1];
+            @Nullable
+            T[] answer = (T[]) new Object[1];
             if (!sendProbe(() -> {
                 answer[0] = query.get();
                 return true;

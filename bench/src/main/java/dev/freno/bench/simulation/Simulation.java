@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class Simulation implements AutoCloseable {
+    /** One seed in this many also has a {@link ContainerRun}. */
+    private static final int CONTAINER_RUN_INTERVAL = 8;
+
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final AtomicLong next;
@@ -95,7 +98,14 @@ public final class Simulation implements AutoCloseable {
 
     private void run(long seed) {
         SimulationRun.RunOutcome result = SimulationRun.run(seed, seed, strictness, fetcher);
+        if (result.wrongAnswer() == null && seed % CONTAINER_RUN_INTERVAL == 0) {
+            record(seed, ContainerRun.run(seed, fetcher));
+        }
+        record(seed, result);
         done.incrementAndGet();
+    }
+
+    private void record(long seed, SimulationRun.RunOutcome result) {
         refusals.addAndGet(result.refusals());
         synchronized (needless) {
             needless.add(result.needlessRefusals());

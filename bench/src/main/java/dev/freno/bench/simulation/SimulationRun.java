@@ -66,12 +66,16 @@ final class SimulationRun {
             history.scheduler.run();
             wrongAnswer = history.oracle.firstWrongAnswer();
         } catch (RuntimeException | Error bug) {
-            StringWriter trace = new StringWriter();
-            bug.printStackTrace(new PrintWriter(trace));
-            wrongAnswer = trace.toString();
+            wrongAnswer = describeBug(bug);
         }
         return new RunOutcome(
                 wrongAnswer, history.oracle.correctRefusalCount(), history.oracle.needlessRefusals(), history.events);
+    }
+
+    static String describeBug(Throwable bug) {
+        StringWriter trace = new StringWriter();
+        bug.printStackTrace(new PrintWriter(trace));
+        return trace.toString();
     }
 
     /** Sends a job's check every 150 ms on average, throughout the simulation run. */

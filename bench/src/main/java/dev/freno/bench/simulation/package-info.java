@@ -17,6 +17,9 @@
  * holds the servers, and the {@link dev.freno.bench.simulation.CheckResponseVerifier} judges the answers. The servers and incidents
  * never depend on what freno does, and have their own random generator. A seed therefore produces the same events after
  * freno's code has changed.
+ *
+ * <p>A {@link dev.freno.bench.simulation.ContainerRun} also runs the real host discovery, against servers that restart
+ * with new addresses and ids.
  */
 @NullMarked
 package dev.freno.bench.simulation;

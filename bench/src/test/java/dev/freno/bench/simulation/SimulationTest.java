@@ -77,6 +77,21 @@ class SimulationTest {
         }
     }
 
+    /** Pods that restarted with new ids or at reused addresses held jobs for good, and a seed that moved gave 200. */
+    @Test
+    void restartingPodsAndAMovingSeedCauseNoWrongCheckResult() {
+        Vertx vertx = Vertx.vertx();
+        try (HttpFetcher fetcher = new HttpFetcher(vertx)) {
+            for (long seed = 0; seed < 10; seed++) {
+                SimulationRun.RunOutcome outcome = ContainerRun.run(seed, fetcher);
+                assertThat(outcome.wrongAnswer()).as(outcome.events()::toString).isNull();
+                assertThat(outcome.refusals()).isPositive();
+            }
+        } finally {
+            vertx.close().toCompletionStage().toCompletableFuture().join();
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.WrongCheckResponse failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

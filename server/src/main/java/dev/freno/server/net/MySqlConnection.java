@@ -22,7 +22,8 @@ public final class MySqlConnection extends SqlConnection {
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
 
-    MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address) throws SQLException {
+    public MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address)
+            throws SQLException {
         super(driver, socket, address);
         this.version = ServerVersion.parse(driver.getMetaData().getDatabaseProductVersion());
     }

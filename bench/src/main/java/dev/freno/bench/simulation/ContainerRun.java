@@ -1,0 +1,162 @@
+package dev.freno.bench.simulation;
+
+import dev.freno.bench.simulation.SimulationRun.RunOutcome;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.server.net.HttpFetcher;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of the simulation in which freno's own host discovery keeps track of {@link SimulatedPods}. Pods restart in a
+ * few episodes, and at the end the seed moves to the other cluster. No operator acts.
+ *
+ * <ul>
+ *   <li>HTTP 200 is wrong while a replica of the application's cluster is further behind than the threshold, except in
+ *       the first {@link #SEED_MOVE_NANOS} after the seed has moved.
+ *   <li>A refusal is wrong if all pods have been back for {@link #RECOVERY_NANOS}.
+ * </ul>
+ */
+final class ContainerRun {
+    private static final long SECOND = 1_000_000_000;
+    private static final long RECOVERY_NANOS = 6 * SECOND;
+    private static final long SEED_MOVE_NANOS = 10 * SECOND;
+
+    /** The time within which all pods of an episode are back, and replicate. */
+    private static final long EPISODE_NANOS = 12 * SECOND;
+
+    private static final long STALL_NANOS = 4 * SECOND;
+
+    private final EventLog events = new EventLog();
+    private final SimulationScheduler scheduler = new SimulationScheduler();
+    private final SimulatedPods pods;
+    private final SimulatedCluster blue;
+    private final SimulatedFrenoNode node;
+
+    /** The cluster whose replicas must hold jobs; null while freno cannot have noticed that the seed has moved. */
+    private @Nullable SimulatedCluster watched;
+
+    private boolean expectsAllowed;
+    private int episodesLeft;
+    private int refusals;
+    private @Nullable String wrongAnswer;
+
+    private ContainerRun(long seed, HttpFetcher fetcher) {
+        SplittableRandom random = new SplittableRandom(seed).split();
+        pods = new SimulatedPods(scheduler, events, random);
+        blue = pods.blue;
+        node = new SimulatedFrenoNode(
+                blue, pods, SimulatedFrenoNode.StoreSettings.random(blue), random.split(), fetcher);
+        episodesLeft = 1 + blue.randomInt(2);
+        scheduler.scheduleAfter(RECOVERY_NANOS, this::expectHealthyStore);
+        verifyChecksPeriodically();
+    }
+
+    /** Performs one run, until its end or until freno's first wrong answer. */
+    static RunOutcome run(long seed, HttpFetcher fetcher) {
+        ContainerRun history = new ContainerRun(seed, fetcher);
+        try {
+            history.scheduler.run();
+        } catch (RuntimeException | Error bug) {
+            history.wrongAnswer = SimulationRun.describeBug(bug);
+        }
+        return new RunOutcome(history.wrongAnswer, history.refusals, new FalseThrottlingStats(), history.events);
+    }
+
+    /** Expects 200 for a second, and then stalls a replica to show that freno watches it. */
+    private void expectHealthyStore() {
+        watched = blue;
+        expectsAllowed = true;
+        scheduler.scheduleAfter(SECOND, () -> {
+            expectsAllowed = false;
+            stallReplicaOf(blue, STALL_NANOS);
+            scheduler.scheduleAfter(STALL_NANOS, episodesLeft-- > 0 ? this::startEpisode : this::moveSeed);
+        });
+    }
+
+    private void stallReplicaOf(SimulatedCluster cluster, long nanos) {
+        SimulatedServer replica = pickReplicaOf(cluster);
+        cluster.logEvent(replica + " applies nothing for " + nanos / SECOND + " s");
+        replica.stalledUntilNanos = scheduler.nowNanos() + nanos;
+    }
+
+    private static SimulatedServer pickReplicaOf(SimulatedCluster cluster) {
+        return cluster.pickRandom(cluster.servers.subList(1, cluster.servers.size()));
+    }
+
+    private void startEpisode() {
+        (blue.randomInt(2) == 0 ? List.of(pickReplicaOf(blue)) : blue.servers).forEach(this::restartPod);
+        if (blue.randomInt(2) == 0) {
+            restartPod(pods.green.pickRandom(pods.green.servers));
+        }
+        if (blue.randomInt(3) == 0) {
+            scheduler.scheduleAfter(randomNanosBelow(EPISODE_NANOS), () -> {
+                blue.logEvent("freno is restarted");
+                node.restart();
+            });
+        }
+        scheduler.scheduleAfter(EPISODE_NANOS + RECOVERY_NANOS, this::expectHealthyStore);
+    }
+
+    /** Restarts a pod. A replica may replicate only some time after its start. */
+    private void restartPod(SimulatedServer server) {
+        pods.stopPod(server);
+        scheduler.scheduleAfter(randomNanosBelow(EPISODE_NANOS / 2), () -> {
+            pods.startPod(server);
+            if (server.sourceAddress != null && blue.randomInt(2) == 0) {
+                server.isReplicationStopped = true;
+                scheduler.scheduleAfter(randomNanosBelow(EPISODE_NANOS / 2), () -> {
+                    blue.logEvent(server + " replicates again");
+                    server.isReplicationStopped = false;
+                });
+            }
+        });
+    }
+
+    private long randomNanosBelow(long nanos) {
+        return blue.randomInt((int) (nanos / SimulatedCluster.MILLI)) * SimulatedCluster.MILLI;
+    }
+
+    private void moveSeed() {
+        watched = null;
+        pods.moveSeedToGreen();
+        stallReplicaOf(pods.green, SEED_MOVE_NANOS + STALL_NANOS);
+        scheduler.scheduleAfter(SEED_MOVE_NANOS, () -> watched = pods.green);
+        scheduler.scheduleAfter(SEED_MOVE_NANOS + STALL_NANOS, this::stop);
+    }
+
+    private void verifyChecksPeriodically() {
+        CheckVerdict verdict = node.check();
+        SimulatedCluster cluster = watched;
+        if (verdict != null && cluster != null) {
+            verify(verdict, cluster);
+        }
+        scheduler.scheduleAfter(50 * SimulatedCluster.MILLI, this::verifyChecksPeriodically);
+    }
+
+    private void verify(CheckVerdict verdict, SimulatedCluster cluster) {
+        SimulatedServer behind = cluster.servers.stream()
+                .filter(server -> cluster.trueLagNanos(server) > node.currentThreshold() * SECOND)
+                .findFirst()
+                .orElse(null);
+        if (behind != null && verdict.isAllowed()) {
+            reportWrongAnswer("a job may write, although " + behind + " is further behind than the threshold");
+        } else if (behind != null) {
+            refusals++;
+        } else if (expectsAllowed && !verdict.isAllowed()) {
+            reportWrongAnswer("a job is refused, although all pods are back");
+        }
+    }
+
+    private void reportWrongAnswer(String description) {
+        wrongAnswer = description;
+        blue.logEvent("WRONG: " + description);
+        node.describeHosts().forEach(blue::logEvent);
+        stop();
+    }
+
+    private void stop() {
+        node.close();
+        scheduler.stop();
+    }
+}

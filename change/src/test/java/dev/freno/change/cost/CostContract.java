@@ -310,13 +310,22 @@ abstract class CostContract {
             value = {
                 "DELETE FROM links WHERE id IN (SELECT id FROM (SELECT l.id FROM links l WHERE l.reply < 9 OR kind = 1"
                         + " ORDER BY l.id LIMIT 9) AS batch) | DELETE FROM links WHERE links.reply < 9 OR kind = 1",
-                "UPDATE links SET kind = 1 WHERE kind = 0 AND id IN (SELECT * FROM (SELECT id FROM links WHERE reply < 9"
-                        + " OR reply > 99 LIMIT 9) b) | UPDATE links SET kind = 1 WHERE kind = 0 AND (reply < 9 OR reply > 99)",
+                "UPDATE links SET reply = 50 WHERE kind = 0 AND id IN (SELECT * FROM (SELECT id FROM links WHERE reply < 9"
+                        + " OR reply > 99 LIMIT 9) b) | UPDATE links SET reply = 50 WHERE kind = 0 AND (reply < 9 OR reply > 99)",
                 "DELETE FROM links WHERE reply IN (SELECT reply FROM (SELECT reply FROM links WHERE id < 9 LIMIT 9) b)"
                         + " | DELETE FROM links WHERE reply IN (SELECT reply FROM (SELECT reply FROM links WHERE id < 9) b)",
             })
     void suggestionForTheBodyOfALoopHasNoScaffolding(String loop, String simple) {
         assertSuggestion(loop, simple);
+    }
+
+    /** The subquery returns the same nine rows each time, so a loop would never reach the others. */
+    @Test
+    void suggestionKeepsALimitThatNoLoopWouldGetPast() {
+        String update = "UPDATE links SET kind = 1 WHERE kind = 0 AND id IN (SELECT * FROM (SELECT id FROM links"
+                + " WHERE reply < 9 OR reply > 99 LIMIT 9%s) b)";
+
+        assertSuggestion(update.formatted(""), update.formatted(" OFFSET 0"));
     }
 
     void assertSuggestion(String loop, String simple) {

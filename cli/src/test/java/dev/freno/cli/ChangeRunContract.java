@@ -167,6 +167,17 @@ abstract class ChangeRunContract {
         awaitSleepingStatement(false);
     }
 
+    /** Regression: cron sent no mail about a job that could not change a row, night after night. */
+    @Test
+    void quietJobReportsThatItsTimeRanOutBeforeAnyChange(@TempDir Path directory) {
+        try (FrenoProcess job = startChangeCommand(
+                directory, "--quiet", "--run-time=1s", "--delete-from=orders", "--where", slowKeySearchCondition())) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("Stopped", "0 rows deleted");
+        }
+        awaitSleepingStatement(false);
+    }
+
     @Test
     void runTimeLimitCancelsASlowDryRunOnTheServer(@TempDir Path directory) {
         try (FrenoProcess job = startChangeCommand(

@@ -51,6 +51,7 @@ public final class ChangeRun {
      */
     private String schema = "";
 
+    private @Nullable Deadline deadline;
     private boolean isFinished;
     private long keptRows;
 
@@ -90,6 +91,11 @@ public final class ChangeRun {
         this.output = output;
         this.log = new RunLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
         this.view = new ProgressPrinter(log, change.pastTenseVerb(), System::currentTimeMillis);
+    }
+
+    /** Sets the deadline of {@code --until}. Call it before {@link #run}. */
+    public void stopAt(Deadline end) {
+        deadline = end;
     }
 
     /** Asks the run to stop because of Ctrl-C or SIGTERM, and returns without waiting. Thread-safe. */
@@ -133,7 +139,9 @@ public final class ChangeRun {
         if (!isFinished && stoppedFromOutside != null) {
             throw recordFailure(new IOException(stoppedFromOutside));
         }
-        if (!isFinished && (isHeldUpByLocks || stop.stopCause() == StopSwitch.StopCause.SIGNAL)) {
+        // A nightly job that is held each night would otherwise change nothing for weeks, without a mail from cron.
+        boolean hasRunInVain = stop.stopCause() == StopSwitch.StopCause.DEADLINE && !view.hasChangedRows();
+        if (!isFinished && (hasRunInVain || isHeldUpByLocks || stop.stopCause() == StopSwitch.StopCause.SIGNAL)) {
             log.printBufferedLines();
         }
         return isFinished;
@@ -217,6 +225,10 @@ public final class ChangeRun {
                     .startCancelling(change.timing().statementTimeout()));
             if (change.timing().runTimeLimit() != null) {
                 monitor.stopAfterTimeLimit(change.timing().runTimeLimit());
+            }
+            if (deadline != null) {
+                view.printLine(deadline.describe(change.timing().runTimeLimit()));
+                monitor.stopAfterTimeLimit(deadline.timeLeft());
             }
             RunContext run =
                     new RunContext(sessions, freno.throttler(app, store), view, stop, isPostgres(), !output.isQuiet());

@@ -1,5 +1,6 @@
 package dev.freno.cli.job;
 
+import dev.freno.cli.change.Deadline;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.change.ChangeSettings;
@@ -113,13 +114,13 @@ public final class ChangeCommand extends FrenoCommand {
 
     @Option(
             names = "--quiet",
-            description = "Print only errors, interruptions and warnings about the login, as cron needs it.")
+            description = "Print only errors, interruptions, a deadline that was reached without any change, and warnings about the login or a late start, as cron needs it.")
     private boolean quiet;
 
     @Option(names = "--json", description = "End with the result as JSON, and print all other lines to standard error.")
     private boolean json;
 
-    @Option(names = "--until", paramLabel = "HH:MM", description = "Stop at this time of day.")
+    @Option(names = "--until", paramLabel = "HH:MM", description = "Stop at this time of day, in the time zone of this machine or of $TZ.")
     private @Nullable String until;
 
     @Option(names = "--run-time", paramLabel = "TIME", description = "Stop after this time, such as 2h.")
@@ -219,11 +220,13 @@ public final class ChangeCommand extends FrenoCommand {
     protected int run() throws IOException {
         ChangeSettings change;
         DatabaseUrl url;
+        Deadline deadline;
         try {
             url = ReplicaFlag.addReplicaLogins(database.url(), replicas);
             url.warnings().forEach(this::printToStderr);
             ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::printToStderr);
             change = buildChangeSettings(url);
+            deadline = until == null ? null : Deadline.parse(until, ZonedDateTime.now(ZoneId.systemDefault()));
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
@@ -238,6 +241,10 @@ public final class ChangeCommand extends FrenoCommand {
                             terminal,
                             quiet,
                             work -> SuggestedCommand.of(spec.commandLine().getParseResult(), work)));
+            if (deadline != null) {
+                deadline.warnAboutLateStart(runTime).ifPresent(this::printToStderr);
+                run.stopAt(deadline);
+            }
             try {
                 // Log in before installing the signal handlers, so that Ctrl-C at the password prompt ends the process
                 // as usual.
@@ -330,7 +337,7 @@ public final class ChangeCommand extends FrenoCommand {
                 new ChangeSettings.TimingOptions(
                         chunkTime,
                         lockTimeout,
-                        runTimeLimit(),
+                        runTime,
                         gentle,
                         childrenFirst,
                         allowsTriggers,
@@ -407,19 +414,5 @@ public final class ChangeCommand extends FrenoCommand {
      */
     private static Duration processUptime() {
         return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
-    }
-
-    private @Nullable Duration runTimeLimit() {
-        if (until == null) {
-            return runTime;
-        }
-        try {
-            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
-            ZonedDateTime end = now.with(LocalTime.parse(until));
-            Duration left = Duration.between(now, end.isAfter(now) ? end : end.plusDays(1));
-            return runTime == null || left.compareTo(runTime) < 0 ? left : runTime;
-        } catch (DateTimeParseException wrong) {
-            throw new IllegalArgumentException("--until: '" + until + "' is no time such as 06:00", wrong);
-        }
     }
 }

@@ -71,7 +71,13 @@ abstract class ChangeRunContract {
     }
 
     final FrenoProcess startChangeCommandAs(String account, Path directory, String... work) {
+        return startChangeCommandThrough(List.of(), account, directory, work);
+    }
+
+    /** @param wrapper a command that starts freno, such as {@code env} */
+    private FrenoProcess startChangeCommandThrough(List<String> wrapper, String account, Path directory, String... work) {
         return FrenoProcess.start(
+                wrapper,
                 directory,
                 Stream.concat(
                                 Stream.of("change", "--database", urlOf(account)),
@@ -173,6 +179,20 @@ abstract class ChangeRunContract {
         try (FrenoProcess job = startChangeCommand(
                 directory, "--quiet", "--run-time=1s", "--delete-from=orders", "--where", slowKeySearchCondition())) {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("Stopped", "0 rows deleted");
+        }
+        awaitSleepingStatement(false);
+    }
+
+    /** Regression: a dropped SSH session ended the job with status 129, and without a last line. */
+    @Test
+    void sighupStopsAJobLikeCtrlC(@TempDir Path directory) {
+        List<String> notIgnoringSighup = List.of("env", "--default-signal=HUP");
+        try (FrenoProcess job = startChangeCommandThrough(
+                notIgnoringSighup, "job", directory, "--delete-from", "orders", "--where", slowCondition())) {
+            awaitSleepingStatement(true);
+            job.sendSignal("HUP");
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
             assertThat(job.out()).contains("Stopped", "0 rows deleted");
         }
         awaitSleepingStatement(false);

@@ -98,7 +98,7 @@ public final class ChangeRun {
         deadline = end;
     }
 
-    /** Asks the run to stop because of Ctrl-C or SIGTERM, and returns without waiting. Thread-safe. */
+    /** Asks the run to stop because of Ctrl-C, SIGTERM or SIGHUP, and returns without waiting. Thread-safe. */
     public void stop() {
         stop.requestStop(StopSwitch.StopCause.SIGNAL);
     }

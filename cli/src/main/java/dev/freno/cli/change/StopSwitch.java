@@ -18,7 +18,7 @@ final class StopSwitch {
     enum StopCause {
         /** The time limit of {@code --until} or {@code --run-time} was reached. */
         DEADLINE,
-        /** The user pressed Ctrl-C, or the process received SIGTERM. */
+        /** The user pressed Ctrl-C, or the process received SIGTERM or SIGHUP. */
         SIGNAL,
         /** Somebody ran {@code freno jobs stop}, during this run or before it. */
         STOP_REQUEST,

@@ -1,9 +1,9 @@
 package dev.freno.cli.job;
 
-import dev.freno.cli.change.Deadline;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.change.ChangeSettings;
+import dev.freno.cli.change.Deadline;
 import dev.freno.cli.change.ScriptFile;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.command.Signals;
@@ -15,10 +15,8 @@ import dev.freno.cli.terminal.Terminal;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "0:all is done, or --until or --run-time has stopped it",
             "1:it failed; the message says whether anything was changed",
             "2:wrong arguments",
-            "130:stopped by Ctrl-C; the same command continues"
+            "130:stopped by Ctrl-C, SIGTERM or SIGHUP; the same command continues"
         })
 public final class ChangeCommand extends FrenoCommand {
     private static final int INTERRUPTED = 130;
@@ -114,13 +112,17 @@ public final class ChangeCommand extends FrenoCommand {
 
     @Option(
             names = "--quiet",
-            description = "Print only errors, interruptions, a deadline that was reached without any change, and warnings about the login or a late start, as cron needs it.")
+            description =
+                    "Print only errors, interruptions, a deadline that was reached without any change, and warnings about the login or a late start, as cron needs it.")
     private boolean quiet;
 
     @Option(names = "--json", description = "End with the result as JSON, and print all other lines to standard error.")
     private boolean json;
 
-    @Option(names = "--until", paramLabel = "HH:MM", description = "Stop at this time of day, in the time zone of this machine or of $TZ.")
+    @Option(
+            names = "--until",
+            paramLabel = "HH:MM",
+            description = "Stop at this time of day, in the time zone of this machine or of $TZ.")
     private @Nullable String until;
 
     @Option(names = "--run-time", paramLabel = "TIME", description = "Stop after this time, such as 2h.")
@@ -266,7 +268,7 @@ public final class ChangeCommand extends FrenoCommand {
     }
 
     /**
-     * Stops the job on SIGINT or SIGTERM, and returns a flag that the signal sets. A second signal exits the process,
+     * Stops the job on SIGINT, SIGTERM or SIGHUP, and returns a flag that the signal sets. A second signal exits the process,
      * in case the database hangs.
      */
     private static AtomicBoolean stopOnSignals(ChangeRun run) {
@@ -279,6 +281,13 @@ public final class ChangeCommand extends FrenoCommand {
                 run.stop();
             });
         }
+        // A closed terminal can send SIGHUP twice, from the shell and from the kernel, so SIGHUP never exits the
+        // process.
+        // The JVM installs no handler for a signal that is ignored, as under nohup.
+        Signals.installHandler("HUP", () -> {
+            isInterrupted.set(true);
+            run.stop();
+        });
         return isInterrupted;
     }
 
@@ -335,14 +344,7 @@ public final class ChangeCommand extends FrenoCommand {
                 name == null ? "" : name,
                 guard,
                 new ChangeSettings.TimingOptions(
-                        chunkTime,
-                        lockTimeout,
-                        runTime,
-                        gentle,
-                        childrenFirst,
-                        allowsTriggers,
-                        maxRate,
-                        vacuums),
+                        chunkTime, lockTimeout, runTime, gentle, childrenFirst, allowsTriggers, maxRate, vacuums),
                 atMost);
     }
 

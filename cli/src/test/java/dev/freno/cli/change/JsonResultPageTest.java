@@ -44,7 +44,7 @@ class JsonResultPageTest {
     private static String describe(StopCause cause) {
         return switch (cause) {
             case DEADLINE -> "the time of `--until` or `--run-time` was reached";
-            case SIGNAL -> "the process received Ctrl-C or SIGTERM";
+            case SIGNAL -> "the process received Ctrl-C, SIGTERM or SIGHUP";
             case STOP_REQUEST -> "somebody ran `freno jobs stop`, during this run or before it";
             case KILLED_SESSION -> "an administrator ended the job's session in the database";
             case KEPT_ROWS -> "the job reached its end, but `KeptRows` is above 0";

@@ -1,5 +1,6 @@
 package dev.freno.change;
 
+import dev.freno.change.plan.JobKind;
 import dev.freno.change.checkpoint.Checkpoint;
 import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointCleanup;
@@ -546,6 +547,25 @@ public final class ChangeJob implements AutoCloseable {
         return remaining == null && plan().matching() == null
                 ? null
                 : MatchingRowCounter.start(sessions, plan(), remaining);
+    }
+
+    /** Compares the rows of {@link StepResult.MatchingRowsFound} with the table's size. Call it between two steps. */
+    public TableShare measureShare(long matchingRows) {
+        try {
+            return plan().matching() == null
+                    ? TableShare.ofUnknownTable(matchingRows)
+                    : transactions.runReadOnly(
+                            TransactionPurpose.CHANGE,
+                            connection -> TableShare.measure(connection, plan().key(), matchingRows));
+        } catch (SQLException unmeasured) {
+            rollBackOrDisconnect();
+            return TableShare.ofUnknownTable(matchingRows);
+        }
+    }
+
+    /** Returns whether the job deletes the rows that match a condition, without copying them to an archive. */
+    public boolean deletesWithoutCopy() {
+        return plan().kind() instanceof JobKind.Delete || plan().kind() instanceof JobKind.ChildrenFirstDelete;
     }
 
     /**

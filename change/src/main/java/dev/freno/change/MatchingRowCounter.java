@@ -8,6 +8,7 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TransactionRunner;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Node;
@@ -33,7 +34,12 @@ public final class MatchingRowCounter {
     private final String query;
     private final List<Parameter> parameters;
 
-    private MatchingRowCounter(TransactionRunner transactions, String query, List<Parameter> parameters) {
+    /** The key of the job's table if the query counts rows of that table; null if it counts the rows of a join. */
+    private final @Nullable TableKey key;
+
+    private MatchingRowCounter(
+            TransactionRunner transactions, String query, List<Parameter> parameters, @Nullable TableKey key) {
+        this.key = key;
         this.transactions = transactions;
         this.query = query;
         this.parameters = parameters;
@@ -82,7 +88,7 @@ public final class MatchingRowCounter {
             transactions.disconnect();
             throw failed;
         }
-        return new MatchingRowCounter(transactions, query, parameters);
+        return new MatchingRowCounter(transactions, query, parameters, matching == null ? null : plan.key());
     }
 
     /**
@@ -138,6 +144,26 @@ public final class MatchingRowCounter {
             return Long.parseLong(Sql.queryString(transactions.connection(), query, parameters.toArray()));
         } finally {
             transactions.disconnect();
+        }
+    }
+
+    /** Like {@link #countRows}, and also finds which share of the table matches. Call only one of the two methods. */
+    public TableShare countShare() throws SQLException {
+        try {
+            return compareWithTable(
+                    Long.parseLong(Sql.queryString(transactions.connection(), query, parameters.toArray())));
+        } finally {
+            transactions.disconnect();
+        }
+    }
+
+    private TableShare compareWithTable(long rows) {
+        try {
+            return key == null
+                    ? TableShare.ofUnknownTable(rows)
+                    : TableShare.measure(transactions.connection(), key, rows);
+        } catch (SQLException unmeasured) {
+            return TableShare.ofUnknownTable(rows);
         }
     }
 }

@@ -374,6 +374,38 @@ abstract class ChangeRunContract {
         }
     }
 
+    private void addOrdersUpTo(int lastId) throws SQLException {
+        execute(IntStream.rangeClosed(5, lastId)
+                .mapToObj(id -> "(" + id + ", 50)")
+                .collect(Collectors.joining(", ", "insert into orders values ", "")));
+    }
+
+    /** Regression: a wrong condition emptied a table, and nothing showed that nearly all of its rows matched. */
+    @Test
+    void deleteOfNearlyAllRowsLeavesTimeForCtrlCOnlyAtATerminal(@TempDir Path directory) throws SQLException {
+        addOrdersUpTo(2_000);
+        // The program script provides the terminal. The time limit ends the run, as Ctrl-C would, within the pause.
+        List<String> inTerminal = List.of(
+                "bash",
+                "-c",
+                "TERM=xterm SHELL=/bin/bash exec script -qec \"stty cols 200 rows 50; ${*@Q}\" /dev/null",
+                "bash");
+        try (FrenoProcess job =
+                startChangeCommandThrough(inTerminal, "job", directory, "--run-time=9s", "DELETE FROM orders WHERE total > 35")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("0 rows");
+        }
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(2_000);
+        try (FrenoProcess job = startChangeCommand(directory, "--dry-run", "DELETE FROM orders WHERE total > 35")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("1,997 rows match (more than 99 % of the table)");
+        }
+        try (FrenoProcess job = startChangeCommand(directory, "DELETE FROM orders WHERE total > 35")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("1,997 rows deleted").doesNotContain("Ctrl-C");
+        }
+    }
+
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
     void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {

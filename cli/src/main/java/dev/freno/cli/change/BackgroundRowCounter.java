@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.MatchingRowCounter;
+import dev.freno.change.TableShare;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,12 +19,16 @@ final class BackgroundRowCounter implements AutoCloseable {
     /** How long a job pauses after its first chunk for the row count, so that the user sees the number early. */
     private static final Duration COUNT_WAIT = Duration.ofMillis(500);
 
+    /** How long a delete at a terminal waits for the count, which may show that its condition is wrong. */
+    private static final Duration COUNT_WAIT_BEFORE_DELETE = Duration.ofSeconds(10);
+
     private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofSeconds(5);
 
     private final ChangeJob job;
     private final ProgressPrinter view;
     private final StatementCanceller canceller;
+    private final boolean needsShare;
     private Duration interval = FIRST_INTERVAL;
     private Duration retryPause = FIRST_RETRY_PAUSE;
     private volatile boolean hasMetLock;
@@ -31,8 +36,11 @@ final class BackgroundRowCounter implements AutoCloseable {
     private @Nullable Thread thread;
     private volatile boolean isClosed;
     private volatile boolean isPostponed;
+    private volatile @Nullable TableShare share;
 
-    BackgroundRowCounter(ChangeJob job, ProgressPrinter view, StatementCanceller canceller) {
+    /** @param needsShare whether a count that begins before the job's first change also finds the share of the table */
+    BackgroundRowCounter(ChangeJob job, ProgressPrinter view, StatementCanceller canceller, boolean needsShare) {
+        this.needsShare = needsShare;
         this.job = job;
         this.view = view;
         this.canceller = canceller;
@@ -58,10 +66,13 @@ final class BackgroundRowCounter implements AutoCloseable {
 
     private void reportCount(MatchingRowCounter count, long changedBefore) {
         try {
-            long rows = count.countRows();
+            TableShare counted = needsShare && changedBefore == 0
+                    ? count.countShare()
+                    : TableShare.ofUnknownTable(count.countRows());
             // On MySQL, a cancelled count can return a wrong number.
             if (!isClosed && !isPostponed) {
-                view.onRowsCounted(rows, changedBefore, "");
+                view.onRowsCounted(counted.matchingRows(), changedBefore, ShareOfTable.describe(counted));
+                share = counted;
             }
         } catch (SQLException uncounted) {
             recordFailure(uncounted);
@@ -89,6 +100,19 @@ final class BackgroundRowCounter implements AutoCloseable {
     void postpone() {
         isPostponed = true;
         canceller.cancelCountQueries();
+    }
+
+    /** Like {@link #awaitCountBriefly}, but waits up to {@link #COUNT_WAIT_BEFORE_DELETE}. */
+    void awaitCountBeforeDelete() throws InterruptedException {
+        if (thread != null) {
+            thread.join(COUNT_WAIT_BEFORE_DELETE);
+        }
+    }
+
+    /** Returns the result of the latest count; null until a count has ended. */
+    @Nullable
+    TableShare share() {
+        return share;
     }
 
     /** Counts the matching rows again if the interval has passed. Call it only between two chunks of the job. */

@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.MatchingRowCounter;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.RowRateLimit;
+import dev.freno.change.TableShare;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -66,13 +67,15 @@ final class JobDryRun {
     private void printMatchCount(ChangeJob.DryRunResult trial, long keptWalBytes) throws InterruptedException {
         run.stop().throwIfStopRequested();
         try {
-            Long rows = countRowsDespiteLocks();
-            if (rows != null) {
+            TableShare share = countRowsDespiteLocks();
+            if (share != null) {
+                long rows = share.matchingRows();
                 // Do not print the row count after a stop request: on MySQL, a cancelled count can return a wrong
                 // number.
                 run.stop().throwIfStopRequested();
                 view.printLine((change.table().isEmpty() ? "" : change.table() + ": ")
                         + RowTotals.formatMatchingRows(rows)
+                        + ShareOfTable.describe(share)
                         + estimateDuration(trial, rows, change.timing()));
                 leftovers.printWalEstimate(trial.changed() == 0 ? 0 : (double) keptWalBytes * rows / trial.changed());
             }
@@ -84,12 +87,12 @@ final class JobDryRun {
     }
 
     /** Counts the matching rows, and begins again after a migration. Returns null if no query can count them. */
-    private @Nullable Long countRowsDespiteLocks() throws SQLException, InterruptedException {
+    private @Nullable TableShare countRowsDespiteLocks() throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {
             try {
                 MatchingRowCounter count = job.startRowCount();
-                return count == null ? null : count.countRows();
+                return count == null ? null : count.countShare();
             } catch (SQLException failed) {
                 SqlFailure failure = SqlFailure.of(failed);
                 if (failure.kind() != SqlFailure.Kind.BUSY) {

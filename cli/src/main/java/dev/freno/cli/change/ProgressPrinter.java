@@ -86,6 +86,11 @@ final class ProgressPrinter implements ThrottleListener {
         log.printLine(line);
     }
 
+    /** Whether the output goes to a terminal, as opposed to the pipe or log file of another program. */
+    boolean isWatchedByPerson() {
+        return log.hasProgressLine();
+    }
+
     /** Prints a line unless this run has printed it before. */
     synchronized void printLineOnce(String line) {
         if (printedNotes.add(line)) {

@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.TableShare;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
 import dev.freno.change.StepResult;
@@ -19,6 +20,12 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private @Nullable BackgroundRowCounter count;
     private boolean needsCount;
 
+    /** Whether the job's share of its table is shown. After earlier runs, that share would be misleading. */
+    private boolean needsShare;
+
+    /** Whether the job is a delete that a person watches, and its share of the table has not been judged yet. */
+    private boolean mayNeedCtrlC;
+
     StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers, StatusPoller status) {
         this.status = status;
         this.leftovers = leftovers;
@@ -37,20 +44,34 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
                 view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
                 status.onJobReady(job, jobs.describePlace());
                 needsCount = run.countsRows();
+                needsShare = run.countsRows() && ready.changed() == 0;
+                mayNeedCtrlC = needsShare && view.isWatchedByPerson() && job.deletesWithoutCopy();
             }
-            case StepResult.MatchingRowsFound noted -> {
-                needsCount = false;
-                view.onRowsCounted(
-                        noted.rows(),
-                        view.changedRows(),
-                        noted.reason().isEmpty()
-                                ? ""
-                                : ". freno collects their keys first, in a key list, since " + noted.reason());
-            }
+            case StepResult.MatchingRowsFound found -> onMatchingRowsFound(job, found);
             case StepResult.ChunkDone done -> onChunkDone(job, change, done);
             case StepResult.HousekeepingDone _, StepResult.Failed _ -> {}
         }
         leftovers.onStep(job, step);
+    }
+
+    private void onMatchingRowsFound(ChangeJob job, StepResult.MatchingRowsFound found)
+            throws SQLException, InterruptedException {
+        needsCount = false;
+        TableShare share = needsShare && view.changedRows() == 0
+                ? job.measureShare(found.rows())
+                : TableShare.ofUnknownTable(found.rows());
+        String keyList = found.reason().isEmpty()
+                ? ""
+                : ". freno collects their keys first, in a key list, since " + found.reason();
+        view.onRowsCounted(found.rows(), view.changedRows(), ShareOfTable.describe(share) + keyList);
+        leaveTimeForCtrlC(share);
+    }
+
+    private void leaveTimeForCtrlC(@Nullable TableShare share) throws SQLException, InterruptedException {
+        if (mayNeedCtrlC && share != null) {
+            mayNeedCtrlC = false;
+            ShareOfTable.pauseIfNearlyAll(share, run);
+        }
     }
 
     private void onChunkDone(ChangeJob job, ChangeSettings change, StepResult.ChunkDone done)
@@ -70,12 +91,13 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         if (needsCount) {
             needsCount = false;
             BackgroundRowCounter started =
-                    new BackgroundRowCounter(job, view, run.sessions().statementCanceller());
+                    new BackgroundRowCounter(job, view, run.sessions().statementCanceller(), needsShare);
             count = started;
             started.start();
-            run.stop().runInterruptibly(started::awaitCountBriefly);
+            run.stop().runInterruptibly(mayNeedCtrlC ? started::awaitCountBeforeDelete : started::awaitCountBriefly);
         }
         if (count != null) {
+            leaveTimeForCtrlC(count.share());
             pacer.paceRowCount(count);
         }
     }

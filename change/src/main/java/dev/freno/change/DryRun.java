@@ -27,7 +27,6 @@ import dev.freno.change.sql.TransactionRunner;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,9 +48,6 @@ final class DryRun {
 
     /** Query plans are only checked for tables with more rows than this, because scanning a small table is cheap. */
     private static final long SMALL_TABLE = 10_000;
-
-    private static final int EXAMPLES = 3;
-    private static final int LONGEST_EXAMPLE = 300;
 
     private final TransactionRunner transactions;
     private final Dialect dialect;
@@ -94,7 +90,7 @@ final class DryRun {
             }
         }
         warnings.addAll(SlowChunkCauses.findUnindexedForeignKeys(connection, dialect, plan));
-        List<String> examples = transactions.runReadOnly(TransactionPurpose.SEARCH, this::readExampleRows);
+        List<String> examples = ExampleRows.read(transactions, plan);
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         largeValues = strategy.largeValues();
         boolean hasList = strategy.mustCollectKeysFirst();
@@ -217,30 +213,5 @@ final class DryRun {
             }
         }
         return found;
-    }
-
-    /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
-    private List<String> readExampleRows(Connection connection) throws SQLException {
-        List<String> examples = new ArrayList<>();
-        ChangePlan.ChangeWithWhereClause matching = plan.matching();
-        if (matching == null) {
-            return examples;
-        }
-        try (PreparedStatement statement = connection.prepareStatement(
-                        "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ") LIMIT " + EXAMPLES);
-                ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                StringBuilder text = new StringBuilder();
-                for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
-                    text.append(i == 1 ? "" : ", ")
-                            .append(row.getMetaData().getColumnLabel(i))
-                            .append(" = ")
-                            .append(row.getString(i));
-                }
-                examples.add(
-                        text.length() > LONGEST_EXAMPLE ? text.substring(0, LONGEST_EXAMPLE) + " …" : text.toString());
-            }
-        }
-        return examples;
     }
 }

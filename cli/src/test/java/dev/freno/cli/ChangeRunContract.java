@@ -406,6 +406,21 @@ abstract class ChangeRunContract {
         }
     }
 
+    /** Regression: a dry run showed the three lowest keys, which are the least doubtful rows. */
+    @Test
+    void dryRunShowsRowsFromTheWholeRange(@TempDir Path directory) throws SQLException {
+        addOrdersUpTo(200);
+        execute("create table tags (kind varchar(9), id int, primary key (kind, id))");
+        execute("insert into tags select 'a', id from orders");
+        try (FrenoProcess job = startChangeCommand(
+                directory, "--dry-run", "DELETE FROM orders WHERE id < 100", "DELETE FROM tags WHERE id % 2 = 0")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out())
+                    .containsSubsequence("  id = 1,", "  id = 51,", "  id = 99,")
+                    .containsSubsequence("a, id = 2\n", "a, id = 102\n", "a, id = 200\n");
+        }
+    }
+
     /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
     @Test
     void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {

@@ -1,6 +1,5 @@
 package dev.freno.change;
 
-import dev.freno.change.plan.JobKind;
 import dev.freno.change.checkpoint.Checkpoint;
 import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointCleanup;
@@ -14,6 +13,7 @@ import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.plan.JobFlags;
+import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
@@ -94,6 +94,7 @@ public final class ChangeJob implements AutoCloseable {
     private final TransactionRunner transactions;
     private final ChunkSize size;
     private final SlowChunks slowChunks;
+    private final TouchedKeys touchedKeys = new TouchedKeys();
 
     /** The size of a dry run's first chunk, which keeps shrinking if the caller repeats the dry run after a timeout. */
     private final ChunkSize trialSize;
@@ -457,7 +458,7 @@ public final class ChangeJob implements AutoCloseable {
             needsCleanup = false;
         }
         if (!started.checkpoint().position().finished()) {
-            started.executeNextChunk();
+            started.executeNextChunk(touchedKeys);
             Checkpoint after = started.checkpoint();
             needsCleanup = after.position().finished()
                     && after.list() != null
@@ -561,6 +562,11 @@ public final class ChangeJob implements AutoCloseable {
             rollBackOrDisconnect();
             return TableShare.ofUnknownTable(matchingRows);
         }
+    }
+
+    /** Returns the keys among which this run has changed rows, such as "id up to 1127"; empty if they form no range. */
+    public String describeTouchedKeys() {
+        return touchedKeys.describe();
     }
 
     /** Returns whether the job deletes the rows that match a condition, without copying them to an archive. */

@@ -246,11 +246,11 @@ final class ChunkExecutor {
     }
 
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
-    void executeNextChunk() throws SQLException {
+    void executeNextChunk(TouchedKeys touched) throws SQLException {
         LockedRows.Attempt attempt = null;
         try {
             attempt = lockedRows.nextAttempt(checkpoint, size.rowsPerChunk());
-            changeChunk(attempt);
+            changeChunk(attempt, touched);
         } catch (SQLException failed) {
             lockedRows.onFailure(failed, checkpoint, attempt);
             throw slowChunks.onFailure(failed, size, plan);
@@ -259,7 +259,7 @@ final class ChunkExecutor {
         slowChunks.onSuccess(size, plan);
     }
 
-    private void changeChunk(LockedRows.Attempt attempt) throws SQLException {
+    private void changeChunk(LockedRows.Attempt attempt, TouchedKeys touched) throws SQLException {
         Checkpoint before = checkpoint;
         Chunker.Chunk chunk = attempt.chunk();
         ChunkRows candidates = chunk.rows();
@@ -288,6 +288,9 @@ final class ChunkExecutor {
                 rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
 
         CommittedChunk committed = writer.run(request, (connection, result) -> {
+            if (result.tables().stream().anyMatch(count -> count.rows() > 0)) {
+                touched.include(plan.key(), rows, keysPassed(before, chunk.after()));
+            }
             List<RowKey> doubtful = result.unverifiedKeys();
             JobPosition position = (result.isComplete() ? chunk.after() : before.position())
                     .addChunkRowCounts(result.changed(), result.tables(), result.kept() + doubtful.size());
@@ -317,6 +320,18 @@ final class ChunkExecutor {
             size.adaptToLastChunk(
                     Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
         }
+    }
+
+    /** Returns the keys between two positions; null if the job does not follow the order of a unique key. */
+    private ChunkRows.@Nullable Range keysPassed(Checkpoint before, JobPosition after) {
+        String from = before.position().doneTo();
+        String to = after.doneTo();
+        return before.list() != null
+                        || to == null
+                        || to.equals(from)
+                        || !plan.key().isUnique()
+                ? null
+                : new ChunkRows.Range(from == null ? null : RowKey.decode(from), RowKey.decode(to));
     }
 
     private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}

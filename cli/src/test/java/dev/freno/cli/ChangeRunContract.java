@@ -75,7 +75,8 @@ abstract class ChangeRunContract {
     }
 
     /** @param wrapper a command that starts freno, such as {@code env} */
-    private FrenoProcess startChangeCommandThrough(List<String> wrapper, String account, Path directory, String... work) {
+    private FrenoProcess startChangeCommandThrough(
+            List<String> wrapper, String account, Path directory, String... work) {
         return FrenoProcess.start(
                 wrapper,
                 directory,
@@ -390,8 +391,8 @@ abstract class ChangeRunContract {
                 "-c",
                 "TERM=xterm SHELL=/bin/bash exec script -qec \"stty cols 200 rows 50; ${*@Q}\" /dev/null",
                 "bash");
-        try (FrenoProcess job =
-                startChangeCommandThrough(inTerminal, "job", directory, "--run-time=9s", "DELETE FROM orders WHERE total > 35")) {
+        try (FrenoProcess job = startChangeCommandThrough(
+                inTerminal, "job", directory, "--run-time=9s", "DELETE FROM orders WHERE total > 35")) {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.out()).contains("0 rows");
         }
@@ -418,6 +419,20 @@ abstract class ChangeRunContract {
             assertThat(job.out())
                     .containsSubsequence("  id = 1,", "  id = 51,", "  id = 99,")
                     .containsSubsequence("a, id = 2\n", "a, id = 102\n", "a, id = 200\n");
+        }
+    }
+
+    /** Regression: after Ctrl-C, nothing showed that only the lowest keys had to be restored. */
+    @Test
+    void lastLineAfterAStopNamesTheKeysThatWereChanged(@TempDir Path directory) throws SQLException {
+        addOrdersUpTo(2_000);
+        try (FrenoProcess job = startChangeCommand(directory, "--max-rate=10", "DELETE FROM orders WHERE total > 0")) {
+            Eventually.eventually("a chunk", NodeFixture.SOON, () -> queryLong("select min(id) from orders") > 1);
+            job.terminate();
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+            long lastDeleted = queryLong("select min(id) from orders") - 1;
+            assertThat(job.out())
+                    .containsPattern("has only touched rows with id (up|from 1) to " + lastDeleted + "\\.");
         }
     }
 

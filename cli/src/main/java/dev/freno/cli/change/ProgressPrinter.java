@@ -54,6 +54,10 @@ final class ProgressPrinter implements ThrottleListener {
     private String verb;
 
     private String table = "";
+
+    /** The range of keys in which the current job has changed rows in this run; empty if there is no such range. */
+    private String touchedKeys = "";
+
     private long jobBeganMillis;
     private Duration heldBeforeJob = Duration.ZERO;
     private long loggedMillis;
@@ -109,6 +113,7 @@ final class ProgressPrinter implements ThrottleListener {
                 ? ready.tables().getLast().table()
                 : jobTable;
         verb = jobVerb;
+        touchedKeys = "";
         jobBeganMillis = clock.getAsLong();
         heldBeforeJob = held;
         if (!ready.savedAt().isEmpty() && !ready.isDone()) {
@@ -164,6 +169,10 @@ final class ProgressPrinter implements ThrottleListener {
             printLineOnce("There are more rows than were counted, because further rows " + NEW_MATCHES);
         }
         refreshProgress();
+    }
+
+    synchronized void onKeysTouched(String range) {
+        touchedKeys = range;
     }
 
     /** Prints one note for the run as soon as the run has updated many rows. Call it only for PostgreSQL. */
@@ -347,10 +356,21 @@ final class ProgressPrinter implements ThrottleListener {
                 + (hasShare
                         ? " at " + DisplayFormat.formatPercent(jobs.getLast().completedFraction())
                         : "") + ": "
-                + rowsOfThisRun().describe("", verb) + "." + describeRowsAboveInitialEstimate() + describeWaits()
+                + rowsOfThisRun().describe("", verb) + "." + describeTouchedKeys() + describeRowsAboveInitialEstimate()
+                + describeWaits()
                 + (refusal == null ? "" : " The job was waiting: " + WaitReasons.describeRefusal(refusal) + ".")
                 + (earlier.totalRows() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + ".")
                 + (advice.isEmpty() ? "" : " " + advice));
+    }
+
+    private String describeTouchedKeys() {
+        if (touchedKeys.isEmpty() || jobs.getLast().isFinished()) {
+            return "";
+        }
+        boolean namesTable =
+                !table.isEmpty() && (jobs.size() > 1 || rowsOfThisRun().tables().size() > 1);
+        return (jobs.size() == 1 ? " This run" : " In this run, the last job") + " has only touched rows"
+                + (namesTable ? " of " + table : "") + " with " + touchedKeys + ".";
     }
 
     private String describeRowsAboveInitialEstimate() {

@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.TableShare;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
 import dev.freno.change.StepResult;
+import dev.freno.change.TableShare;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,6 +78,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             throws SQLException, InterruptedException {
         run.sessions().onChunkSucceeded();
         view.onChunkCommitted(done);
+        view.onKeysTouched(job.describeTouchedKeys());
         if (!change.timing().vacuums()) {
             run.warnAboutTableBloat();
         }

@@ -24,6 +24,9 @@ final class MovedSections {
      */
     static final String LIST = "site/moved-sections.txt";
 
+    /** A removed page leaves a file with this title and a link, for the links that lead into the repository. */
+    private static final String MOVED_TITLE = "This page has moved";
+
     private MovedSections() {}
 
     /**
@@ -45,10 +48,11 @@ final class MovedSections {
             String file = "docs/" + pageAndAnchor[0];
             MarkdownDocument oldPage = documents.get(file);
             if (pageAndAnchor.length == 1) {
-                if (oldPage != null) {
-                    throw new IllegalArgumentException(LIST + " names a page that has not moved: " + line);
+                if (oldPage == null || !oldPage.title().equals(MOVED_TITLE)) {
+                    throw new IllegalArgumentException(file + " needs the title \"" + MOVED_TITLE + "\", because "
+                            + LIST + " has the line " + line);
                 }
-                MarkdownDocument standIn = MarkdownDocument.parse(file, "# This page has moved");
+                MarkdownDocument standIn = MarkdownDocument.parse(file, "# " + MOVED_TITLE);
                 appendForwardingLink(standIn.tree(), "class=\"moved-page\"", places[1]);
                 documents.put(file, standIn);
                 removedPages.add(new ManualPage("", file, ""));

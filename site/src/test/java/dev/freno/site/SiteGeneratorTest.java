@@ -93,6 +93,8 @@ class SiteGeneratorTest {
     void removedPageForwardsToItsNewPlace() throws IOException {
         Files.createDirectories(checkout.resolve("site"));
         write(MovedSections.LIST, "access.md security.md\naccess.md#logins security.md#who-may\n");
+        assertThatThrownBy(() -> page("access.html")).hasMessageContaining("docs/access.md needs the title");
+        write("docs/access.md", "# This page has moved\n\nSee [Security](security.md).\n");
 
         assertThat(page("access.html"))
                 .contains(
